@@ -32,6 +32,7 @@
 
     <rocksdb.version>11.8.1</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <springdoc.version>3.1.1</springdoc.version>
     <!-- Springdoc is built on Jackson 2 and needs a newer one than Spring Boot names; Varve itself uses Jackson 3. -->
     <jackson-2-bom.version>2.22.1</jackson-2-bom.version>
@@ -186,6 +187,12 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <!-- Hashes and elliptic curves of the EVM. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
     </dependency>
     <!-- The command line. -->
     <dependency>

@@ -144,6 +144,16 @@ final class ArchitectureTest {
                   "web.watch",
                   "web.openapi")),
           Map.entry("web.openapi", Set.of("model")),
+          // The machine and the packages below it know nothing of the store.
+          Map.entry("evm.crypto", Set.of()),
+          Map.entry("evm.model", Set.of("evm.crypto")),
+          Map.entry("evm.precompile", Set.of("evm.crypto", "evm.model")),
+          Map.entry("evm.machine", Set.of("evm.crypto", "evm.model", "evm.precompile")),
+          Map.entry("evm.trace", Set.of("evm.model", "evm.precompile", "evm.machine")),
+          Map.entry("evm.trie", Set.of("evm.crypto", "evm.model")),
+          Map.entry(
+              "evm",
+              Set.of("model", "log", "txn", "evm.crypto", "evm.model", "evm.machine", "evm.trie")),
           Map.entry("client", Set.of()),
           Map.entry("cli", Set.of("client", "security.access")),
           Map.entry("process", Set.of()));
@@ -251,6 +261,13 @@ final class ArchitectureTest {
                 qualified("feed"),
                 qualified("admission"),
                 qualified("session"),
+                qualified("evm"),
+                qualified("evm.crypto"),
+                qualified("evm.model"),
+                qualified("evm.precompile"),
+                qualified("evm.machine"),
+                qualified("evm.trace"),
+                qualified("evm.trie"),
                 qualified("security.access"))
             .should()
             .dependOnClassesThat()

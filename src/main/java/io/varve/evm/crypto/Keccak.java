@@ -1,0 +1,22 @@
+package io.varve.evm.crypto;
+
+import org.bouncycastle.crypto.digests.KeccakDigest;
+
+/** Keccak-256, which differs from SHA3-256 in its padding. Thread-safe. */
+public final class Keccak {
+  private Keccak() {}
+
+  /** Returns the hash of {@code bytes}, 32 bytes. */
+  public static byte[] hash(byte[] bytes) {
+    return hash(bytes, 0, bytes.length);
+  }
+
+  /** Returns the hash of a part of {@code bytes}, 32 bytes. */
+  public static byte[] hash(byte[] bytes, int offset, int length) {
+    KeccakDigest digest = new KeccakDigest(256);
+    digest.update(bytes, offset, length);
+    byte[] hash = new byte[32];
+    digest.doFinal(hash, 0);
+    return hash;
+  }
+}

@@ -1,0 +1,116 @@
+package io.varve.evm.model;
+
+import io.varve.evm.crypto.Keccak;
+import io.varve.evm.crypto.Secp256k1;
+import io.varve.evm.crypto.Secp256k1.Signature;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction without its signature. Amounts are in wei. Fields that its type lacks are zero or
+ * empty; in a type with one gas price, both fees are that price.
+ *
+ * @param chainId 0 in a legacy transaction that is valid on all chains (before EIP-155)
+ * @param nonce unsigned
+ * @param gasLimit unsigned
+ * @param to the recipient, or null to create a contract
+ */
+public record Transaction(
+    Type type,
+    long chainId,
+    long nonce,
+    BigInteger maxPriorityFeePerGas,
+    BigInteger maxFeePerGas,
+    long gasLimit,
+    @Nullable Address to,
+    BigInteger value,
+    Data data,
+    List<Access> accessList,
+    BigInteger maxFeePerBlobGas,
+    List<Word> blobHashes,
+    List<Authorization> authorizations) {
+  private static final long GAS_PER_BLOB = 1 << 17;
+
+  /** The types of EIP-2718: the original one, and those of EIP-2930, 1559, 4844 and 7702. */
+  public enum Type {
+    LEGACY(0),
+    ACCESS_LIST(1),
+    DYNAMIC_FEE(2),
+    BLOB(3),
+    SET_CODE(4);
+
+    private final int id;
+
+    Type(int id) {
+      this.id = id;
+    }
+
+    /** The number of the type in encodings. */
+    public int id() {
+      return id;
+    }
+
+    /** Whether it has the two fees of EIP-1559 in place of a gas price. */
+    public boolean hasDynamicFee() {
+      return id >= DYNAMIC_FEE.id;
+    }
+
+    /** Puts the RLP of a transaction or a receipt into the envelope of this type. */
+    public byte[] envelop(byte[] rlp) {
+      return this == LEGACY
+          ? rlp
+          : ByteBuffer.allocate(1 + rlp.length).put((byte) id).put(rlp).array();
+    }
+  }
+
+  /** An account and slots of it that are warm from the start (EIP-2930). */
+  public record Access(Address address, List<Word> slots) {}
+
+  /** Returns the price of a unit of gas in a block with this base fee. */
+  public BigInteger gasPrice(BigInteger baseFee) {
+    return maxFeePerGas.min(baseFee.add(maxPriorityFeePerGas));
+  }
+
+  /** Returns the gas of its blobs (EIP-4844). */
+  public long blobGas() {
+    return blobHashes.size() * GAS_PER_BLOB;
+  }
+
+  /** Returns the balance that the sender needs: the value, and all gas at the highest fees. */
+  public BigInteger maxCost() {
+    return value
+        .add(maxFeePerGas.multiply(Word.of(gasLimit).toBigInteger()))
+        .add(maxFeePerBlobGas.multiply(BigInteger.valueOf(blobGas())));
+  }
+
+  public Transaction withGasLimit(long changed) {
+    return new Transaction(
+        type,
+        chainId,
+        nonce,
+        maxPriorityFeePerGas,
+        maxFeePerGas,
+        changed,
+        to,
+        value,
+        data,
+        accessList,
+        maxFeePerBlobGas,
+        blobHashes,
+        authorizations);
+  }
+
+  /** Signs with a private key that is no secret, such as that of a dev account. */
+  public SignedTransaction sign(BigInteger key) {
+    Signature signature = Secp256k1.sign(Keccak.hash(TransactionCodec.message(this)), key);
+    byte[] encoded = TransactionCodec.encode(this, signature);
+    return new SignedTransaction(
+        this,
+        signature,
+        Address.ofPublicKey(Secp256k1.publicKey(key)),
+        Word.keccak(encoded),
+        Data.wrap(encoded));
+  }
+}
