@@ -33,6 +33,8 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <jblst.version>0.3.17</jblst.version>
+    <secp256k1.version>0.23.0</secp256k1.version>
     <springdoc.version>3.1.1</springdoc.version>
     <!-- Springdoc is built on Jackson 2 and needs a newer one than Spring Boot names; Varve itself uses Jackson 3. -->
     <jackson-2-bom.version>2.22.1</jackson-2-bom.version>
@@ -193,6 +195,25 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
       <version>${bouncycastle.version}</version>
+    </dependency>
+    <!-- Of these two, only the C libraries are used: blst for BLS12-381, and libsecp256k1 to recover senders. -->
+    <dependency>
+      <groupId>tech.pegasys</groupId>
+      <artifactId>jblst</artifactId>
+      <version>${jblst.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>fr.acinq.secp256k1</groupId>
+      <artifactId>secp256k1-kmp-jni-jvm-linux</artifactId>
+      <version>${secp256k1.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- The command line. -->
     <dependency>
@@ -857,6 +878,9 @@
                             <include>net.sf.jopt-simple:jopt-simple</include>
                             <include>org.apache.commons:commons-math3</include>
                             <include>org.rocksdb:rocksdbjni</include>
+                            <include>org.bouncycastle:bcprov-jdk18on</include>
+                            <include>tech.pegasys:jblst</include>
+                            <include>fr.acinq.secp256k1:*</include>
                             <include>com.h2database:h2-mvstore</include>
                             <include>org.hdrhistogram:HdrHistogram</include>
                             <include>info.picocli:picocli</include>

@@ -31,11 +31,25 @@ public final class Secp256k1 {
     }
   }
 
-  /** Returns the public key that signed {@code hash}, 64 bytes, or null if there is none. */
+  /**
+   * Returns the public key that signed {@code hash}, 64 bytes, or null if there is none. Uses
+   * libsecp256k1 on Linux, and the slower Bouncy Castle elsewhere.
+   *
+   * @throws IllegalArgumentException if the hash does not have 32 bytes
+   */
   public static byte @Nullable [] recover(byte[] hash, Signature signature) {
+    if (hash.length != 32) {
+      throw new IllegalArgumentException("A hash has 32 bytes, not " + hash.length + ".");
+    }
     if (signature.yParity() >>> 1 != 0 || !isScalar(signature.r()) || !isScalar(signature.s())) {
       return null;
     }
+    NativeRecovery library = NativeRecovery.INSTANCE;
+    return library == null ? recoverInJava(hash, signature) : library.recover(hash, signature);
+  }
+
+  /** Recovers with Bouncy Castle from a signature whose parts are in range. */
+  static byte @Nullable [] recoverInJava(byte[] hash, Signature signature) {
     byte[] compressed = BigIntegers.asUnsignedByteArray(33, signature.r());
     compressed[0] = (byte) (2 + signature.yParity());
     ECPoint point;

@@ -1,0 +1,79 @@
+package io.varve.evm.crypto;
+
+import java.math.BigInteger;
+
+/** The number {@code re + im * i} over {@link Fp}, where i^2 = -1. */
+record Fp2(Fp re, Fp im) implements Coordinate<Fp2> {
+  static final Fp2 ZERO = new Fp2(Fp.ZERO, Fp.ZERO);
+  static final Fp2 ONE = new Fp2(Fp.ONE, Fp.ZERO);
+
+  /**
+   * The number 9 + i, which is neither a square nor a cube. It defines the twist and {@link Fp6}.
+   */
+  static final Fp2 XI = new Fp2(Fp.of(9), Fp.ONE);
+
+  @Override
+  public Fp2 plus(Fp2 other) {
+    return new Fp2(re.plus(other.re), im.plus(other.im));
+  }
+
+  @Override
+  public Fp2 minus(Fp2 other) {
+    return new Fp2(re.minus(other.re), im.minus(other.im));
+  }
+
+  @Override
+  public Fp2 times(Fp2 other) {
+    if (other.isZero()) {
+      return ZERO; // Half of the coefficients of a line in the Miller loop are zero.
+    }
+    Fp reals = re.times(other.re);
+    Fp imaginaries = im.times(other.im);
+    Fp all = re.plus(im).times(other.re.plus(other.im));
+    return new Fp2(reals.minus(imaginaries), all.minus(reals).minus(imaginaries));
+  }
+
+  Fp2 times(Fp factor) {
+    return new Fp2(re.times(factor), im.times(factor));
+  }
+
+  Fp2 timesXi() {
+    return new Fp2(re.times(XI.re).minus(im), im.times(XI.re).plus(re));
+  }
+
+  @Override
+  public Fp2 twice() {
+    return plus(this);
+  }
+
+  @Override
+  public Fp2 squared() {
+    return new Fp2(re.plus(im).times(re.minus(im)), re.times(im).twice());
+  }
+
+  @Override
+  public boolean isZero() {
+    return re.isZero() && im.isZero();
+  }
+
+  Fp2 negated() {
+    return ZERO.minus(this);
+  }
+
+  /** Returns the conjugate, which is the p-th power. */
+  Fp2 conjugate() {
+    return new Fp2(re, im.negated());
+  }
+
+  Fp2 inverse() {
+    return conjugate().times(re.squared().plus(im.squared()).inverse());
+  }
+
+  Fp2 power(BigInteger exponent) {
+    Fp2 result = ONE;
+    for (int bit = exponent.bitLength() - 1; bit >= 0; bit--) {
+      result = exponent.testBit(bit) ? result.squared().times(this) : result.squared();
+    }
+    return result;
+  }
+}

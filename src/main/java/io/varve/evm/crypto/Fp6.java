@@ -1,0 +1,45 @@
+package io.varve.evm.crypto;
+
+/**
+ * The number {@code c0 + c1 * v + c2 * v^2}, where v^3 is {@link Fp2#XI}. The product follows
+ * Devegili and others, "Multiplication and Squaring on Pairing-Friendly Fields" (2006).
+ */
+record Fp6(Fp2 c0, Fp2 c1, Fp2 c2) {
+  static final Fp6 ZERO = new Fp6(Fp2.ZERO, Fp2.ZERO, Fp2.ZERO);
+  static final Fp6 ONE = new Fp6(Fp2.ONE, Fp2.ZERO, Fp2.ZERO);
+
+  Fp6 plus(Fp6 b) {
+    return new Fp6(c0.plus(b.c0), c1.plus(b.c1), c2.plus(b.c2));
+  }
+
+  Fp6 minus(Fp6 b) {
+    return new Fp6(c0.minus(b.c0), c1.minus(b.c1), c2.minus(b.c2));
+  }
+
+  Fp6 times(Fp6 b) {
+    Fp2 p0 = c0.times(b.c0);
+    Fp2 p1 = c1.times(b.c1);
+    Fp2 p2 = c2.times(b.c2);
+    return new Fp6(
+        c1.plus(c2).times(b.c1.plus(b.c2)).minus(p1).minus(p2).timesXi().plus(p0),
+        c0.plus(c1).times(b.c0.plus(b.c1)).minus(p0).minus(p1).plus(p2.timesXi()),
+        c0.plus(c2).times(b.c0.plus(b.c2)).minus(p0).minus(p2).plus(p1));
+  }
+
+  Fp6 times(Fp2 factor) {
+    return new Fp6(c0.times(factor), c1.times(factor), c2.times(factor));
+  }
+
+  Fp6 timesV() {
+    return new Fp6(c2.timesXi(), c0, c1);
+  }
+
+  Fp6 inverse() {
+    Fp6 adjugate =
+        new Fp6(
+            c0.squared().minus(c1.times(c2).timesXi()),
+            c2.squared().timesXi().minus(c0.times(c1)),
+            c1.squared().minus(c0.times(c2)));
+    return adjugate.times(times(adjugate).c0.inverse());
+  }
+}

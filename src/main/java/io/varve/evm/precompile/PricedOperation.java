@@ -1,0 +1,29 @@
+package io.varve.evm.precompile;
+
+import io.varve.evm.crypto.MalformedInputException;
+import org.jspecify.annotations.Nullable;
+
+/** A precompile whose gas depends only on the length of its input. */
+record PricedOperation(Price price, Operation operation) implements Precompile {
+  interface Price {
+    long gas(long inputBytes);
+  }
+
+  interface Operation {
+    byte[] apply(byte[] input, Runnable checkDeadline) throws MalformedInputException;
+  }
+
+  @Override
+  public long gas(byte[] input) {
+    return price.gas(input.length);
+  }
+
+  @Override
+  public byte @Nullable [] run(byte[] input, Runnable checkDeadline) {
+    try {
+      return operation.apply(input, checkDeadline);
+    } catch (MalformedInputException _) {
+      return null;
+    }
+  }
+}
