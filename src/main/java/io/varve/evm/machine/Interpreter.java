@@ -1,0 +1,177 @@
+package io.varve.evm.machine;
+
+import io.varve.evm.machine.Execution.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the code of a frame until it ends or sends a message.
+ *
+ * <p>The instructions have two tiers. {@link #compute} has the frequent ones that need only the
+ * stack and the memory, and keeps the registers in local variables. It leaves the others to {@link
+ * Instructions}. HotSpot stops inlining into a method after 8000 bytes of bytecode, so a single
+ * switch would spend that budget on rare instructions.
+ */
+final class Interpreter {
+  /** The most instructions in one call of {@link #compute}. */
+  private static final int BURST_STEPS = 4096;
+
+  private static final long GAS_BETWEEN_DEADLINE_CHECKS = 50_000;
+
+  /** The result of {@link #compute} if it leaves no instruction to its caller. */
+  private static final int NONE = -1;
+
+  private static final int WORD = Limbs.WORD;
+
+  private final int[] rules;
+  private final World world;
+  private final Instructions instructions;
+  private final @Nullable Tracer stepTracer;
+  private final Runnable checkDeadline;
+  private long gasSinceDeadlineCheck;
+
+  Interpreter(World world, Environment environment, Machine.Options options) {
+    Tracer tracer = options.tracer();
+    this.rules = InstructionSet.of(environment.block.fork()).rules();
+    this.world = world;
+    this.instructions = new Instructions(world, environment, tracer);
+    this.stepTracer = tracer != null && tracer.wantsSteps() ? tracer : null;
+    this.checkDeadline = options.checkDeadline();
+  }
+
+  void run(Frame frame) {
+    try {
+      while (frame.isRunning()) {
+        long gasBefore = frame.gas;
+        if (stepTracer == null) {
+          advance(frame, BURST_STEPS);
+        } else {
+          trace(frame, stepTracer);
+        }
+        // Gas that is passed on counts too, which covers precompiles and callees that halt.
+        gasSinceDeadlineCheck += gasBefore - frame.gas;
+        if (gasSinceDeadlineCheck >= GAS_BETWEEN_DEADLINE_CHECKS) {
+          gasSinceDeadlineCheck = 0;
+          checkDeadline.run();
+        }
+      }
+    } catch (Halt halt) {
+      frame.end(halt.status);
+    }
+  }
+
+  private void trace(Frame frame, Tracer tracer) {
+    long gasBefore = frame.gas;
+    int fixedGas = InstructionSet.fixedGas(rules[frame.opcodeAt(frame.pc)]);
+    tracer.beforeStep(new Step(frame, world));
+    try {
+      advance(frame, 1);
+    } catch (Halt halt) {
+      tracer.afterStep(Math.max(fixedGas, gasBefore - frame.gas), halt.status);
+      throw halt;
+    }
+    Message sent = frame.awaited;
+    long passedToCreation = sent != null && sent.kind().creates() ? sent.gas() : 0;
+    tracer.afterStep(gasBefore - frame.gas - passedToCreation, null);
+  }
+
+  private void advance(Frame frame, int maxSteps) {
+    frame.stack.reserve();
+    int family = compute(frame, maxSteps);
+    if (family != NONE) {
+      instructions.execute(family, frame);
+    }
+  }
+
+  /**
+   * Runs up to {@code maxSteps} instructions. If it meets one of the second tier, it checks the
+   * stack, charges the fixed gas, and returns the instruction's family. The method is long because
+   * its parts share the registers.
+   */
+  private int compute(Frame frame, int maxSteps) {
+    int[] rules = this.rules;
+    byte[] code = frame.code.bytes();
+    long[] destinations = frame.code.destinations();
+    long[] s = frame.stack.limbs;
+    int top = frame.stack.top;
+    int pc = frame.pc;
+    long gas = frame.gas;
+    for (int steps = maxSteps; steps != 0; steps--) {
+      int opcode = byteAt(code, pc);
+      int rule = rules[opcode];
+      int nextTop = top + InstructionSet.growth(rule) * WORD;
+      if (top < InstructionSet.inputs(rule) * WORD) {
+        throw new Halt(Status.STACK_UNDERFLOW);
+      }
+      if (nextTop > s.length) {
+        if (nextTop > OperandStack.MAX_LIMBS) {
+          throw new Halt(Status.STACK_OVERFLOW);
+        }
+        break; // to grow the stack
+      }
+      gas -= InstructionSet.fixedGas(rule);
+      if (gas < 0) {
+        throw new Halt(Status.OUT_OF_GAS);
+      }
+      pc++;
+      int a = top - WORD;
+      int b = a - WORD;
+      switch (InstructionSet.family(rule)) {
+        case Opcodes.ADD -> Arithmetic.add(s, a, b);
+        case Opcodes.MUL -> Arithmetic.multiply(s, a, b);
+        case Opcodes.SUB -> Arithmetic.subtract(s, a, b);
+        case Opcodes.LT -> Limbs.set(s, b, Arithmetic.less(s, a, b));
+        case Opcodes.GT -> Limbs.set(s, b, Arithmetic.less(s, b, a));
+        case Opcodes.SLT -> Limbs.set(s, b, Arithmetic.lessSigned(s, a, b));
+        case Opcodes.SGT -> Limbs.set(s, b, Arithmetic.lessSigned(s, b, a));
+        case Opcodes.EQ -> Limbs.set(s, b, Arithmetic.equal(s, a, b));
+        case Opcodes.ISZERO -> Limbs.set(s, a, Limbs.isZero(s, a));
+        case Opcodes.AND -> Bits.and(s, a, b);
+        case Opcodes.OR -> Bits.or(s, a, b);
+        case Opcodes.XOR -> Bits.xor(s, a, b);
+        case Opcodes.NOT -> Bits.not(s, a);
+        case Opcodes.SHL -> Bits.shiftLeft(s, a, b);
+        case Opcodes.SHR -> Bits.shiftRight(s, a, b, 0);
+        case Opcodes.POP, Opcodes.JUMPDEST -> {}
+        case Opcodes.MLOAD -> gas -= frame.memory.load(s, a, gas);
+        case Opcodes.MSTORE -> gas -= frame.memory.store(s, a, b, gas);
+        case Opcodes.JUMP -> pc = destination(destinations, s, a);
+        case Opcodes.JUMPI -> pc = Limbs.isZero(s, b) ? pc : destination(destinations, s, a);
+        case Opcodes.PUSH0 -> Limbs.set(s, top, 0);
+        case Opcodes.PUSH1 -> Limbs.set(s, top, byteAt(code, pc++));
+        case Opcodes.PUSH2 -> Limbs.set(s, top, (byteAt(code, pc++) << 8) | byteAt(code, pc++));
+        case Opcodes.PUSH32 -> {
+          Limbs.readPadded(s, top, code, pc, opcode - Opcodes.PUSH0, code.length);
+          pc += opcode - Opcodes.PUSH0;
+        }
+        case Opcodes.DUP1 -> Limbs.copy(s, a - (opcode - Opcodes.DUP1) * WORD, top);
+        case Opcodes.SWAP1 -> Limbs.swap(s, a, b - (opcode - Opcodes.SWAP1) * WORD);
+        default -> {
+          save(frame, pc, top, gas);
+          return InstructionSet.family(rule);
+        }
+      }
+      top = nextTop;
+    }
+    save(frame, pc, top, gas);
+    return NONE;
+  }
+
+  private static void save(Frame frame, int pc, int top, long gas) {
+    frame.pc = pc;
+    frame.stack.top = top;
+    frame.gas = gas;
+  }
+
+  private static int byteAt(byte[] code, int pc) {
+    return pc < code.length ? code[pc] & 0xff : 0;
+  }
+
+  private static int destination(long[] destinations, long[] s, int a) {
+    int target = Limbs.toInt(s, a);
+    int index = target >>> 6;
+    if (index >= destinations.length || ((destinations[index] >>> target) & 1) == 0) {
+      throw new Halt(Status.INVALID_JUMP);
+    }
+    return target;
+  }
+}

@@ -1,0 +1,23 @@
+package io.varve.evm.machine;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The steps that undo the changes of a transaction. Each was paid for with gas. */
+final class Journal {
+  private final List<Runnable> undos = new ArrayList<>();
+
+  void add(Runnable undo) {
+    undos.add(undo);
+  }
+
+  int mark() {
+    return undos.size();
+  }
+
+  void revertTo(int mark) {
+    while (undos.size() > mark) {
+      undos.removeLast().run();
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.varve.evm.machine;
+
+import io.varve.evm.machine.Execution.Invalid;
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes Ethereum transactions. It has no state of its own, is thread-safe, and needs little of
+ * the thread's stack at any depth of calls.
+ *
+ * <p>The machine does not pay the tip, and reads the coinbase only if the transaction names it.
+ * Otherwise all transactions of a block would conflict. The caller adds {@link Done#tip}.
+ */
+public final class Machine {
+  private Machine() {}
+
+  /**
+   * The ways to execute a transaction.
+   *
+   * @param simulated whether to run as {@code eth_call} does: any nonce and any gas limit are
+   *     accepted, the sender may be a contract, and a fee cap of zero waives that fee
+   * @param checkDeadline runs about every 50,000 gas, and ends the execution by throwing
+   */
+  public record Options(boolean simulated, @Nullable Tracer tracer, Runnable checkDeadline) {
+    /** The options for a transaction in a block: all checks, no tracer, and no deadline. */
+    public static final Options DEFAULTS = new Options(false, null, () -> {});
+  }
+
+  /**
+   * Executes a transaction of {@code sender}, and returns its changes without applying them.
+   * Exceptions of the state, the tracer and the deadline check pass through.
+   */
+  public static Execution execute(
+      State state, BlockContext block, Transaction transaction, Address sender, Options options) {
+    var validation = new Validation(block, transaction, options.simulated());
+    var world = new World(state, block);
+    LiveAccount account = world.account(sender);
+    Invalid invalid = validation.checkWithoutState();
+    if (invalid == null) {
+      invalid = validation.checkSender(world, account);
+    }
+    return invalid != null
+        ? invalid
+        : new Transition(world, block, transaction, account)
+            .apply(validation.intrinsicGas, options);
+  }
+
+  /** Runs the checks that need no state, and returns null if the transaction passes them. */
+  public static @Nullable Invalid check(BlockContext block, Transaction transaction) {
+    return new Validation(block, transaction, false).checkWithoutState();
+  }
+}

@@ -1,0 +1,62 @@
+package io.varve.evm.machine;
+
+import io.varve.evm.machine.Execution.Status;
+import java.util.Arrays;
+
+/** The memory of a message, which grows in words of 32 bytes for a quadratic price. */
+final class Memory {
+  /** The limit of an array. To reach it costs 8.8 trillion gas; more counts as out of gas. */
+  private static final int MAX_BYTES = Integer.MAX_VALUE - 31;
+
+  private static final int SPARE_BYTES = 256;
+
+  private byte[] bytes = Slice.EMPTY.array;
+  private int sizeBytes;
+
+  int sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Grows to at least {@code end} bytes if {@code gas} pays for it, and returns the price. */
+  long expand(long end, long gas) {
+    return end <= sizeBytes ? 0 : grow(end, gas);
+  }
+
+  private long grow(long end, long gas) {
+    long words = Gas.words(end);
+    long price = Gas.memory(words) - Gas.memory(sizeBytes / 32);
+    if (end > MAX_BYTES || price > gas) {
+      throw new Halt(Status.OUT_OF_GAS);
+    }
+    sizeBytes = (int) (words * 32);
+    if (sizeBytes > bytes.length) {
+      bytes =
+          Arrays.copyOf(
+              bytes, Math.clamp(bytes.length * 3L / 2 + SPARE_BYTES, sizeBytes, MAX_BYTES));
+    }
+    return price;
+  }
+
+  /** Executes MLOAD with the offset in word {@code a}, and returns the price of growth. */
+  long load(long[] s, int a, long gas) {
+    int offset = Limbs.toInt(s, a);
+    long price = expand(offset + 32L, gas);
+    Limbs.read(s, a, bytes, offset);
+    return price;
+  }
+
+  /**
+   * Executes MSTORE of word {@code b} at the offset in {@code a}, and returns the price of growth.
+   */
+  long store(long[] s, int a, int b, long gas) {
+    int offset = Limbs.toInt(s, a);
+    long price = expand(offset + 32L, gas);
+    Limbs.write(s, b, bytes, offset);
+    return price;
+  }
+
+  /** Returns a view of bytes that are paid for. It is valid until the memory grows. */
+  Slice slice(int offset, int length) {
+    return length == 0 ? Slice.EMPTY : new Slice(bytes, offset, length);
+  }
+}

@@ -1,0 +1,120 @@
+package io.varve.evm.machine;
+
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.Fork;
+import io.varve.evm.model.Log;
+import io.varve.evm.model.StateChanges;
+import io.varve.evm.model.StateChanges.AccountChange;
+import io.varve.evm.model.Word;
+import io.varve.evm.precompile.Precompile;
+import io.varve.evm.precompile.Precompiles;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The state as a running transaction sees it: accounts, code, logs and the refund counter. */
+final class World {
+  /** The most stored code that is kept at hand. With 60 million gas, 560 MB could be read. */
+  private static final long MAX_KEPT_CODE_BYTES = 8 << 20;
+
+  final Journal journal = new Journal();
+  private final State state;
+  private final BlockContext block;
+  private final Map<Address, Precompile> precompiles;
+  private final Map<Address, LiveAccount> accounts = new HashMap<>();
+  private final Map<Word, Code> codes = new HashMap<>();
+  private final List<Log> logs = new ArrayList<>();
+  private long readCodeBytes;
+  private long refund;
+
+  World(State state, BlockContext block) {
+    this.state = state;
+    this.block = block;
+    this.precompiles = Precompiles.of(block.fork());
+  }
+
+  LiveAccount account(Address address) {
+    LiveAccount account = accounts.get(address);
+    if (account == null) {
+      boolean alwaysWarm = address.equals(block.coinbase()) || precompiles.containsKey(address);
+      account = new LiveAccount(address, state, journal, alwaysWarm);
+      accounts.put(address, account);
+    }
+    return account;
+  }
+
+  @Nullable Precompile precompile(Address address) {
+    return precompiles.get(address);
+  }
+
+  Code code(LiveAccount account) {
+    if (!account.get().hasCode()) {
+      return Code.EMPTY;
+    }
+    Word hash = account.get().codeHash();
+    Code code = codes.get(hash);
+    if (code == null) {
+      code = state.code(hash);
+      readCodeBytes += code.bytes().length;
+      if (readCodeBytes <= MAX_KEPT_CODE_BYTES) {
+        codes.put(hash, code);
+      }
+    }
+    return code;
+  }
+
+  void setCode(LiveAccount account, Code code) {
+    codes.put(code.hash(), code);
+    account.setCodeHash(code.hash());
+  }
+
+  /** Returns the account whose code runs when {@code account} is called (EIP-7702), or null. */
+  @Nullable LiveAccount delegate(LiveAccount account) {
+    Address target = block.fork().isAtLeast(Fork.PRAGUE) ? code(account).delegate() : null;
+    return target == null ? null : account(target);
+  }
+
+  /** Tells whether the account has code other than a delegation. */
+  boolean isContract(LiveAccount account) {
+    return account.get().hasCode() && delegate(account) == null;
+  }
+
+  void log(Log log) {
+    logs.add(log);
+    journal.add(logs::removeLast);
+  }
+
+  List<Log> logs() {
+    return List.copyOf(logs);
+  }
+
+  void addRefund(long gas) {
+    if (gas != 0) {
+      refund += gas;
+      journal.add(() -> refund -= gas);
+    }
+  }
+
+  long refund() {
+    return refund;
+  }
+
+  /** Returns the changes of the transaction. A coinbase that gets a tip will not stay empty. */
+  StateChanges changes(boolean tipped) {
+    Map<Address, AccountChange> changed = new HashMap<>();
+    Map<Word, Data> newCodes = new HashMap<>();
+    for (LiveAccount account : accounts.values()) {
+      AccountChange change = account.change(tipped && account.address.equals(block.coinbase()));
+      if (change != null) {
+        changed.put(account.address, change);
+        if (change.account() != null && account.hasNewCode()) {
+          newCodes.put(account.get().codeHash(), Data.wrap(code(account).bytes()));
+        }
+      }
+    }
+    return new StateChanges(changed, newCodes);
+  }
+}
