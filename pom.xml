@@ -46,6 +46,8 @@
     <openapi-generator.version>7.20.0</openapi-generator.version>
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-client.version>27.0.0</kubernetes-client.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <xz.version>1.12</xz.version>
     <error-prone.version>2.52.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.36.0</google-java-format.version>
@@ -250,6 +252,19 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <version>${archunit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- These two read the archives of Ethereum's state tests. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <version>${commons-compress.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.tukaani</groupId>
+      <artifactId>xz</artifactId>
+      <version>${xz.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- The image is tried in a real container engine. -->
