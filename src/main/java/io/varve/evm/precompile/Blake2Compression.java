@@ -29,19 +29,20 @@ final class Blake2Compression implements Precompile {
   };
 
   @Override
-  public long gas(byte[] input) {
-    return input.length == INPUT_BYTES ? rounds(input) : 0;
+  public long gas(Input input) {
+    return input.length() == INPUT_BYTES ? rounds(input) : 0;
   }
 
   @Override
-  public byte @Nullable [] run(byte[] input, Runnable checkDeadline) {
-    if (input.length != INPUT_BYTES || (input[INPUT_BYTES - 1] & ~1) != 0) {
+  public byte @Nullable [] run(Input input, Runnable checkDeadline) {
+    byte[] bytes = input.bytes(0, INPUT_BYTES);
+    if (input.length() != INPUT_BYTES || (bytes[INPUT_BYTES - 1] & ~1) != 0) {
       return null;
     }
     long[] state = new long[8];
     long[] message = new long[16];
     long[] counter = new long[2];
-    ByteBuffer.wrap(input)
+    ByteBuffer.wrap(bytes)
         .position(Integer.BYTES)
         .order(ByteOrder.LITTLE_ENDIAN)
         .asLongBuffer()
@@ -53,7 +54,7 @@ final class Blake2Compression implements Precompile {
     System.arraycopy(IV, 0, v, 8, 8);
     v[12] ^= counter[0];
     v[13] ^= counter[1];
-    if (input[INPUT_BYTES - 1] == 1) {
+    if (bytes[INPUT_BYTES - 1] == 1) {
       v[14] = ~v[14];
     }
     long rounds = rounds(input);
@@ -71,8 +72,8 @@ final class Blake2Compression implements Precompile {
     return output.array();
   }
 
-  private static long rounds(byte[] input) {
-    return Integer.toUnsignedLong(ByteBuffer.wrap(input).getInt());
+  private static long rounds(Input input) {
+    return input.number(0, Integer.BYTES).longValue();
   }
 
   private static void round(long[] v, long[] m, byte[] s) {

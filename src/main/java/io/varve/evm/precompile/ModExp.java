@@ -2,7 +2,6 @@ package io.varve.evm.precompile;
 
 import io.varve.evm.model.Fork;
 import java.math.BigInteger;
-import java.util.Arrays;
 import org.bouncycastle.util.BigIntegers;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +25,16 @@ record ModExp(Fork fork) implements Precompile {
   private static final int SHORT_EXPONENT_BITS = 16;
 
   @Override
-  public long gas(byte[] input) {
+  public long gas(Input input) {
     long baseBytes = length(input, 0);
     long exponentBytes = length(input, 1);
     long words = Math.ceilDiv(Math.max(baseBytes, length(input, 2)), Long.BYTES);
-    BigInteger head = number(input, HEADER_BYTES + baseBytes, Math.min(exponentBytes, 32));
+    BigInteger head = input.number(HEADER_BYTES + baseBytes, Math.min(exponentBytes, 32));
     boolean osaka = fork.isAtLeast(Fork.OSAKA);
 
     BigInteger iterations =
-        number(input, 32, 32)
+        input
+            .number(32, 32)
             .subtract(BigInteger.valueOf(32))
             .max(BigInteger.ZERO)
             .multiply(BigInteger.valueOf(osaka ? 16 : 8))
@@ -49,7 +49,7 @@ record ModExp(Fork fork) implements Precompile {
   }
 
   @Override
-  public byte @Nullable [] run(byte[] input, Runnable checkDeadline) {
+  public byte @Nullable [] run(Input input, Runnable checkDeadline) {
     long baseBytes = length(input, 0);
     long exponentBytes = length(input, 1);
     long modulusBytes = length(input, 2);
@@ -57,13 +57,13 @@ record ModExp(Fork fork) implements Precompile {
     if (fork.isAtLeast(Fork.OSAKA) ? longest > OSAKA_MAX_BYTES : modulusBytes > MAX_MODULUS_BYTES) {
       return null;
     }
-    BigInteger modulus = number(input, HEADER_BYTES + baseBytes + exponentBytes, modulusBytes);
+    BigInteger modulus = input.number(HEADER_BYTES + baseBytes + exponentBytes, modulusBytes);
     if (modulus.bitLength() <= 1) {
       return new byte[(int) modulusBytes];
     }
     // The modulus begins inside the input, so the base and the exponent are complete.
-    BigInteger base = number(input, HEADER_BYTES, baseBytes).mod(modulus);
-    byte[] exponent = bytes(input, HEADER_BYTES + baseBytes, exponentBytes);
+    BigInteger base = input.number(HEADER_BYTES, baseBytes).mod(modulus);
+    byte[] exponent = input.bytes(HEADER_BYTES + baseBytes, exponentBytes);
     return BigIntegers.asUnsignedByteArray(
         (int) modulusBytes, powerInSteps(base, exponent, modulus, checkDeadline));
   }
@@ -103,17 +103,8 @@ record ModExp(Fork fork) implements Precompile {
   }
 
   /** Returns one of the three lengths, capped so that their sum cannot overflow. */
-  private static long length(byte[] input, int index) {
-    return Math.min(saturated(number(input, 32L * index, 32)), Long.MAX_VALUE / 4);
-  }
-
-  private static BigInteger number(byte[] input, long offset, long length) {
-    return new BigInteger(1, bytes(input, offset, length));
-  }
-
-  private static byte[] bytes(byte[] input, long offset, long length) {
-    int from = (int) Math.min(offset, input.length);
-    return Arrays.copyOfRange(input, from, Math.toIntExact(from + length));
+  private static long length(Input input, int index) {
+    return Math.min(saturated(input.number(32L * index, 32)), Long.MAX_VALUE / 4);
   }
 
   private static BigInteger square(long number) {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** A contract that is built into the machine. Thread-safe; never changes or keeps its input. */
 public interface Precompile {
   /** Returns the gas that a call costs, at most {@link Long#MAX_VALUE}, in constant time. */
-  long gas(byte[] input);
+  long gas(Input input);
 
   /**
    * Runs a call whose {@link #gas} has been paid: time and memory are bounded only by that.
@@ -16,5 +16,15 @@ public interface Precompile {
    * @throws UnsupportedOperationException if this contract needs BLS12-381, and {@link
    *     Bls12381#isAvailable} is false
    */
-  byte @Nullable [] run(byte[] input, Runnable checkDeadline);
+  byte @Nullable [] run(Input input, Runnable checkDeadline);
+
+  /** Prices a whole array. */
+  default long gas(byte[] input) {
+    return gas(new Input(input, 0, input.length));
+  }
+
+  /** Runs on a whole array. */
+  default byte @Nullable [] run(byte[] input, Runnable checkDeadline) {
+    return run(new Input(input, 0, input.length), checkDeadline);
+  }
 }

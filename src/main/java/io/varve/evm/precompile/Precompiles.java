@@ -22,6 +22,12 @@ import java.util.stream.Stream;
 
 /** The precompiled contracts of each fork. A curve is loaded by its first call. Thread-safe. */
 public final class Precompiles {
+  /**
+   * A fixed price does not pay for copying a long input. No such contract accepts more than 512
+   * bytes, and one more shows that there is a surplus.
+   */
+  private static final int FIXED_PRICE_BYTES = 513;
+
   private static final Map<Fork, Map<Address, Precompile>> BY_FORK =
       Stream.of(Fork.values())
           .collect(toMap(fork -> fork, fork -> Map.copyOf(new Precompiles(fork).contracts)));
@@ -29,29 +35,29 @@ public final class Precompiles {
   private final Map<Address, Precompile> contracts = new HashMap<>();
 
   private Precompiles(Fork fork) {
-    add(0x01, _ -> 3_000, (input, _) -> recoverAddress(Arrays.copyOf(input, 128)));
+    add(0x01, 3_000, (input, _) -> recoverAddress(Arrays.copyOf(input, 128)));
     add(0x02, bytes -> 60 + 12 * words(bytes), (input, _) -> Digests.sha256(input));
     add(
         0x03,
         bytes -> 600 + 120 * words(bytes),
         (input, _) -> Word.of(Digests.ripemd160(input)).toBytes());
-    add(0x04, bytes -> 15 + 3 * words(bytes), (input, _) -> input.clone());
+    add(0x04, bytes -> 15 + 3 * words(bytes), (input, _) -> input);
     contracts.put(Address.of(0x05), new ModExp(fork));
-    add(0x06, _ -> 150, (input, _) -> Bn254.add(input));
-    add(0x07, _ -> 6_000, (input, _) -> Bn254.multiply(input));
+    add(0x06, 150, (input, _) -> Bn254.add(input));
+    add(0x07, 6_000, (input, _) -> Bn254.multiply(input));
     add(
         0x08,
         bytes -> 45_000 + 34_000 * (bytes / Bn254.PAIR_BYTES),
         (input, deadline) -> word(Bn254.pairsToOne(input, deadline)));
     contracts.put(Address.of(0x09), new Blake2Compression());
     if (fork.isAtLeast(Fork.CANCUN)) {
-      add(0x0a, _ -> 50_000, (input, _) -> Kzg.verifyEvaluation(input));
+      add(0x0a, 50_000, (input, _) -> Kzg.verifyEvaluation(input));
     }
     if (fork.isAtLeast(Fork.PRAGUE)) {
       addBls12381();
     }
     if (fork.isAtLeast(Fork.OSAKA)) {
-      add(0x100, _ -> 6_900, (input, _) -> P256.verify(input) ? word(true) : new byte[0]);
+      add(0x100, 6_900, (input, _) -> P256.verify(input) ? word(true) : new byte[0]);
     }
   }
 
@@ -61,20 +67,24 @@ public final class Precompiles {
   }
 
   private void addBls12381() {
-    add(0x0b, _ -> 375, (input, _) -> Bls12381.g1().add(input));
+    add(0x0b, 375, (input, _) -> Bls12381.g1().add(input));
     add(0x0c, BlsSumPrices::g1, (input, deadline) -> Bls12381.g1().sumOfProducts(input, deadline));
-    add(0x0d, _ -> 600, (input, _) -> Bls12381.g2().add(input));
+    add(0x0d, 600, (input, _) -> Bls12381.g2().add(input));
     add(0x0e, BlsSumPrices::g2, (input, deadline) -> Bls12381.g2().sumOfProducts(input, deadline));
     add(
         0x0f,
         bytes -> 37_700 + 32_600 * (bytes / Bls12381.PAIR_BYTES),
         (input, deadline) -> word(Bls12381.pairsToOne(input, deadline)));
-    add(0x10, _ -> 5_500, (input, _) -> Bls12381.g1().map(input));
-    add(0x11, _ -> 23_800, (input, _) -> Bls12381.g2().map(input));
+    add(0x10, 5_500, (input, _) -> Bls12381.g1().map(input));
+    add(0x11, 23_800, (input, _) -> Bls12381.g2().map(input));
   }
 
   private void add(int address, Price price, Operation operation) {
-    contracts.put(Address.of(address), new PricedOperation(price, operation));
+    contracts.put(Address.of(address), new PricedOperation(price, Integer.MAX_VALUE, operation));
+  }
+
+  private void add(int address, long gas, Operation operation) {
+    contracts.put(Address.of(address), new PricedOperation(_ -> gas, FIXED_PRICE_BYTES, operation));
   }
 
   /** Reads hash, v, r and s. An invalid signature is no failure: its output is empty. */

@@ -4,7 +4,7 @@ import io.varve.evm.crypto.MalformedInputException;
 import org.jspecify.annotations.Nullable;
 
 /** A precompile whose gas depends only on the length of its input. */
-record PricedOperation(Price price, Operation operation) implements Precompile {
+record PricedOperation(Price price, int maxCopiedBytes, Operation operation) implements Precompile {
   interface Price {
     long gas(long inputBytes);
   }
@@ -14,14 +14,15 @@ record PricedOperation(Price price, Operation operation) implements Precompile {
   }
 
   @Override
-  public long gas(byte[] input) {
-    return price.gas(input.length);
+  public long gas(Input input) {
+    return price.gas(input.length());
   }
 
   @Override
-  public byte @Nullable [] run(byte[] input, Runnable checkDeadline) {
+  public byte @Nullable [] run(Input input, Runnable checkDeadline) {
     try {
-      return operation.apply(input, checkDeadline);
+      return operation.apply(
+          input.bytes(0, Math.min(input.length(), maxCopiedBytes)), checkDeadline);
     } catch (MalformedInputException _) {
       return null;
     }
