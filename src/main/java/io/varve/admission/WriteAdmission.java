@@ -1,7 +1,9 @@
 package io.varve.admission;
 
 import io.varve.log.WriteSet;
+import io.varve.model.AccessErrors;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which writes are admitted. Every commit asks it first; the watch over the disk and the
@@ -23,6 +26,9 @@ public final class WriteAdmission {
   private static final long LONGEST_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private volatile Term term = new Term(Ruling.OPEN, Long.MAX_VALUE);
+
+  /** The prefix of the reserved keys, or null. It outlasts the reopening of the store. */
+  private volatile @Nullable Key reserved;
 
   /** The kinds of writes that are admitted. */
   public enum Admitted {
@@ -109,6 +115,22 @@ public final class WriteAdmission {
 
   public Ruling ruling() {
     return term.ruling;
+  }
+
+  /**
+   * Reserves the keys that begin with {@code prefix} for a chain. Call it once, before any writer
+   * starts.
+   */
+  public void reserve(Key prefix) {
+    reserved = prefix;
+  }
+
+  /** Throws {@code RANGE_IS_RESERVED} if {@code writes} touch a reserved key. */
+  public void requireUnreserved(WriteSet writes) {
+    Key prefix = reserved;
+    if (prefix != null && writes.touches(prefix)) {
+      throw AccessErrors.reserved(prefix);
+    }
   }
 
   /** Admits writes, perhaps after a delay, or throws {@code DISK_FULL} or {@code WRITE_STALL}. */

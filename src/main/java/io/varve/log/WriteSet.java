@@ -31,6 +31,12 @@ public record WriteSet(List<KeyRange> deletedRanges, List<Write> writes, Set<Key
     return writes.isEmpty() && deletedRanges.isEmpty();
   }
 
+  /** Whether it writes or deletes a key that begins with {@code prefix}. */
+  public boolean touches(Key prefix) {
+    return writes.stream().anyMatch(write -> write.key().startsWith(prefix))
+        || deletedRanges.stream().anyMatch(KeyRange.prefix(prefix)::overlaps);
+  }
+
   public long bytes() {
     long bytes = 0;
     for (int i = 0; i < writes.size(); i++) {

@@ -25,6 +25,14 @@ public final class AccessErrors {
     return forbidden(verb, "You may not " + verb + " here.");
   }
 
+  /** A write touches the keys that begin with {@code prefix}, which only a chain may write. */
+  public static StoreException reserved(Key prefix) {
+    return StoreErrors.of(
+        ErrorCode.RANGE_IS_RESERVED,
+        "Keys that begin with %s belong to a chain. Send a transaction to the chain, or set varve.evm.direct-writes."
+            .formatted(prefix));
+  }
+
   /** A page of another site sent the request through a browser, or it used another host name. */
   public static StoreException foreignOrigin(String why) {
     return StoreErrors.of(ErrorCode.FORBIDDEN, why);

@@ -78,6 +78,7 @@ public final class Follower implements AutoCloseable {
   private static final Set<String> BLOCKING =
       Set.of(
           ErrorCode.RANGE_IS_MIRRORED.name(),
+          ErrorCode.RANGE_IS_RESERVED.name(),
           ErrorCode.REVISION_PRUNED.name(),
           ErrorCode.KEY_TOO_LARGE.name(),
           ErrorCode.VALUE_TOO_LARGE.name(),

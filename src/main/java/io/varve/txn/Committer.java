@@ -6,6 +6,7 @@ import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.log.WriteSet;
 import io.varve.model.Durability;
+import io.varve.model.KeyRange;
 import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -15,6 +16,7 @@ import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.overlay.PreparedWrites;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -109,6 +111,7 @@ final class Committer implements AutoCloseable {
       TransactionOptions options,
       List<OutcomeRecord> outcomes,
       PhaseTimes phases) {
+    admission.requireUnreserved(changes);
     awaitRoom(changes);
     Attempt attempt = new Attempt(buffer, changes, snapshot, phases, enterIfLarge(changes));
     phases.end(CommitPhase.ADMIT);
@@ -260,6 +263,34 @@ final class Committer implements AutoCloseable {
     return begin(null, label, writes, outcomes, owner, isCurrent);
   }
 
+  /**
+   * Orders the writes of a {@link RangeUpdate}, the only ones that may touch reserved keys. The
+   * supplier returned waits until they are visible. Throws TRANSACTION_CONFLICT if {@code range}
+   * has changed since {@code snapshot}.
+   */
+  Supplier<Revision> beginUpdate(KeyRange range, long snapshot, WriteSet writes, String label) {
+    awaitRoom(writes);
+    TransactionBuffer reads = new TransactionBuffer(settings.limits(), true);
+    reads.read(range);
+    PreparedWrites prepared = commits.prepare(writes, List.of());
+    Attempt attempt = new Attempt(reads, writes, snapshot, PhaseTimes.NONE, enterIfLarge(writes));
+    CommitTicket ticket = null;
+    try {
+      attempt.check();
+      if (attempt.conflicts.isEmpty()) {
+        ticket = order(null, label, prepared, attempt);
+      }
+    } finally {
+      attempt.leaveUnlessOrdered(ticket);
+    }
+    if (ticket == null) {
+      throw TransactionErrors.conflict(
+          attempt.conflicts.getFirst().describe(), Map.of("conflicts", attempt.conflicts));
+    }
+    CommitTicket ordered = ticket;
+    return () -> finish(ordered);
+  }
+
   private Supplier<Revision> begin(
       @Nullable String id,
       @Nullable String label,
@@ -267,6 +298,7 @@ final class Committer implements AutoCloseable {
       List<OutcomeRecord> outcomes,
       @Nullable String owner,
       BooleanSupplier isCurrent) {
+    admission.requireUnreserved(writes);
     awaitRoom(writes);
     PreparedWrites prepared = commits.prepare(writes, outcomes);
     Attempt attempt = new Attempt(null, writes, 0, PhaseTimes.NONE, enterIfLarge(writes));

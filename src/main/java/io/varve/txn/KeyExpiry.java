@@ -31,7 +31,11 @@ public final class KeyExpiry {
 
   /** A smaller commit may succeed, and one key that cannot be deleted must not keep the others. */
   private static final Set<ErrorCode> OF_SOME_KEYS =
-      Set.of(ErrorCode.TRANSACTION_TOO_LARGE, ErrorCode.RANGE_IS_MIRRORED, ErrorCode.KEY_TOO_LARGE);
+      Set.of(
+          ErrorCode.TRANSACTION_TOO_LARGE,
+          ErrorCode.RANGE_IS_MIRRORED,
+          ErrorCode.RANGE_IS_RESERVED,
+          ErrorCode.KEY_TOO_LARGE);
 
   /** Versions of this run whose keys cannot be deleted. */
   private final Set<Expiry> stuck = new HashSet<>();

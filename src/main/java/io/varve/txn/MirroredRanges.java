@@ -3,7 +3,6 @@ package io.varve.txn;
 import io.varve.log.WriteSet;
 import io.varve.model.KeptOutcome;
 import io.varve.model.Key;
-import io.varve.model.KeyRange;
 import io.varve.model.MirroredRange;
 import io.varve.model.OutcomeId;
 import io.varve.model.OutcomeRecord;
@@ -92,15 +91,9 @@ final class MirroredRanges {
    */
   void requireFree(WriteSet changes, @Nullable String owner) {
     for (MirroredRange range : all) {
-      if (!range.follower().equals(owner) && isTouched(range, changes)) {
+      if (!range.follower().equals(owner) && changes.touches(range.prefix())) {
         throw SyncErrors.mirrored(range);
       }
     }
-  }
-
-  private static boolean isTouched(MirroredRange range, WriteSet changes) {
-    KeyRange keys = KeyRange.prefix(range.prefix());
-    return changes.writes().stream().anyMatch(write -> write.key().startsWith(range.prefix()))
-        || changes.deletedRanges().stream().anyMatch(keys::overlaps);
   }
 }

@@ -191,7 +191,7 @@ public final class MvccTransactionManager implements AutoCloseable {
     }
   }
 
-  private void awaitVisible(Revision revision) {
+  void awaitVisible(Revision revision) {
     if (!Committer.interruptibly(() -> store.awaitVisible(revision, settings.commitTimeout()))) {
       throw StoreErrors.unavailable(
           "The data that was read is not confirmed yet. Try again later.");
@@ -318,6 +318,11 @@ public final class MvccTransactionManager implements AutoCloseable {
   /** The number of commits that are ordered but not yet logged. */
   public int queuedCommits() {
     return store.commits().pending();
+  }
+
+  /** Begins an update of {@code range} on all ordered commits, visible or not. */
+  public RangeUpdate beginUpdate(KeyRange range) {
+    return new RangeUpdate(this, committer, store.snapshotOfOrdered(), range);
   }
 
   /** The ranges that are mirrored from another store. */

@@ -114,6 +114,7 @@ final class ErrorExamples implements ProblemCatalog {
       case DATA_DIRECTORY_NOT_WRITABLE -> StoreErrors.notWritable(DIRECTORY, null);
       case UNAUTHENTICATED -> AccessErrors.unauthenticated();
       case FORBIDDEN -> AccessErrors.forbidden("write", KeyRange.single(KEY));
+      case RANGE_IS_RESERVED -> AccessErrors.reserved(Key.of("evm/main/"));
       case RANGE_IS_MIRRORED -> SyncErrors.mirrored(RANGE);
       case RANGE_NOT_WHOLE -> SyncErrors.notWhole(RANGE);
       case NOT_FOUND -> StoreErrors.of(code, "There is nothing at this path.");

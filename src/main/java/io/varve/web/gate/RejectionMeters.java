@@ -27,7 +27,9 @@ final class RejectionMeters {
 
   /** Whether the same request may succeed at another time or for another caller. */
   private static boolean isRejection(ErrorCode code) {
-    if (code == ErrorCode.RANGE_IS_MIRRORED || code == ErrorCode.STORE_LOCKED) {
+    if (code == ErrorCode.RANGE_IS_MIRRORED
+        || code == ErrorCode.RANGE_IS_RESERVED
+        || code == ErrorCode.STORE_LOCKED) {
       return false; // refused for all callers; never sent to a client
     }
     return switch (HttpStatuses.of(code)) {

@@ -20,7 +20,7 @@ public final class HttpStatuses {
           NOT_A_NUMBER ->
           HttpStatus.BAD_REQUEST;
       case UNAUTHENTICATED -> HttpStatus.UNAUTHORIZED;
-      case FORBIDDEN, RANGE_IS_MIRRORED -> HttpStatus.FORBIDDEN;
+      case FORBIDDEN, RANGE_IS_MIRRORED, RANGE_IS_RESERVED -> HttpStatus.FORBIDDEN;
       case NOT_FOUND, KEY_NOT_FOUND, TRANSACTION_NOT_FOUND, HOLD_NOT_FOUND, CHECKPOINT_NOT_FOUND ->
           HttpStatus.NOT_FOUND;
       case METHOD_NOT_ALLOWED -> HttpStatus.METHOD_NOT_ALLOWED;

@@ -30,6 +30,7 @@ import java.lang.annotation.Target;
   ErrorCode.WRITE_STALL,
   ErrorCode.DISK_FULL,
   ErrorCode.RANGE_IS_MIRRORED,
+  ErrorCode.RANGE_IS_RESERVED,
   ErrorCode.REQUEST_TOO_LARGE,
   ErrorCode.IDEMPOTENCY_IN_PROGRESS,
   ErrorCode.IDEMPOTENCY_KEY_REUSED
