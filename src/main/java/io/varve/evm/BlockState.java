@@ -1,0 +1,165 @@
+package io.varve.evm;
+
+import static io.varve.evm.ChainException.Kind.UNSUPPORTED;
+
+import io.varve.evm.machine.BlockContext;
+import io.varve.evm.machine.Execution;
+import io.varve.evm.machine.Machine;
+import io.varve.evm.machine.State;
+import io.varve.evm.machine.Tracer;
+import io.varve.evm.model.Account;
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.Transaction;
+import io.varve.evm.model.Word;
+import io.varve.evm.trie.AccountProof;
+import io.varve.evm.trie.StateTrie;
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import java.math.BigInteger;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The accounts after a block, and simulated calls on them. All calls share one deadline, after
+ * which they throw LIMIT. Valid only within {@link ChainView#state}.
+ */
+public final class BlockState {
+  /** An estimate is above the least sufficient gas by at most one part in so many. */
+  private static final int PRECISION = 64;
+
+  /** The gas that must be left for an SSTORE, but is not used (EIP-2200). */
+  private static final long STIPEND_GAS = 2300;
+
+  private final ChainView chain;
+  private final State state;
+  private final BlockContext context;
+  private final Runnable checkDeadline;
+
+  /**
+   * A gas limit with which a transaction succeeds.
+   *
+   * @param execution its result with the most gas; if that is no success, {@code gas} is that limit
+   */
+  public record Estimate(long gas, Execution execution) {}
+
+  BlockState(ChainView chain, State state, BlockContext context, Runnable checkDeadline) {
+    this.chain = chain;
+    this.state = state;
+    this.context = context;
+    this.checkDeadline = checkDeadline;
+  }
+
+  public BlockContext context() {
+    return context;
+  }
+
+  /** Returns an account; {@link Account#EMPTY} if it does not exist. */
+  public Account account(Address address) {
+    return Objects.requireNonNullElse(state.account(address), Account.EMPTY);
+  }
+
+  public Word slot(Address address, Word slot) {
+    return state.slot(address, slot);
+  }
+
+  public Data code(Address address) {
+    return Data.wrap(state.code(account(address).codeHash()).bytes());
+  }
+
+  /**
+   * Returns up to {@code limit} stored slots with their values, in order, beginning at {@code
+   * from}.
+   */
+  public SequencedMap<Word, Word> storage(Address address, Word from, int limit) {
+    Key storage = chain.rows().keys().storage(address);
+    KeyRange range =
+        new KeyRange(ChainKeys.numbered(storage, from), KeyRange.prefix(storage).end());
+    SequencedMap<Word, Word> slots = new LinkedHashMap<>();
+    for (Entry entry : chain.rows().first(range, limit)) {
+      slots.put(ChainKeys.numberAfter(storage, entry.key()), Word.of(entry.value().array()));
+    }
+    return slots;
+  }
+
+  /**
+   * Returns the proof of an account and of slots (EIP-1186). Throws UNSUPPORTED without state
+   * roots.
+   */
+  public AccountProof proof(Address address, List<Word> slots) {
+    if (!chain.settings().stateRoot()) {
+      throw UNSUPPORTED.because("Proofs need a chain that began with varve.evm.state-root=true.");
+    }
+    Rows rows = chain.rows();
+    return StateTrie.prove(path -> rows.get(rows.keys().trieNode(path)), address, slots);
+  }
+
+  /** Returns this state with overrides, which {@link #storage} and {@link #proof} do not show. */
+  public BlockState with(Map<Address, StateOverride> overrides) {
+    StateOverlay pretended = new StateOverlay(state);
+    overrides.forEach((address, override) -> override.applyTo(pretended, address));
+    return new BlockState(chain, pretended, context, checkDeadline);
+  }
+
+  /**
+   * Simulates a transaction. A gas limit of 0 means all that the gas cap and the sender's balance
+   * allow.
+   */
+  public Execution call(Transaction transaction, Address from, @Nullable Tracer tracer) {
+    checkDeadline.run();
+    return Machine.execute(
+        state,
+        context,
+        transaction.withGasLimit(allowance(transaction, from)),
+        from,
+        new Machine.Options(true, tracer, checkDeadline));
+  }
+
+  private long allowance(Transaction transaction, Address from) {
+    long cap = chain.settings().calls().gasCap();
+    if (transaction.gasLimit() != 0) {
+      return Long.compareUnsigned(transaction.gasLimit(), cap) < 0 ? transaction.gasLimit() : cap;
+    }
+    if (transaction.maxFeePerGas().signum() == 0) {
+      return cap;
+    }
+    BigInteger affordable =
+        account(from).balance().subtract(transaction.maxCost()).divide(transaction.maxFeePerGas());
+    // With the whole cap, the machine tells a sender who cannot pay at all that funds are missing.
+    return affordable.signum() > 0 ? affordable.min(BigInteger.valueOf(cap)).longValue() : cap;
+  }
+
+  /** Searches for the least gas with which a transaction succeeds, to within 1.6 %. */
+  public Estimate estimateGas(Transaction transaction, Address from) {
+    long enough = Math.min(allowance(transaction, from), context.maxTransactionGas());
+    Execution execution = call(transaction.withGasLimit(enough), from, null);
+    if (!(execution instanceof Execution.Done done && done.succeeded())) {
+      return new Estimate(enough, execution);
+    }
+    LongPredicate suffices =
+        gas ->
+            call(transaction.withGasLimit(gas), from, null) instanceof Execution.Done tried
+                && tried.succeeded();
+    long tooLittle = Math.min(enough, done.gasUsed() + done.gasRefunded());
+    if (suffices.test(tooLittle)) {
+      return new Estimate(tooLittle, done);
+    }
+    // A call keeps back a 64th of the gas (EIP-150), so this guess is enough in most cases.
+    long guess = Math.min(enough, (tooLittle + STIPEND_GAS) * 64 / 63);
+    while (enough - tooLittle > enough / PRECISION) {
+      if (suffices.test(guess)) {
+        enough = guess;
+      } else {
+        tooLittle = guess;
+      }
+      guess = Math.min(2 * tooLittle, (tooLittle + enough) / 2);
+    }
+    return new Estimate(enough, done);
+  }
+}

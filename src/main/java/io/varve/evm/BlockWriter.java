@@ -1,0 +1,144 @@
+package io.varve.evm;
+
+import io.varve.evm.machine.BlockContext;
+import io.varve.evm.machine.Execution;
+import io.varve.evm.model.BlockHeader;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.Log;
+import io.varve.evm.model.Rlp;
+import io.varve.evm.model.SignedTransaction;
+import io.varve.evm.model.StateChanges;
+import io.varve.evm.model.Word;
+import io.varve.evm.trie.Nodes;
+import io.varve.evm.trie.StateTrie;
+import io.varve.evm.trie.Trie;
+import io.varve.model.Invariant;
+import io.varve.model.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Turns executed transactions into the rows of one block. Not thread-safe. */
+final class BlockWriter {
+  private final ChainView chain;
+  private final BlockContext context;
+  private final Writes writes;
+  private final ChainKeys keys;
+  private final List<SignedTransaction> transactions = new ArrayList<>();
+  private final List<byte[]> receipts = new ArrayList<>();
+  private final byte[] bloom = Log.bloom(List.of()).array();
+  private long gasUsed;
+  private long blobGasUsed;
+  private int logs;
+  private int failed;
+
+  BlockWriter(ChainView chain, BlockContext context, Writes writes) {
+    this.chain = chain;
+    this.context = context;
+    this.writes = writes;
+    this.keys = chain.rows().keys();
+  }
+
+  /** Adds the next transaction. */
+  void add(SignedTransaction signed, Execution.Done done) {
+    gasUsed += done.gasUsed();
+    blobGasUsed += signed.transaction().blobGas();
+    Receipt receipt =
+        new Receipt(
+            signed,
+            context.number(),
+            transactions.size(),
+            done.succeeded(),
+            done.gasUsed(),
+            gasUsed,
+            logs,
+            done.logs());
+    logs += done.logs().size();
+    failed += done.succeeded() ? 0 : 1;
+    Data ownBloom = Log.bloom(done.logs());
+    for (int i = 0; i < bloom.length; i++) {
+      bloom[i] |= ownBloom.array()[i];
+    }
+    transactions.add(signed);
+    receipts.add(receipt.consensusEncoding(ownBloom));
+    Key key = keys.receipt(receipt.position());
+    writes.set(key, receipt.encoded());
+    writes.set(keys.location(signed.hash()), keys.relative(key));
+    new LogIndex(keys).write(receipt, writes);
+  }
+
+  int transactions() {
+    return transactions.size();
+  }
+
+  int failed() {
+    return failed;
+  }
+
+  /**
+   * Writes the state and the block, and makes it the head, with this {@link Head#offsetSeconds}.
+   */
+  BlockHeader seal(FlatLayout layout, StateChanges changes, long offsetSeconds) {
+    Invariant.check(gasUsed <= context.gasLimit(), "a block keeps to its gas limit");
+    Map<Word, Data> newCodes = new HashMap<>(changes.codes());
+    newCodes.keySet().removeIf(hash -> chain.rows().get(keys.code(hash)) != null);
+    layout.write(chain.accounts(), new StateChanges(changes.accounts(), newCodes), writes);
+    BlockHeader header =
+        header(
+            chain.settings().stateRoot() ? StateTrie.update(new TrieNodes(), changes) : Word.ZERO);
+    byte[] encoded = header.encoded();
+    Head head = new Head(header.number(), Word.keccak(encoded), header.timestamp(), offsetSeconds);
+    long baseRevision = chain.rows().view().readRevision().value();
+    writes.set(
+        keys.block(head.number()),
+        Block.encode(header.fork(), encoded, baseRevision, transactions));
+    writes.set(keys.blockNumber(head.hash()), Rlp.number(head.number()));
+    writes.set(keys.head(), head.encoded(chain.settings()));
+    return header;
+  }
+
+  private BlockHeader header(Word stateRoot) {
+    return new BlockHeader(
+        context.fork(),
+        context.number(),
+        chain.tip().hash(),
+        context.timestamp(),
+        context.coinbase(),
+        context.gasLimit(),
+        gasUsed,
+        context.baseFee(),
+        context.prevRandao(),
+        blobGasUsed,
+        context.excessBlobGas(),
+        stateRoot,
+        Trie.orderedRoot(transactions.stream().map(signed -> signed.encoded().array()).toList()),
+        Trie.orderedRoot(receipts),
+        Data.wrap(bloom));
+  }
+
+  private final class TrieNodes implements Nodes {
+    @Override
+    public byte @Nullable [] get(byte[] path) {
+      return chain.rows().get(keys.trieNode(path));
+    }
+
+    @Override
+    public void put(byte[] path, byte[] node) {
+      writes.set(keys.trieNode(path), node);
+    }
+
+    @Override
+    public void delete(byte[] path) {
+      writes.set(keys.trieNode(path), null);
+    }
+
+    @Override
+    public void deletePrefix(byte[] path) {
+      if (chain.rows().hasKeys(keys.trieNode(path))) {
+        writes.deleteAll(keys.trieNode(path));
+      }
+    }
+  }
+}

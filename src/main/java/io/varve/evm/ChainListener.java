@@ -1,0 +1,20 @@
+package io.varve.evm;
+
+import io.varve.evm.model.BlockHeader;
+
+/** Receives the events of a chain. Its methods must be fast and thread-safe, and must not throw. */
+public interface ChainListener {
+  ChainListener NONE = new ChainListener() {};
+
+  /**
+   * Reports a block whose commit was ordered.
+   *
+   * @param failed the transactions that reverted or halted
+   * @param reexecuted the transactions that ran again, since an earlier one changed what they read
+   */
+  default void blockCommitted(
+      BlockHeader header, int transactions, int failed, int reexecuted, long executionNanos) {}
+
+  /** Reports a transaction that was not accepted. */
+  default void refused() {}
+}

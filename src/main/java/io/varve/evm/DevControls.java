@@ -1,0 +1,144 @@
+package io.varve.evm;
+
+import static io.varve.evm.ChainException.Kind.LIMIT;
+import static io.varve.evm.ChainException.Kind.REFUSED;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.evm.model.Word;
+import io.varve.model.Change;
+import io.varve.model.ChangePage;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the time of a dev chain, and takes back its blocks. Each change is durable on return.
+ * Thread-safe.
+ */
+public final class DevControls {
+  /** The last second of the year 9999. */
+  private static final long MAX_TIMESTAMP = 253_402_300_799L;
+
+  private static final int MAX_SNAPSHOTS = 10_000;
+  private static final long MAX_REVERT_BYTES = 30 << 20;
+
+  /** What a key counts toward {@link #MAX_REVERT_BYTES}, beside its bytes. */
+  private static final int KEY_OVERHEAD_BYTES = 64;
+
+  private static final ScanOptions PAGE = new ScanOptions(1000, 1 << 20, false, true);
+
+  private final Sequencer sequencer;
+
+  @GuardedBy("this")
+  private final NavigableMap<Long, Mark> snapshots = new TreeMap<>();
+
+  @GuardedBy("this")
+  private long lastId;
+
+  private record Mark(Revision revision, Word head) {}
+
+  /** Ids begin at the time of the start, so that an id from before a restart is unknown. */
+  DevControls(Sequencer sequencer, long startMs) {
+    this.sequencer = sequencer;
+    this.lastId = startMs * 1000;
+  }
+
+  /**
+   * Makes a block, even an empty one, at {@code timestamp} in seconds or else now. Throws REFUSED
+   * for a time before the head.
+   */
+  public void mine(@Nullable Long timestamp) {
+    sequencer
+        .write(
+            turn -> {
+              ChainView chain = turn.chain();
+              if (timestamp != null) {
+                requireBetween("timestamp", timestamp, chain.tip().timestamp(), MAX_TIMESTAMP);
+                turn.setTime(timestamp, timestamp - chain.clockSeconds());
+              }
+              return turn.mineWaiting(chain.settings().blocks().maxTransactions(), true);
+            })
+        .await();
+  }
+
+  /**
+   * Moves the time of later blocks, and returns how many seconds it is ahead of the clock. Throws
+   * REFUSED.
+   */
+  public long increaseTime(long seconds) {
+    return sequencer
+        .write(
+            turn -> {
+              long now = turn.chain().now();
+              requireBetween("number of seconds", seconds, 0, MAX_TIMESTAMP - now);
+              long offsetSeconds = turn.chain().tip().offsetSeconds() + seconds;
+              turn.setTime(now + seconds, offsetSeconds);
+              return offsetSeconds;
+            })
+        .await();
+  }
+
+  private static void requireBetween(String name, long value, long least, long most) {
+    if (value < least || value > most) {
+      throw REFUSED.because("The %s must be between %d and %d, not %d.", name, least, most, value);
+    }
+  }
+
+  /** Returns an id for {@link #revert}. The newest 10,000 ids are known, until a restart. */
+  public synchronized long snapshot() {
+    Mark mark =
+        sequencer
+            .write(turn -> new Mark(turn.update().view().readRevision(), turn.chain().tip().hash()))
+            .await();
+    snapshots.put(++lastId, mark);
+    if (snapshots.size() > MAX_SNAPSHOTS) {
+      snapshots.pollFirstEntry();
+    }
+    return lastId;
+  }
+
+  /**
+   * Gives all keys of the chain the values of a snapshot, in one new commit. Forgets this snapshot
+   * and the later ones. Returns false if the id is unknown. Throws MISSING_STATE, and LIMIT if too
+   * much has changed.
+   */
+  public synchronized boolean revert(long id) {
+    Mark mark = snapshots.get(id);
+    if (mark == null) {
+      return false;
+    }
+    sequencer
+        .write(
+            turn ->
+                turn.chain()
+                    .at(mark.revision().value(), mark.head(), past -> restore(past.rows(), turn)))
+        .await();
+    snapshots.tailMap(id).clear();
+    return true;
+  }
+
+  /** Writes the past value of each key that has changed since, and returns their bytes. */
+  private static long restore(Rows past, Turn turn) {
+    long bytes = 0;
+    for (KeyRange rest = past.keys().all(); rest != null; ) {
+      ChangePage page = turn.update().changes(rest, past.view().readRevision(), PAGE);
+      for (Change change : page.changes()) {
+        byte[] value = past.get(change.key());
+        if (value != null || change.value() != null) {
+          turn.writes().set(change.key(), value);
+          bytes += KEY_OVERHEAD_BYTES + change.key().length() + (value == null ? 0 : value.length);
+        }
+        if (bytes > MAX_REVERT_BYTES) {
+          throw LIMIT.because(
+              "More than %d bytes have changed since the snapshot, too many for one commit.",
+              MAX_REVERT_BYTES);
+        }
+      }
+      rest = page.rest();
+    }
+    return bytes;
+  }
+}

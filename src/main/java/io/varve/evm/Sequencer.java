@@ -1,0 +1,127 @@
+package io.varve.evm;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.log.WriteSet;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
+import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.RangeUpdate;
+import io.varve.txn.ReadPoint;
+import java.time.InstantSource;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the writers of a chain one turn after the other, each with one commit. Thread-safe. */
+final class Sequencer implements AutoCloseable {
+  /*
+   * A turn reads the store with all ordered commits, and orders its own before it unlocks. The wait
+   * for the sync comes after that, so many blocks share one sync. Nothing that a turn has seen, not
+   * even a refusal, reaches a client before that wait has ended.
+   *
+   * The lock only saves work. The store refuses the commit if any key of the chain has changed, and
+   * no turn trusts what an earlier one left in the heap. So a failed commit, a reopened store, a
+   * restore and a new leader need no code here.
+   */
+
+  /** The label of the commits of a chain. */
+  static final String LABEL = "varve.evm";
+
+  private static final int MAX_ATTEMPTS = 4;
+
+  private final ChainSettings settings;
+  private final Supplier<MvccTransactionManager> store;
+  private final InstantSource clock;
+  private final ChainListener listener;
+  private final FlatLayout layout;
+  private final ParallelExecutor executor;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final Mempool mempool;
+
+  /** The result of a turn whose commit is ordered, but perhaps not durable yet. */
+  record Ordered<T>(T result, Runnable durable) {
+    T await() {
+      durable.run();
+      return result;
+    }
+  }
+
+  Sequencer(
+      ChainSettings settings,
+      Supplier<MvccTransactionManager> store,
+      InstantSource clock,
+      ChainListener listener) {
+    this.settings = settings;
+    this.store = store;
+    this.clock = clock;
+    this.listener = listener;
+    this.layout = new FlatLayout(settings.prefix());
+    this.executor = new ParallelExecutor(settings.blocks().threads());
+    this.mempool = new Mempool(layout.keys(), settings.mempool());
+  }
+
+  /** Runs {@code work} on the newest visible state, in which the chain may not exist yet. */
+  <T extends @Nullable Object> T read(Function<ChainView, T> work) {
+    MvccTransactionManager transactions = store.get();
+    return transactions.read(
+        ReadPoint.LATEST,
+        view -> work.apply(new ChainView(settings, layout, clock, transactions, view)));
+  }
+
+  /**
+   * Runs {@code work} in a turn, again after a conflict. Writes the first block before, if it is
+   * missing.
+   */
+  <T> Ordered<T> write(Function<Turn, T> work) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        Supplier<Ordered<T>> outcome;
+        lock.lock();
+        try {
+          outcome = attempt(work);
+        } finally {
+          lock.unlock();
+        }
+        return outcome.get();
+      } catch (StoreException e) {
+        if (e.code() != ErrorCode.TRANSACTION_CONFLICT || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Takes a turn, and returns what is left to do without the lock. */
+  @GuardedBy("lock")
+  private <T> Supplier<Ordered<T>> attempt(Function<Turn, T> work) {
+    MvccTransactionManager transactions = store.get();
+    try (RangeUpdate update = transactions.beginUpdate(layout.keys().all())) {
+      ChainView chain = new ChainView(settings, layout, clock, transactions, update.view());
+      Turn turn = new Turn(update, chain, mempool, layout, executor, clock.millis());
+      if (!chain.exists()) {
+        turn.writeGenesis();
+        turn.commit(listener).run();
+        return attempt(work);
+      }
+      mempool.refresh(chain.rows());
+      try {
+        Ordered<T> ordered = new Ordered<>(work.apply(turn), turn.commit(listener));
+        return () -> ordered;
+      } catch (ChainException refusal) {
+        Runnable visible = update.commit(WriteSet.NONE, LABEL);
+        return () -> {
+          visible.run();
+          throw refusal;
+        };
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    executor.close();
+  }
+}

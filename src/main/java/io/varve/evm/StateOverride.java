@@ -1,0 +1,39 @@
+package io.varve.evm;
+
+import io.varve.evm.machine.Code;
+import io.varve.evm.model.Account;
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.StateChanges.AccountChange;
+import io.varve.evm.model.Word;
+import java.math.BigInteger;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a simulated call pretends about an account. A null field stays as it is.
+ *
+ * @param replacesStorage whether all slots other than {@code slots} are zero
+ */
+public record StateOverride(
+    @Nullable Long nonce,
+    @Nullable BigInteger balance,
+    @Nullable Data code,
+    boolean replacesStorage,
+    Map<Word, Word> slots) {
+  void applyTo(StateOverlay state, Address address) {
+    Account before = state.accountOrEmpty(address);
+    Word codeHash = before.codeHash();
+    if (code != null) {
+      Code pretended = Code.of(code.array());
+      state.add(pretended);
+      codeHash = pretended.hash();
+    }
+    Account after =
+        new Account(
+            nonce == null ? before.nonce() : nonce,
+            balance == null ? before.balance() : balance,
+            codeHash);
+    state.apply(address, new AccountChange(after, replacesStorage, slots));
+  }
+}
