@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.varve.evm.machine.Execution.Status;
 import io.varve.evm.machine.LiveAccount.Flag;
 import io.varve.evm.machine.Message.Kind;
+import io.varve.evm.precompile.Input;
 import io.varve.evm.precompile.Precompile;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -115,7 +116,8 @@ final class CallStack {
   }
 
   private void runPrecompile(Frame frame, Precompile precompile) {
-    byte[] input = frame.message.input().toArray();
+    Slice data = frame.message.input();
+    var input = new Input(data.array, data.offset, data.length());
     long price = precompile.gas(input);
     if (price > frame.gas) {
       frame.end(Status.OUT_OF_GAS);

@@ -1,0 +1,108 @@
+package io.varve.evm.machine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.evm.crypto.Secp256k1;
+import io.varve.evm.model.Authorization;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.Fork;
+import io.varve.evm.model.Log;
+import io.varve.evm.model.Rlp;
+import io.varve.evm.model.Word;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.tukaani.xz.LZMA2Options;
+import org.tukaani.xz.XZOutputStream;
+
+/** The runner of the official tests reads their formats, and notices what is wrong. */
+final class StateSuiteTest {
+
+  private static String fixture() {
+    var authorization = Authorization.sign(BigInteger.ZERO, Scenario.CONTRACT, 0, BigInteger.TWO);
+    Scenario scenario = new Scenario(Fork.PRAGUE, "LOG0(PUSH0, PUSH0)").authorizing(authorization);
+    Data encoded = scenario.transaction().sign(Scenario.SENDER_KEY).encoded();
+    Word logs = Word.keccak(Rlp.list(scenario.run().logs(), Log::encoded));
+    Secp256k1.Signature signature = authorization.signature();
+    return String.format(
+        Locale.ROOT,
+        """
+        {"delegates": {
+          "env": {"currentCoinbase": "%s", "currentGasLimit": "0x100000", "currentBaseFee": "0x07"},
+          "config": {"chainid": "0x05"},
+          "pre": {
+            "%s": {"nonce": "0x00", "balance": "0x0de0b6b3a7640000", "code": "0x", "storage": {}},
+            "%s": {"nonce": "0x01", "balance": "0x64", "code": "0x5f5fa0", "storage": {}}},
+          "transaction": {
+            "nonce": "0x00", "maxPriorityFeePerGas": "0x02", "maxFeePerGas": "0x0a", "to": "%3$s",
+            "gasLimit": ["0x01", "0x0f4240"], "value": ["0x00"], "data": ["0x"], "secretKey": "0x01",
+            "authorizationList": [{"chainId": "0x00", "address": "%3$s", "nonce": "0x00",
+                                   "v": "0x%x", "r": "0x%x", "s": "0x%x"}]},
+          "post": {
+            "London": [{}],
+            "Prague": [{"indexes": {"data": 0, "gas": 1, "value": 0}, "hash": "%s", "logs": "%s"}],
+            "Osaka": [{"txbytes": "%s", "hash": "%7$s", "logs": "%8$s"}]}}}
+        """,
+        Scenario.COINBASE,
+        Scenario.SENDER,
+        Scenario.CONTRACT,
+        signature.yParity(),
+        signature.r(),
+        signature.s(),
+        scenario.state.root(),
+        logs,
+        encoded);
+  }
+
+  @Test
+  void run_readsFilesAndArchives(@TempDir Path directory) throws IOException {
+    byte[] json = fixture().getBytes(UTF_8);
+    Path file = Files.write(directory.resolve("a.json"), json);
+    Files.writeString(
+        directory.resolve("index.json"), "{\"count\": 1, \"cases\": [], \"x\": null}");
+    try (var archive =
+        new TarArchiveOutputStream(
+            new XZOutputStream(
+                Files.newOutputStream(directory.resolve("b.tar.xz")), new LZMA2Options(0)))) {
+      for (String name : List.of("b/1.json", "b/2.json")) {
+        archive.putArchiveEntry(new TarArchiveEntry(file, name));
+        archive.write(json);
+        archive.closeArchiveEntry();
+      }
+    }
+
+    assertThat(StateSuite.run(directory).report())
+        .contains("{London=3}", "passed: {PRAGUE=3, OSAKA=3}; failed: 0");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "0x64"    | "0x65"                            | wrong state root
+          "logs":   | "logs": "0x01", "x":              | wrong logs hash
+          "txbytes" | "expectException": "X", "txbytes" | accepted despite X
+          "gas": 1  | "gas": 0                          | refused as INTRINSIC_GAS_TOO_LOW
+          "post"    | "other"                           | passed: {}
+          "post"    | post                              | failed: 1
+          """)
+  void run_failsOnADifference(String from, String to, String message, @TempDir Path directory)
+      throws IOException {
+    StateSuite suite =
+        StateSuite.run(Files.writeString(directory.resolve("a.json"), fixture().replace(from, to)));
+
+    assertThat(suite.succeeded()).isFalse();
+    assertThat(suite.report()).contains(message);
+  }
+}
