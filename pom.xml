@@ -204,6 +204,12 @@
       <artifactId>jblst</artifactId>
       <version>${jblst.version}</version>
       <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>fr.acinq.secp256k1</groupId>

@@ -18,6 +18,8 @@ final class LicenceRules {
       Set.of(
           "Apache-2.0",
           "MIT",
+          // The text of the MIT licence under another name.
+          "Bouncy Castle Licence",
           "BSD-2-Clause",
           "BSD-3-Clause",
           "EPL-2.0",

@@ -2,7 +2,6 @@ package io.varve.evm.crypto;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -14,12 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A C library from the class path, which stays loaded until the process ends. Thread-safe. */
 @SuppressWarnings("restricted") // The manifest enables native access, which RocksDB needs as well.
 final class NativeLibrary {
   /** The system property that names a directory with the unpacked libraries, as in the image. */
   static final String DIRECTORY_PROPERTY = "io.varve.native.dir";
+
+  private static final Logger log = LoggerFactory.getLogger(NativeLibrary.class);
 
   private final SymbolLookup symbols;
 
@@ -75,12 +78,10 @@ final class NativeLibrary {
           ? unpack(resource, name)
           : new NativeLibrary(Path.of(directory, name));
     } catch (IOException | IllegalArgumentException e) {
-      System.getLogger(NativeLibrary.class.getName())
-          .log(
-              Level.WARNING,
-              "Cannot load {0} ({1}). Set java.io.tmpdir to a directory that allows execution.",
-              name,
-              e);
+      log.warn(
+          "Cannot load {} ({}). Set java.io.tmpdir to a directory that allows execution.",
+          name,
+          e.toString());
       return null;
     }
   }

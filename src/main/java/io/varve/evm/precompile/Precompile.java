@@ -17,14 +17,4 @@ public interface Precompile {
    *     Bls12381#isAvailable} is false
    */
   byte @Nullable [] run(Input input, Runnable checkDeadline);
-
-  /** Prices a whole array. */
-  default long gas(byte[] input) {
-    return gas(new Input(input, 0, input.length));
-  }
-
-  /** Runs on a whole array. */
-  default byte @Nullable [] run(byte[] input, Runnable checkDeadline) {
-    return run(new Input(input, 0, input.length), checkDeadline);
-  }
 }
