@@ -1,4 +1,4 @@
-# The settings of Spring Boot that Varve changes, and the profiles for durability and logs.
+# The settings of Spring Boot that Varve changes, and the profiles for durability, logs and contracts.
 #
 # Varve's own settings begin with "varve." and have their defaults in the code; docs/operations.md lists them all.
 # An operator changes a setting by an option (--varve.flush.max-bytes=32MB), an environment variable
@@ -184,3 +184,24 @@ logging:
       rename:
         traceId: trace.id
         spanId: span.id
+
+---
+# --- Profile "evm-dev": a chain for developing contracts; can be combined with the others ---
+spring:
+  config:
+    activate:
+      on-profile: evm-dev
+
+varve:
+  evm:
+    # Runs contracts: see docs/evm.md.
+    enabled: true
+    # JSON-RPC is at /v1/evm/dev.
+    chain: dev
+    # The id that Ethereum's tools expect of a local chain.
+    chain-id: 31337
+    # Twenty funded accounts whose keys are public, and the evm_* methods.
+    dev: true
+  prune:
+    # The state of each block stays readable for so long.
+    keep-age: 30d

@@ -143,6 +143,18 @@ final class ArchitectureTest {
                   "web.data",
                   "web.watch",
                   "web.openapi")),
+          Map.entry(
+              "web.evm",
+              Set.of(
+                  "model",
+                  "session",
+                  "security.access",
+                  "evm",
+                  "evm.model",
+                  "evm.rpc",
+                  "web.limits",
+                  "web.http",
+                  "web.gate")),
           Map.entry("web.openapi", Set.of("model")),
           // The machine and the packages below it know nothing of the store.
           Map.entry("evm.crypto", Set.of()),
@@ -150,6 +162,16 @@ final class ArchitectureTest {
           Map.entry("evm.precompile", Set.of("evm.crypto", "evm.model")),
           Map.entry("evm.machine", Set.of("evm.crypto", "evm.model", "evm.precompile")),
           Map.entry("evm.trace", Set.of("evm.model", "evm.precompile", "evm.machine")),
+          Map.entry(
+              "evm.rpc",
+              Set.of(
+                  "model",
+                  "evm",
+                  "evm.crypto",
+                  "evm.model",
+                  "evm.machine",
+                  "evm.trace",
+                  "evm.trie")),
           Map.entry("evm.trie", Set.of("evm.crypto", "evm.model")),
           Map.entry(
               "evm",

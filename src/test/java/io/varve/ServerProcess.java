@@ -28,7 +28,7 @@ public final class ServerProcess implements AutoCloseable {
   /** Names the jar of the server where Maven has made one; else its classes are used. */
   private static final String JAR = "varve.server.jar";
 
-  private static final Pattern PORT = Pattern.compile("Tomcat started on port (\\d+)");
+  private static final Pattern PORT = Pattern.compile("Tomcat started on ports? (\\d+)");
 
   /** What it logs last before it can be told to stop. */
   private static final String STARTED = "Started VarveApplication";

@@ -106,7 +106,7 @@ public record LimitsProperties(
         threads.toSettings(Runtime.getRuntime().availableProcessors(), concurrency.waiting()));
   }
 
-  private static int bounded(String name, DataSize size, DataSize max) {
+  static int bounded(String name, DataSize size, DataSize max) {
     if (size.compareTo(max) > 0) {
       throw new InvalidConfigurationPropertyValueException(
           name, size, "It must be at most " + max + ".");

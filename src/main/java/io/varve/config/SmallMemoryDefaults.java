@@ -59,11 +59,26 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
       new Setting("varve.rocksdb.meta-write-buffer", 4 * MIB, MIB);
   private static final Setting SORTED_FILE =
       new Setting("varve.rocksdb.sst-target-size", 64 * MIB, MIB);
+  private static final Setting MEMPOOL =
+      new Setting("varve.evm.mempool.max-bytes", 32 * MIB, 2 * MIB);
+  private static final Setting RPC_ANSWER =
+      new Setting("varve.evm.rpc.max-answer-bytes", 32 * MIB, 2 * MIB);
+  private static final Setting LOGS = new Setting("varve.evm.call.max-log-bytes", 8 * MIB, MIB / 2);
 
   /** All sizes that this class may change. */
   static final List<Setting> SETTINGS =
       List.of(
-          OVERLAY, FLUSH, CACHE, OPEN_TRANSACTIONS, BATCH, BLOCK_CACHE, META_BUFFER, SORTED_FILE);
+          OVERLAY,
+          FLUSH,
+          CACHE,
+          OPEN_TRANSACTIONS,
+          BATCH,
+          BLOCK_CACHE,
+          META_BUFFER,
+          SORTED_FILE,
+          MEMPOOL,
+          RPC_ANSWER,
+          LOGS);
 
   @Override
   public void postProcessEnvironment(
@@ -87,6 +102,9 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     CACHE.put(values, heapBytes / 16);
     OPEN_TRANSACTIONS.put(values, heapBytes / 8);
     BATCH.put(values, heapBytes / 64);
+    MEMPOOL.put(values, heapBytes / 32);
+    RPC_ANSWER.put(values, heapBytes / 16);
+    LOGS.put(values, heapBytes / 128);
     long watchers = heapBytes / 3 / WATCHER_BYTES;
     if (watchers < DEFAULT_MAX_WATCHERS) {
       values.put(MAX_WATCHERS, watchers);

@@ -76,7 +76,7 @@ public final class GateProbe {
     }
   }
 
-  static String sha256(String token) {
+  public static String sha256(String token) {
     try {
       return HexFormat.of()
           .formatHex(

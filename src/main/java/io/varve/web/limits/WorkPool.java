@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A task must never read from a client or write to one: it takes bytes and returns bytes.
  */
-final class WorkPool implements AutoCloseable {
+public final class WorkPool implements AutoCloseable {
   private static final long IDLE_SECONDS = 60;
 
   private final String kind;
@@ -28,7 +28,7 @@ final class WorkPool implements AutoCloseable {
   private final MeanDuration mean = new MeanDuration();
 
   /** Creates a pool. Its threads and messages are named after {@code kind}, which is a plural. */
-  WorkPool(String kind, int threads, int maxWaiting) {
+  public WorkPool(String kind, int threads, int maxWaiting) {
     this.kind = kind;
     this.threads = threads;
     this.maxWaiting = maxWaiting;
@@ -61,7 +61,7 @@ final class WorkPool implements AutoCloseable {
    * pool it runs at once: a task must not wait for another task. Throws {@code TOO_MANY_REQUESTS}
    * if the queue is full.
    */
-  <T extends @Nullable Object, E extends Exception> T run(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T run(ConcurrencyLimit.Call<T, E> call)
       throws E {
     if (!isInPool() && maxWaiting <= waiting() && running() >= threads) {
       throw refusal();

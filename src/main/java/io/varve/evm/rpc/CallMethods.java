@@ -1,0 +1,130 @@
+package io.varve.evm.rpc;
+
+import static io.varve.evm.rpc.Members.quantity;
+
+import io.varve.evm.BlockState;
+import io.varve.evm.Chain;
+import io.varve.evm.Receipt;
+import io.varve.evm.StateOverride;
+import io.varve.evm.machine.Execution;
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.Transaction;
+import io.varve.evm.model.Word;
+import io.varve.evm.trace.AccessListTracer;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/** Runs transactions without changing the chain: calls, estimates, access lists and traces. */
+final class CallMethods {
+  private final Chain chain;
+  private final long maxAnswerBytes;
+
+  CallMethods(Chain chain, long maxAnswerBytes) {
+    this.chain = chain;
+    this.maxAnswerBytes = maxAnswerBytes;
+  }
+
+  List<Method> methods() {
+    return List.of(
+        simulation("eth_call", BlockId.Tag.LATEST, CallMethods::call),
+        simulation(
+            "eth_estimateGas",
+            BlockId.Tag.PENDING,
+            (state, request) -> quantity(Executions.estimateGas(state, request))),
+        simulation("eth_createAccessList", BlockId.Tag.PENDING, CallMethods::accessList),
+        new Method("debug_traceCall", Work.CALL, 3, this::traceCall),
+        new Method("debug_traceTransaction", Work.CALL, 2, this::traceTransaction));
+  }
+
+  private Method simulation(
+      String name, BlockId fallback, BiFunction<BlockState, TransactionRequest, Object> work) {
+    return new Method(name, Work.CALL, 3, params -> simulate(params, fallback, params.at(2), work));
+  }
+
+  /** Runs {@code work} with the transaction and at the block that the first two parameters name. */
+  private <T> T simulate(
+      Params params,
+      BlockId fallback,
+      Param overrides,
+      BiFunction<BlockState, TransactionRequest, T> work) {
+    var request = new TransactionRequest(params.at(0), chain.settings().chainId());
+    Map<Address, StateOverride> changed = overrides.map(Param::address, CallMethods::override);
+    return params
+        .at(1)
+        .orElse(BlockId::of, fallback)
+        .read(chain, state -> work.apply(state.with(changed), request));
+  }
+
+  private static StateOverride override(Param param) {
+    refuse(param.get("movePrecompileToAddress"));
+    Param all = param.get("state");
+    Param some = param.get("stateDiff");
+    if (!all.isAbsent() && !some.isAbsent()) {
+      throw some.mustBe("left out if there is state");
+    }
+    return new StateOverride(
+        param.get("nonce").orNull(Param::unsigned),
+        param.get("balance").orNull(Param::amount),
+        param.get("code").orNull(Param::data),
+        !all.isAbsent(),
+        (all.isAbsent() ? some : all).map(Param::word, Param::word));
+  }
+
+  /** Refuses an option of other nodes, since ignoring it would give a wrong result. */
+  private static void refuse(Param option) {
+    if (!option.isAbsent()) {
+      throw option.mustBe("left out: it is not supported");
+    }
+  }
+
+  private static Data call(BlockState state, TransactionRequest request) {
+    return Executions.requireSuccess(state.call(request.toSimulate(state), request.from(), null));
+  }
+
+  /** Repeats the call until its list stays the same, or the deadline of {@code state} passes. */
+  private static Members accessList(BlockState state, TransactionRequest request) {
+    List<Transaction.Access> list = request.accessList();
+    while (true) {
+      var tracer = new AccessListTracer();
+      Execution.Done done =
+          Executions.requireValid(
+              state.call(request.toSimulate(state, list), request.from(), tracer));
+      if (tracer.accessList().equals(list)) {
+        return new Members()
+            .put("accessList", ChainJson.accessList(list))
+            .put("gasUsed", quantity(done.gasUsed()))
+            .putIfPresent("error", done.succeeded() ? null : done.status().description());
+      }
+      list = tracer.accessList();
+    }
+  }
+
+  private Members traceCall(Params params) {
+    Param options = params.at(2);
+    refuse(options.get("blockOverrides"));
+    refuse(options.get("txIndex"));
+    return simulate(
+        params,
+        BlockId.Tag.LATEST,
+        options.get("stateOverrides"),
+        (state, request) ->
+            Traces.record(
+                options,
+                maxAnswerBytes,
+                tracer -> state.call(request.toSimulate(state), request.from(), tracer)));
+  }
+
+  private Members traceTransaction(Params params) {
+    Word hash = params.at(0).hash();
+    return chain.read(
+        view -> {
+          Receipt receipt = view.receipt(hash);
+          if (receipt == null) {
+            throw new RpcException(RpcException.NOT_FOUND, "transaction not found in any block");
+          }
+          return Traces.record(params.at(1), maxAnswerBytes, tracer -> view.trace(receipt, tracer));
+        });
+  }
+}

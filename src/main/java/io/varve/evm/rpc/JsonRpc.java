@@ -1,0 +1,150 @@
+package io.varve.evm.rpc;
+
+import io.varve.evm.Chain;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Answers requests of JSON-RPC 2.0 for one chain: single calls and batches. Thread-safe. */
+public final class JsonRpc {
+  private static final int MAX_DEPTH = 32;
+  private static final int MAX_TOKENS = 250_000;
+  private static final int MAX_DIGITS = 100;
+
+  /** The heap that a token takes in a tree, beside its text; an estimate. */
+  private static final int TOKEN_BYTES = 64;
+
+  /** A larger request is not parsed on the calling thread. */
+  private static final int LARGE_BYTES = 64 << 10;
+
+  private static final JsonMapper JSON =
+      new JsonMapper(
+          JsonFactory.builder()
+              .streamReadConstraints(
+                  StreamReadConstraints.builder()
+                      .maxNestingDepth(MAX_DEPTH)
+                      .maxTokenCount(MAX_TOKENS)
+                      .maxNumberLength(MAX_DIGITS)
+                      .build())
+              .build());
+
+  private final Map<String, Method> methods;
+  private final RpcLimits limits;
+  private final Batch.Shared shared;
+
+  private record Request(List<Call> calls, boolean isBatch) {
+    static Request invalid(int code, String message) {
+      return new Request(List.of(Call.invalid(code, message)), false);
+    }
+  }
+
+  JsonRpc(List<Method> methods, RpcLimits limits, LongSupplier nanoTime, RpcListener listener) {
+    this.methods =
+        methods.stream().collect(Collectors.toUnmodifiableMap(Method::name, Function.identity()));
+    this.limits = limits;
+    this.shared = new Batch.Shared(limits, new Semaphore(1, true), nanoTime, listener);
+  }
+
+  /**
+   * Returns the endpoint of a chain.
+   *
+   * @param version the version of Varve, for {@code web3_clientVersion}
+   * @param random makes the ids of filters
+   */
+  public static JsonRpc of(
+      Chain chain,
+      RpcLimits limits,
+      String version,
+      LongSupplier nanoTime,
+      RandomGenerator random,
+      RpcListener listener) {
+    Stream<List<Method>> groups =
+        Stream.of(
+            new NodeMethods(chain, version).methods(),
+            new BlockMethods(chain).methods(),
+            new StateMethods(chain).methods(),
+            new CallMethods(chain, limits.maxAnswerBytes()).methods(),
+            new LogMethods(chain, new Filters(limits, nanoTime, random)).methods(),
+            new SendMethods(chain).methods());
+    return new JsonRpc(groups.flatMap(List::stream).toList(), limits, nanoTime, listener);
+  }
+
+  /** The limits. The transport enforces the one on the bytes of a request. */
+  public RpcLimits limits() {
+    return limits;
+  }
+
+  Set<String> methodNames() {
+    return methods.keySet();
+  }
+
+  /**
+   * Runs a request of a caller who may read the chain, and waits until its writes are durable.
+   *
+   * @return the JSON of the answer, in parts to be sent in order; empty if all calls are
+   *     notifications
+   * @throws StoreException if the host refuses the request; then none of its calls has run
+   */
+  public List<byte[]> answer(byte[] body, RpcHost host) {
+    Request request =
+        body.length > LARGE_BYTES ? host.run(Work.SCAN, () -> read(body, host)) : read(body, host);
+    if (request.calls().stream().anyMatch(call -> call.method().work().writes())) {
+      host.requireWriter();
+    }
+    host.hold((long) request.calls().size() * Answers.GRANTED_BYTES);
+    List<byte[]> answers = new Batch(request.calls(), host, shared).run();
+    return request.isBatch() && !answers.isEmpty() ? asArray(answers) : answers;
+  }
+
+  private Request read(byte[] body, RpcHost host) {
+    try (JsonParser parser = JSON.createParser(body)) {
+      JsonNode json = JSON.readValue(parser, JsonNode.class);
+      host.hold(body.length + parser.currentTokenCount() * TOKEN_BYTES);
+      return json.isArray() ? batch(json) : new Request(List.of(Call.of(json, methods)), false);
+    } catch (StreamConstraintsException _) {
+      return Request.invalid(
+          RpcException.LIMIT_EXCEEDED,
+          "The JSON may have %s levels, %s tokens, and numbers of %s digits."
+              .formatted(MAX_DEPTH, MAX_TOKENS, MAX_DIGITS));
+    } catch (JacksonException _) {
+      return Request.invalid(RpcException.PARSE_ERROR, "The body is not valid JSON.");
+    }
+  }
+
+  private Request batch(JsonNode calls) {
+    if (calls.isEmpty()) {
+      return Request.invalid(RpcException.INVALID_REQUEST, "A batch needs at least one call.");
+    }
+    if (calls.size() > limits.maxBatch()) {
+      return Request.invalid(
+          RpcException.LIMIT_EXCEEDED,
+          "The batch has %s calls; the limit is %s. None was run."
+              .formatted(calls.size(), limits.maxBatch()));
+    }
+    return new Request(calls.valueStream().map(call -> Call.of(call, methods)).toList(), true);
+  }
+
+  private static List<byte[]> asArray(List<byte[]> answers) {
+    List<byte[]> parts = new ArrayList<>();
+    for (byte[] answer : answers) {
+      parts.add(new byte[] {(byte) (parts.isEmpty() ? '[' : ',')});
+      parts.add(answer);
+    }
+    parts.add(new byte[] {']'});
+    return parts;
+  }
+}

@@ -1,0 +1,54 @@
+package io.varve.evm.rpc;
+
+import static io.varve.evm.rpc.Members.quantity;
+
+import io.varve.evm.Chain;
+import io.varve.evm.ChainView;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Searches logs, and follows logs and blocks with filters. */
+final class LogMethods {
+  private final Chain chain;
+  private final Filters filters;
+
+  LogMethods(Chain chain, Filters filters) {
+    this.chain = chain;
+    this.filters = filters;
+  }
+
+  List<Method> methods() {
+    return List.of(
+        new Method("eth_getLogs", Work.CALL, 1, p -> logs(LogQuery.of(p.at(0)))),
+        new Method("eth_newFilter", Work.LOOKUP, 1, p -> install(p, LogQuery.of(p.at(0)))),
+        new Method("eth_newBlockFilter", Work.LOOKUP, 0, p -> install(p, null)),
+        new Method("eth_getFilterChanges", Work.CALL, 1, p -> filter(p).poll(chain)),
+        new Method("eth_getFilterLogs", Work.CALL, 1, this::filterLogs),
+        new Method(
+            "eth_uninstallFilter",
+            Work.LOOKUP,
+            1,
+            p -> filters.remove(p.caller(), p.at(0).amount())));
+  }
+
+  private Stream<Members> logs(LogQuery query) {
+    return chain.read(query::all).stream().map(ChainJson::log);
+  }
+
+  private String install(Params params, @Nullable LogQuery query) {
+    return quantity(filters.add(params.caller(), new Filter(query, chain.read(ChainView::head))));
+  }
+
+  private Filter filter(Params params) {
+    return filters.use(params.caller(), params.at(0).amount());
+  }
+
+  private Stream<Members> filterLogs(Params params) {
+    LogQuery query = filter(params).query();
+    if (query == null) {
+      throw params.at(0).mustBe("the id of a filter of logs");
+    }
+    return logs(query);
+  }
+}

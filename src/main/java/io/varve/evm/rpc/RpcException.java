@@ -1,0 +1,113 @@
+package io.varve.evm.rpc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.varve.evm.ChainException;
+import io.varve.evm.model.Word;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The error of one call. The codes are those of JSON-RPC 2.0 and EIP-1474, and one of our own. */
+final class RpcException extends RuntimeException {
+  static final int PARSE_ERROR = -32700;
+  static final int INVALID_REQUEST = -32600;
+  static final int METHOD_NOT_FOUND = -32601;
+  static final int INVALID_PARAMS = -32602;
+  static final int INTERNAL_ERROR = -32603;
+  static final int REFUSED = -32000;
+  static final int NOT_FOUND = -32001;
+  static final int UNAVAILABLE = -32002;
+  static final int UNSUPPORTED = -32004;
+  static final int LIMIT_EXCEEDED = -32005;
+  static final int UNKNOWN_OUTCOME = -32050;
+  static final int REVERTED = 3;
+
+  private static final long serialVersionUID = 1L;
+  private static final Logger log = LoggerFactory.getLogger(RpcException.class);
+
+  private final int code;
+  private final transient @Nullable Object data;
+
+  RpcException(int code, String message) {
+    this(code, message, null);
+  }
+
+  RpcException(int code, String message, @Nullable Object data) {
+    super(message, null, false, false);
+    this.code = code;
+    this.data = data;
+  }
+
+  /**
+   * Translates the failure of a call, and logs it if it is a fault of the service.
+   *
+   * @param writes whether the call changes the chain; after a fault, its outcome is then unknown
+   */
+  static RpcException of(RuntimeException failure, boolean writes) {
+    return switch (failure) {
+      case RpcException ours -> ours;
+      case ChainException refusal ->
+          new RpcException(codeOf(refusal), requireNonNull(refusal.getMessage()));
+      case StoreException store when store.context().containsKey("outcome") -> unknownOutcome(null);
+      case StoreException store when !isFault(store.code()) -> refusal(store);
+      default -> {
+        log.error("A call of JSON-RPC failed", failure);
+        yield writes
+            ? unknownOutcome(null)
+            : new RpcException(
+                INTERNAL_ERROR, "Internal error. The log of the service has the cause.");
+      }
+    };
+  }
+
+  /**
+   * Returns the error for a write that may or may not be stored, with its hash if that is known.
+   */
+  static RpcException unknownOutcome(@Nullable Word transaction) {
+    return new RpcException(
+        UNKNOWN_OUTCOME,
+        "The write could not be confirmed: it may or may not be stored. It is safe to send the same"
+            + " signed transaction again.",
+        new Members().put("outcome", "unknown").putIfPresent("transactionHash", transaction));
+  }
+
+  private static int codeOf(ChainException refusal) {
+    return switch (refusal.kind()) {
+      case REFUSED, MISSING_STATE -> REFUSED;
+      case UNKNOWN_BLOCK -> NOT_FOUND;
+      case LIMIT -> LIMIT_EXCEEDED;
+      case UNSUPPORTED -> UNSUPPORTED;
+    };
+  }
+
+  private static boolean isFault(ErrorCode code) {
+    return code == ErrorCode.INTERNAL_ERROR
+        || code == ErrorCode.STORAGE_CORRUPTED
+        || code == ErrorCode.STORAGE_IO;
+  }
+
+  private static RpcException refusal(StoreException store) {
+    ErrorCode cause = store.code();
+    int code =
+        switch (cause) {
+          case TOO_MANY_REQUESTS, TOO_MANY_TRANSACTIONS, TRANSACTION_TOO_LARGE, VALUE_TOO_LARGE ->
+              LIMIT_EXCEEDED;
+          default -> cause.retryable() ? UNAVAILABLE : REFUSED;
+        };
+    return new RpcException(
+        code,
+        store.detail(),
+        new Members().put("code", cause.name()).put("retryable", cause.retryable()));
+  }
+
+  int code() {
+    return code;
+  }
+
+  Members toJson() {
+    return new Members().put("code", code).put("message", getMessage()).putIfPresent("data", data);
+  }
+}

@@ -1,0 +1,21 @@
+package io.varve.evm.rpc;
+
+import java.util.function.Supplier;
+
+/** Gives one request the caller, the threads and the memory that its transport has for it. */
+public interface RpcHost {
+  /** Returns the id of the caller, who owns the filters that the request creates. */
+  String caller();
+
+  /** Throws {@code FORBIDDEN} unless the caller may change the chain. */
+  void requireWriter();
+
+  /**
+   * Runs a step on a thread that suits its work, and waits for it. Throws {@code TOO_MANY_REQUESTS}
+   * or {@code SHUTTING_DOWN} without running the step.
+   */
+  <T> T run(Work work, Supplier<T> step);
+
+  /** Accounts for heap that the request holds until it ends. Throws {@code TOO_MANY_REQUESTS}. */
+  void hold(long bytes);
+}

@@ -1,0 +1,23 @@
+package io.varve.evm.rpc;
+
+import java.time.Duration;
+
+/**
+ * Limits on JSON-RPC.
+ *
+ * @param maxBatch calls in one request
+ * @param maxRequestBytes bytes of a request
+ * @param maxAnswerBytes bytes of all results of a request together
+ * @param timeout the age of a request after which none of its calls begins
+ * @param maxFilters filters of all callers together
+ * @param maxFiltersPerCaller filters of one caller
+ * @param filterExpiry how long an unused filter is kept
+ */
+public record RpcLimits(
+    int maxBatch,
+    long maxRequestBytes,
+    long maxAnswerBytes,
+    Duration timeout,
+    int maxFilters,
+    int maxFiltersPerCaller,
+    Duration filterExpiry) {}

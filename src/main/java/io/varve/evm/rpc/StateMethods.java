@@ -1,0 +1,99 @@
+package io.varve.evm.rpc;
+
+import static io.varve.evm.rpc.Members.quantity;
+
+import io.varve.evm.Chain;
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.Word;
+import io.varve.evm.trie.AccountProof;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+
+/** Reads accounts, code and storage as they were after a block. */
+final class StateMethods {
+  private static final int MAX_SLOTS = 1000;
+  private static final long DEFAULT_SLOTS = 100;
+
+  private final Chain chain;
+
+  StateMethods(Chain chain) {
+    this.chain = chain;
+  }
+
+  List<Method> methods() {
+    return List.of(
+        new Method("eth_getBalance", Work.LOOKUP, 2, this::balance),
+        new Method("eth_getTransactionCount", Work.LOOKUP, 2, this::nonce),
+        new Method("eth_getCode", Work.LOOKUP, 2, this::code),
+        new Method("eth_getStorageAt", Work.LOOKUP, 3, this::slot),
+        new Method("eth_getProof", Work.SCAN, 3, this::proof),
+        new Method("varve_getStorage", Work.SCAN, 4, this::storage));
+  }
+
+  private String balance(Params params) {
+    Address address = params.at(0).address();
+    return quantity(
+        BlockId.of(params.at(1)).read(chain, state -> state.account(address)).balance());
+  }
+
+  private String nonce(Params params) {
+    Address address = params.at(0).address();
+    BlockId block = BlockId.of(params.at(1));
+    return block == BlockId.Tag.PENDING
+        ? chain.read(view -> quantity(view.pendingNonce(address)))
+        : block.read(chain, state -> quantity(state.account(address).nonce()));
+  }
+
+  private Data code(Params params) {
+    Address address = params.at(0).address();
+    return BlockId.of(params.at(1)).read(chain, state -> state.code(address));
+  }
+
+  private Word slot(Params params) {
+    Address address = params.at(0).address();
+    Word slot = params.at(1).word();
+    return BlockId.of(params.at(2)).read(chain, state -> state.slot(address, slot));
+  }
+
+  private Members proof(Params params) {
+    Address address = params.at(0).address();
+    List<Word> slots = params.at(1).list(Param::word, MAX_SLOTS);
+    AccountProof proof = BlockId.of(params.at(2)).read(chain, state -> state.proof(address, slots));
+    return new Members()
+        .put("address", address)
+        .put("balance", quantity(proof.account().balance()))
+        .put("nonce", quantity(proof.account().nonce()))
+        .put("codeHash", proof.account().codeHash())
+        .put("storageHash", proof.storageRoot())
+        .put("accountProof", proof.nodes())
+        .put("storageProof", proof.slots().stream().map(StateMethods::slotProof));
+  }
+
+  private static Members slotProof(AccountProof.SlotProof proof) {
+    return new Members()
+        .put("key", proof.slot())
+        .put("value", quantity(proof.value().toBigInteger()))
+        .put("proof", proof.nodes());
+  }
+
+  private Members storage(Params params) {
+    Address address = params.at(0).address();
+    Word from = params.at(2).orElse(Param::word, Word.ZERO);
+    long limit = params.at(3).orElse(Param::number, DEFAULT_SLOTS);
+    if (limit < 1 || limit > MAX_SLOTS) {
+      throw params.at(3).mustBe("from 1 to " + MAX_SLOTS);
+    }
+    SequencedMap<Word, Word> slots =
+        BlockId.of(params.at(1))
+            .read(chain, state -> state.storage(address, from, (int) limit + 1));
+    Stream<Members> page =
+        slots.entrySet().stream()
+            .limit(limit)
+            .map(slot -> new Members().put("slot", slot.getKey()).put("value", slot.getValue()));
+    return new Members()
+        .put("slots", page)
+        .put("next", slots.size() > limit ? slots.sequencedKeySet().getLast() : null);
+  }
+}

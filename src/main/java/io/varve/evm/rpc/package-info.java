@@ -1,0 +1,8 @@
+/**
+ * Ethereum's JSON-RPC for a chain, without a transport. Begin with {@link
+ * io.varve.evm.rpc.JsonRpc}; docs/evm-rpc.md lists the methods, errors and limits.
+ */
+@NullMarked
+package io.varve.evm.rpc;
+
+import org.jspecify.annotations.NullMarked;

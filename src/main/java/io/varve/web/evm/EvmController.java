@@ -1,0 +1,148 @@
+package io.varve.web.evm;
+
+import io.swagger.v3.oas.annotations.Hidden;
+import io.varve.evm.ChainSettings;
+import io.varve.evm.rpc.JsonRpc;
+import io.varve.evm.rpc.RpcHost;
+import io.varve.evm.rpc.Work;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.StoreErrors;
+import io.varve.security.access.Action;
+import io.varve.session.StoreSessions;
+import io.varve.web.gate.BodyLimit;
+import io.varve.web.gate.Caller;
+import io.varve.web.gate.Guarded;
+import io.varve.web.gate.RevisionHeaders;
+import io.varve.web.http.Bytes;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.limits.ByteBudget;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Lists the chain of this service, and answers its JSON-RPC. */
+@RestController
+@ConditionalOnBooleanProperty("varve.evm.enabled")
+@Hidden // JSON-RPC has its own specification and clients
+final class EvmController {
+  static final String PATH = "/v1/evm";
+  static final String PATTERN = PATH + "/{chain}";
+
+  private final ChainSettings settings;
+  private final KeyRange keys;
+  private final JsonRpc rpc;
+  private final BodyLimit limit;
+  private final EvmPools pools;
+  private final RevisionHeaders headers;
+  private final StoreSessions sessions;
+
+  EvmController(
+      ChainSettings settings,
+      JsonRpc rpc,
+      EvmPools pools,
+      RevisionHeaders headers,
+      StoreSessions sessions) {
+    this.settings = settings;
+    this.keys = KeyRange.prefix(settings.prefix());
+    this.rpc = rpc;
+    this.limit =
+        new BodyLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", rpc.limits().maxRequestBytes());
+    this.pools = pools;
+    this.headers = headers;
+    this.sessions = sessions;
+  }
+
+  @Guarded(Guarded.By.CALLER)
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  Chains listChains(HttpServletRequest request) {
+    QueryParameters.requireNone(request);
+    boolean mayRead = Caller.of(request).principal().allows(Action.READ, keys);
+    return new Chains(mayRead ? List.of(ChainJson.of(settings)) : List.of());
+  }
+
+  @Guarded(Guarded.By.OPERATION)
+  @PostMapping(
+      path = PATTERN,
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  void call(HttpServletRequest request, HttpServletResponse response, @PathVariable String chain)
+      throws IOException {
+    QueryParameters.requireNone(request);
+    if (!chain.equals(settings.name())) {
+      throw StoreErrors.of(
+          ErrorCode.NOT_FOUND, "There is no such chain. GET /v1/evm lists the chains.");
+    }
+    Caller caller = Caller.of(request);
+    caller.require(Action.READ, keys);
+    ByteBudget.Share share = ByteBudget.of(request);
+    byte[] body = limit.readAll(request.getInputStream(), request.getContentLengthLong(), share);
+    List<byte[]> answer = rpc.answer(body, new Host(caller, share));
+    headers.set(response, sessions.visible());
+    send(response, answer);
+  }
+
+  private static void send(HttpServletResponse response, List<byte[]> answer) throws IOException {
+    if (answer.isEmpty()) {
+      response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+      return;
+    }
+    response.setContentType(MediaType.APPLICATION_JSON_VALUE);
+    response.setContentLengthLong(answer.stream().mapToLong(part -> part.length).sum());
+    OutputStream output = response.getOutputStream();
+    for (byte[] part : answer) {
+      output.write(part);
+    }
+  }
+
+  private final class Host implements RpcHost {
+    private final Caller caller;
+    private final ByteBudget.Share share;
+
+    Host(Caller caller, ByteBudget.Share share) {
+      this.caller = caller;
+      this.share = share;
+    }
+
+    @Override
+    public String caller() {
+      return caller.principal().id();
+    }
+
+    @Override
+    public void requireWriter() {
+      caller.require(Action.WRITE, keys);
+    }
+
+    @Override
+    public <T> T run(Work work, Supplier<T> step) {
+      return pools.run(work, step);
+    }
+
+    @Override
+    public void hold(long bytes) {
+      share.add(bytes);
+    }
+  }
+
+  /** The chains that the caller may read. */
+  record Chains(List<ChainJson> chains) {}
+
+  record ChainJson(String name, long chainId, String fork, boolean dev, Bytes prefix) {
+    static ChainJson of(ChainSettings chain) {
+      String fork = chain.fork().name().toLowerCase(Locale.ROOT);
+      return new ChainJson(
+          chain.name(), chain.chainId(), fork, chain.dev(), Bytes.of(chain.prefix()));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.varve.web.evm;
+
+import io.varve.evm.rpc.Work;
+import io.varve.web.limits.Admission;
+import io.varve.web.limits.PoolSettings;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPool;
+import io.varve.web.limits.WorkPools;
+import java.util.function.Supplier;
+
+/**
+ * Chooses the limit and the thread for each kind of work of JSON-RPC. Thread-safe.
+ *
+ * <p>A contract may run for seconds and cannot be split into steps. In a shared pool it would hold
+ * up the scans and the large writes of the store. So contracts have two pools of their own, and
+ * calls that only read cannot hold up transactions either. See docs/adr/0010.
+ */
+final class EvmPools implements AutoCloseable {
+  private final Admission admission;
+  private final WorkPools shared;
+  private final WorkPool calls;
+  private final WorkPool sends;
+
+  EvmPools(WebLimits limits, Admission admission, WorkPools shared) {
+    PoolSettings sizes = limits.pools();
+    this.admission = admission;
+    this.shared = shared;
+    this.calls = new WorkPool("contract calls", sizes.work(), sizes.waiting());
+    // Waiting transactions hold permits for writes. The other half stays with the store's writers.
+    int waiting = Math.min(sizes.waiting(), limits.concurrency().writes() / 2);
+    this.sends = new WorkPool("chain transactions", sizes.writes(), waiting);
+  }
+
+  <T> T run(Work work, Supplier<T> step) {
+    return switch (work) {
+      case LOOKUP -> admission.read(step::get);
+      case SCAN -> admission.scan(() -> shared.work(step::get));
+      case CALL -> calls.run(step::get);
+      case SEND, DEV -> admission.write(() -> sends.run(step::get));
+    };
+  }
+
+  @Override
+  public void close() {
+    calls.close();
+    sends.close();
+  }
+}

@@ -1,0 +1,48 @@
+package io.varve.evm.rpc;
+
+import io.varve.evm.ChainSettings;
+import io.varve.evm.TestChain;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The JSON-RPC of a dev chain with state roots and small limits, without a server. */
+final class TestEndpoint implements AutoCloseable {
+  static final Duration FILTER_EXPIRY = Duration.ofMinutes(5);
+  static final int MAX_LOGS = 10;
+
+  final AtomicLong nanos = new AtomicLong();
+  final TestHost host = new TestHost();
+  final JsonRpc server;
+  final TestRpc client;
+  private final TestChain chain;
+
+  TestEndpoint(Path directory, long gasCap) {
+    ChainSettings dev = TestChain.DEV;
+    var calls = new ChainSettings.Calls(gasCap, Duration.ofMinutes(1), MAX_LOGS, 1 << 20);
+    chain =
+        new TestChain(
+            directory,
+            new ChainSettings(
+                "dev",
+                dev.prefix(),
+                dev.chainId(),
+                dev.fork(),
+                true,
+                true,
+                Map.of(),
+                dev.blocks(),
+                dev.mempool(),
+                calls));
+    var limits = new RpcLimits(100, 1 << 20, 1 << 20, Duration.ofMinutes(1), 3, 2, FILTER_EXPIRY);
+    server = JsonRpc.of(chain.chain(), limits, "1.2", nanos::get, new Random(1), RpcListener.NONE);
+    client = host.client(server);
+  }
+
+  @Override
+  public void close() {
+    chain.close();
+  }
+}
