@@ -7,7 +7,11 @@ import io.varve.evm.ChainSettings;
 import io.varve.evm.rpc.JsonRpc;
 import io.varve.evm.rpc.RpcListener;
 import io.varve.session.StoreSessions;
+import io.varve.web.evm.EvmPools;
 import io.varve.web.evm.EvmPortFactory;
+import io.varve.web.limits.Admission;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPools;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -29,7 +33,20 @@ final class EvmConfiguration {
   ChainSettings chainSettings(EvmProperties evm, MemoryBudget memory) {
     memory.checkPartOfHeap("varve.evm.mempool.max-bytes", evm.mempool().maxBytes());
     memory.checkPartOfHeap("varve.evm.rpc.max-answer-bytes", evm.rpc().maxAnswerBytes());
-    return evm.toSettings();
+    int processors = Runtime.getRuntime().availableProcessors();
+    return evm.toSettings(new ContractMemory(memory.heapBytes()).blockThreads(evm, processors));
+  }
+
+  @Bean
+  EvmPools evmPools(
+      EvmProperties evm,
+      MemoryBudget memory,
+      WebLimits limits,
+      Admission admission,
+      WorkPools shared) {
+    int callThreads =
+        new ContractMemory(memory.heapBytes()).callThreads(evm, limits.pools().work());
+    return new EvmPools(callThreads, limits, admission, shared);
   }
 
   /** Reserves the keys of the chain, before the web server or a follower can write. */

@@ -75,8 +75,8 @@ public record EvmProperties(
    * @param gasLimit gas of a block at most
    * @param baseFee wei that each unit of gas costs at least; it does not change with the load
    * @param coinbase address that receives the tips; the zero address unless set
-   * @param threads threads that run the transactions of a block; as many as there are processors
-   *     unless set
+   * @param threads threads that run the transactions of a block; unless set, one for each
+   *     processor, or fewer in a small heap
    */
   public record Block(
       @NotNull @DurationMin @DurationMax(days = 1) @DefaultValue("0s") Duration interval,
@@ -86,14 +86,14 @@ public record EvmProperties(
       @Pattern(regexp = ADDRESS) @Nullable String coinbase,
       @Min(1) @Max(256) @Nullable Integer threads) {
 
-    ChainSettings.Blocks toSettings() {
+    ChainSettings.Blocks toSettings(int fittingThreads) {
       return new ChainSettings.Blocks(
           interval,
           maxTransactions,
           gasLimit,
           BigInteger.valueOf(baseFee),
           coinbase == null ? Address.ZERO : Address.parse(coinbase),
-          threads == null ? Runtime.getRuntime().availableProcessors() : threads);
+          threads == null ? fittingThreads : threads);
     }
   }
 
@@ -179,7 +179,7 @@ public record EvmProperties(
     }
   }
 
-  ChainSettings toSettings() {
+  ChainSettings toSettings(int blockThreads) {
     return new ChainSettings(
         chain,
         Key.of("evm/" + chain + "/"),
@@ -188,7 +188,7 @@ public record EvmProperties(
         dev,
         stateRoot,
         genesis(),
-        block.toSettings(),
+        block.toSettings(blockThreads),
         mempool.toSettings(),
         call.toSettings());
   }

@@ -65,6 +65,10 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
       new Setting("varve.evm.rpc.max-answer-bytes", 32 * MIB, 2 * MIB);
   private static final Setting LOGS = new Setting("varve.evm.call.max-log-bytes", 8 * MIB, MIB / 2);
 
+  /** The limits on gas that may be lowered, with their defaults. */
+  static final Map<String, Long> GAS_DEFAULTS =
+      Map.of("varve.evm.call.gas-cap", 50_000_000L, "varve.evm.block.gas-limit", 60_000_000L);
+
   /** All sizes that this class may change. */
   static final List<Setting> SETTINGS =
       List.of(
@@ -105,6 +109,13 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     MEMPOOL.put(values, heapBytes / 32);
     RPC_ANSWER.put(values, heapBytes / 16);
     LOGS.put(values, heapBytes / 128);
+    long gas = heapBytes / 12; // one execution with its trace then fits the share of ContractMemory
+    GAS_DEFAULTS.forEach(
+        (name, most) -> {
+          if (gas < most) {
+            values.put(name, gas);
+          }
+        });
     long watchers = heapBytes / 3 / WATCHER_BYTES;
     if (watchers < DEFAULT_MAX_WATCHERS) {
       values.put(MAX_WATCHERS, watchers);

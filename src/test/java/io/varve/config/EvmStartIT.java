@@ -21,6 +21,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,7 +38,10 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Starts the service without a chain, with wrong settings, with TLS, and as a group. */
+/**
+ * Starts the service without a chain, in a small heap, with wrong settings, with TLS, and as a
+ * group.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 final class EvmStartIT {
   private static final String DEV = "--spring.profiles.active=evm-dev";
@@ -66,6 +71,41 @@ final class EvmStartIT {
             Pattern.compile("] (io\\.varve\\S*\\.(evm\\.|Evm|ChainL|ChainM)|org\\.bouncycastle)")
                 .asPredicate())
         .isEmpty();
+  }
+
+  /** The heap is that of the image in a container of 512 MB. */
+  @Test
+  void smallHeap_survivesHostileContracts() throws IOException {
+    String fillsTransientStorage = "'data':'0x5b5a5a5d5f56'";
+    String call = "{" + fillsTransientStorage + "}";
+    String transaction =
+        "{'from':'%s','gas':'0x1000000',%s}".formatted(TestRpc.ALICE, fillsTransientStorage);
+    List<String> jvm =
+        List.of("-Xmx205m", "-XX:ActiveProcessorCount=8", "-XX:+ExitOnOutOfMemoryError");
+    try (var server =
+            ServerProcess.start(
+                temp,
+                "small",
+                jvm,
+                DEV,
+                "--varve.evm.call.timeout=1m",
+                "--varve.evm.rpc.timeout=5m");
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      TestRpc rpc = TestRpc.at(server.port(), "/v1/evm/dev");
+      Runnable attack =
+          () -> {
+            rpc.assertError(-32000, "out of gas", "eth_call", call);
+            rpc.call("eth_sendTransaction", transaction);
+            rpc.assertError(-32005, "trace exceeds", "debug_traceCall", call);
+          };
+      Stream.generate(() -> CompletableFuture.runAsync(attack, threads))
+          .limit(8)
+          .toList()
+          .forEach(CompletableFuture::join);
+      assertThat(rpc.nonce()).isEqualTo(8);
+      assertThat(server.api().put("/v1/kv/after", "1").status()).isEqualTo(201);
+      assertThat(server.log()).doesNotContain("hostile");
+    }
   }
 
   @Test
@@ -157,6 +197,9 @@ final class EvmStartIT {
               TestRpc.at(ports.get(0), "/v1/evm/dev"),
               TestRpc.at(ports.get(7), "/"),
               TestRpc.at(ports.get(8), "/"));
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .until(() -> members.stream().allMatch(member -> member.status().members().size() == 3));
       long nonce = 0;
       for (int leader : List.of(0, 1, 0)) {
         lead(members, members.get(leader));

@@ -53,6 +53,24 @@ final class SmallMemoryDefaultsTest {
         .isLessThanOrEqualTo(MemoryBudget.engineBytes(heapMib * MIB, limitMib * MIB) * 3 / 4);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "205, 17913173, 1, 1",
+    "410, 35826346, 1, 3",
+    "1024, 50000000, 2, 8",
+    "16384, 50000000, 16, 16"
+  })
+  void contracts_getGasAndThreadsByTheHeap(long heapMib, long gas, int calls, int ofBlock) {
+    Map<String, Object> values =
+        SmallMemoryDefaults.fitting(heapMib * MIB, 65_536 * MIB, 16_384 * MIB);
+    EvmProperties evm = bind(EvmProperties.class, "varve.evm", values);
+    ContractMemory memory = new ContractMemory(heapMib * MIB);
+
+    assertThat(evm.call().gasCap()).isEqualTo(gas);
+    assertThat(memory.callThreads(evm, 16)).isEqualTo(calls);
+    assertThat(memory.blockThreads(evm, 16)).isEqualTo(ofBlock);
+  }
+
   @Test
   void heapOf205Megabytes_isSharedOut() {
     Map<String, Object> values = SmallMemoryDefaults.fitting(205 * MIB, 512 * MIB, 16_384 * MIB);
@@ -96,6 +114,8 @@ final class SmallMemoryDefaultsTest {
       }
     }
     assertThat(defaults.get("varve.watch.max-watchers")).isEqualTo("4096");
+    SmallMemoryDefaults.GAS_DEFAULTS.forEach(
+        (name, gas) -> assertThat(defaults).containsEntry(name, gas.toString()));
     assertThat(SmallMemoryDefaults.SETTINGS)
         .allSatisfy(
             setting ->

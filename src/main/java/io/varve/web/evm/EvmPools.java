@@ -15,17 +15,18 @@ import java.util.function.Supplier;
  * up the scans and the large writes of the store. So contracts have two pools of their own, and
  * calls that only read cannot hold up transactions either. See docs/adr/0010.
  */
-final class EvmPools implements AutoCloseable {
+public final class EvmPools implements AutoCloseable {
   private final Admission admission;
   private final WorkPools shared;
   private final WorkPool calls;
   private final WorkPool sends;
 
-  EvmPools(WebLimits limits, Admission admission, WorkPools shared) {
+  /** Creates the pools; that for calls has {@code callThreads} threads. */
+  public EvmPools(int callThreads, WebLimits limits, Admission admission, WorkPools shared) {
     PoolSettings sizes = limits.pools();
     this.admission = admission;
     this.shared = shared;
-    this.calls = new WorkPool("contract calls", sizes.work(), sizes.waiting());
+    this.calls = new WorkPool("contract calls", callThreads, sizes.waiting());
     // Waiting transactions hold permits for writes. The other half stays with the store's writers.
     int waiting = Math.min(sizes.waiting(), limits.concurrency().writes() / 2);
     this.sends = new WorkPool("chain transactions", sizes.writes(), waiting);

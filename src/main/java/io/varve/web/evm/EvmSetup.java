@@ -2,23 +2,16 @@ package io.varve.web.evm;
 
 import io.varve.evm.ChainSettings;
 import io.varve.web.gate.ProblemAdvice;
-import io.varve.web.limits.Admission;
-import io.varve.web.limits.WebLimits;
-import io.varve.web.limits.WorkPools;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.context.support.HttpRequestHandlerServlet;
 
-/** Configures the pools and the servlet of JSON-RPC. */
+/** Configures the servlet that answers JSON-RPC beside Spring MVC. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty("varve.evm.enabled")
 final class EvmSetup {
-  @Bean
-  EvmPools evmPools(WebLimits limits, Admission admission, WorkPools shared) {
-    return new EvmPools(limits, admission, shared);
-  }
 
   @Bean(EvmHandler.NAME)
   EvmHandler evmHandler(ChainSettings chain, EvmController controller, ProblemAdvice problems) {
