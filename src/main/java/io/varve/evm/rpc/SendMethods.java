@@ -52,10 +52,12 @@ final class SendMethods {
     byte[] encoded = param.data().array();
     int maxBytes = chain.settings().mempool().maxTransactionBytes();
     if (encoded.length > maxBytes) { // before decoding, which multiplies the size
+      boolean mayHaveBlobs = encoded[0] == Transaction.Type.BLOB.id();
+      String advice = mayHaveBlobs ? ". This chain keeps no blobs: send only their hashes" : "";
       throw new RpcException(
           RpcException.LIMIT_EXCEEDED,
-          "oversized data: the transaction has %s bytes; the limit is %s"
-              .formatted(encoded.length, maxBytes));
+          "oversized data: the transaction has %s bytes; the limit is %s%s"
+              .formatted(encoded.length, maxBytes, advice));
     }
     try {
       return SignedTransaction.decode(encoded);
