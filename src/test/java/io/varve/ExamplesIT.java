@@ -114,6 +114,17 @@ final class ExamplesIT {
             """);
   }
 
+  @Test
+  void evm_readsThePastAndMirrorsBalances() throws Exception {
+    String port = Integer.toString(FreePorts.find(2).getFirst());
+    assertThat(run("evm.sh", Map.of("PORT", port, "JAVA", ServerProcess.javaTool("java"))))
+        .containsSubsequence(
+            "Ben has 150. Last week Ben had 100.",
+            "The held block still says 100.",
+            "missing state")
+        .endsWith("In the mirror, Ben has 175.\n");
+  }
+
   private static String lastWord(String line) {
     return line.substring(line.lastIndexOf(' ') + 1);
   }
