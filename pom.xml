@@ -44,6 +44,7 @@
     <selenium.version>4.54.0</selenium.version>
     <axe.version>4.11.1</axe.version>
     <openapi-generator.version>7.20.0</openapi-generator.version>
+    <web3j.version>6.1.0</web3j.version>
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-client.version>27.0.0</kubernetes-client.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -331,6 +332,49 @@
       <exclusions>
         <exclusion>
           <groupId>io.swagger.parser.v3</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- A client of Ethereum, for the tests of the EVM. -->
+    <dependency>
+      <groupId>org.web3j</groupId>
+      <artifactId>core</artifactId>
+      <version>${web3j.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- It runs on the versions that the server has. -->
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <!-- Keys in a cloud, other transports than HTTP, and blobs. -->
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.github.jnr</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.java-websocket</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.consensys.protocols</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.consensys.tuweni</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
@@ -879,6 +923,8 @@
                             <include>io/varve/bench/faults/**</include>
                             <include>io/varve/bench/soak/**</include>
                             <include>io/varve/chart/**</include>
+                            <include>io/varve/evm/Token.class</include>
+                            <include>io/varve/evm/clients/DevWallet.class</include>
                             <include>io/varve/FreePorts.class</include>
                           </includes>
                           <excludes>

@@ -33,6 +33,10 @@ public final class ServerProcess implements AutoCloseable {
   /** What it logs last before it can be told to stop. */
   private static final String STARTED = "Started VarveApplication";
 
+  /** Libraries of web3j that the server does not ship, and whose presence Spring reacts to. */
+  private static final Pattern DETECTED_BY_SPRING =
+      Pattern.compile("kotlin-stdlib|reactive-streams");
+
   private final Process process;
   private final Path logFile;
 
@@ -136,6 +140,7 @@ public final class ServerProcess implements AutoCloseable {
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     return Stream.of(all.split(File.pathSeparator, -1))
         .filter(entry -> !Path.of(entry).endsWith("test-classes"))
+        .filter(entry -> !DETECTED_BY_SPRING.matcher(entry).find())
         .map(entry -> Path.of(entry).endsWith("classes") ? System.getProperty(JAR, entry) : entry)
         .collect(joining(File.pathSeparator));
   }
