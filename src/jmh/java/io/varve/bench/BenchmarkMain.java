@@ -1,5 +1,6 @@
 package io.varve.bench;
 
+import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.http.HttpLoad;
 import io.varve.bench.soak.SoakCommand;
 import io.varve.bench.watch.WatchLoad;
@@ -8,9 +9,9 @@ import java.util.Arrays;
 import picocli.CommandLine;
 
 /**
- * {@code cluster-faults}, {@code compare}, {@code deletes}, {@code growth}, {@code mixed}, {@code
- * open}, {@code ranges}, {@code soak}, {@code sustained}, {@code watch}, {@code adaptive-batch},
- * {@code log-writing} and {@code http}; any other arguments are for JMH.
+ * {@code cluster-faults}, {@code compare}, {@code deletes}, {@code evm}, {@code growth}, {@code
+ * mixed}, {@code open}, {@code ranges}, {@code soak}, {@code sustained}, {@code watch}, {@code
+ * adaptive-batch}, {@code log-writing} and {@code http}; any other arguments are for JMH.
  */
 @CommandLine.Command(
     name = "benchmarks.jar",
@@ -18,6 +19,7 @@ import picocli.CommandLine;
       ClusterFaultsCommand.class,
       CompareCommand.class,
       DeletesCommand.class,
+      EvmCommand.class,
       GrowthCommand.class,
       MixedCommand.class,
       OpenCommand.class,

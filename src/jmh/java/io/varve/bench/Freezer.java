@@ -6,7 +6,7 @@ import java.io.IOException;
  * Stops processes and continues them, with the signals that are there for it. Where that is not
  * possible it says so once, and everybody runs all the time.
  */
-final class Freezer {
+public final class Freezer {
   private boolean works;
 
   private Freezer(boolean works) {
@@ -14,7 +14,7 @@ final class Freezer {
   }
 
   /** For workers that take turns. */
-  static Freezer takingTurns() {
+  public static Freezer takingTurns() {
     return new Freezer(true);
   }
 
@@ -28,11 +28,11 @@ final class Freezer {
     return works;
   }
 
-  void freeze(long pid) {
+  public void freeze(long pid) {
     signal("-STOP", pid);
   }
 
-  void thaw(long pid) {
+  public void thaw(long pid) {
     signal("-CONT", pid);
   }
 

@@ -1,0 +1,69 @@
+package io.varve.bench.evm;
+
+import io.varve.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+
+/** A development chain in a process of its own, which ends when this JVM exits. */
+record ChainServer(String name, URI url, Process process) {
+  /** The npm project with the other chains. */
+  static final Path RIVALS = Path.of("docs", "benchmarks", "evm");
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** Starts Varve with its default settings, so each transaction is synced before its answer. */
+  static ChainServer varve(Path jar, Path directory) throws IOException, InterruptedException {
+    int port = FreePorts.find(1).getFirst();
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            java,
+            "-jar",
+            jar.toString(),
+            "--spring.profiles.active=evm-dev",
+            "--server.address=127.0.0.1",
+            "--server.port=" + port,
+            "--varve.data-dir=" + directory,
+            "--spring.main.banner-mode=off",
+            "--logging.level.root=error");
+    return start("varve", URI.create("http://127.0.0.1:" + port + "/v1/evm/dev"), builder);
+  }
+
+  /** Starts one of the chains of {@code serve.js}. */
+  static ChainServer rival(String name) throws IOException, InterruptedException {
+    if (!Files.isDirectory(RIVALS.resolve("node_modules"))) {
+      throw new IOException("Install the other chains first: npm install --prefix " + RIVALS);
+    }
+    int port = FreePorts.find(1).getFirst();
+    ProcessBuilder builder = new ProcessBuilder("node", "serve.js", name, Integer.toString(port));
+    return start(
+        name, URI.create("http://127.0.0.1:" + port + "/"), builder.directory(RIVALS.toFile()));
+  }
+
+  private static ChainServer start(String name, URI url, ProcessBuilder builder)
+      throws IOException, InterruptedException {
+    Process process = builder.inheritIO().start();
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    long began = System.nanoTime();
+    while (true) {
+      try (RpcConnection _ = new RpcConnection(url)) {
+        return new ChainServer(name, url, process);
+      } catch (IOException e) {
+        if (process.waitFor(Duration.ofMillis(100))
+            || System.nanoTime() - began > PATIENCE.toNanos()) {
+          throw new IOException(name + " did not start.", e);
+        }
+      }
+    }
+  }
+
+  JsonNode call(String method, Object... parameters) throws IOException {
+    try (RpcConnection connection = new RpcConnection(url)) {
+      return connection.call(method, parameters);
+    }
+  }
+}
