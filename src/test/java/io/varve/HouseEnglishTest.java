@@ -79,6 +79,9 @@ final class HouseEnglishTest {
   }
 
   private static boolean isText(Path file) {
+    if (file.toString().contains("node_modules")) {
+      return false; // the libraries of a benchmark
+    }
     return TEXT_FILE.matcher(file.toString()).matches();
   }
 
