@@ -3,7 +3,9 @@ package io.varve.evm;
 import static io.varve.evm.ChainException.Kind.LIMIT;
 import static io.varve.evm.ChainException.Kind.UNSUPPORTED;
 
+import io.varve.evm.crypto.Bls12381;
 import io.varve.evm.model.Address;
+import io.varve.evm.model.Fork;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
@@ -74,6 +76,9 @@ public final class Chain implements AutoCloseable {
    * Throws UNSUPPORTED if the stored chain does not fit the settings.
    */
   public void start() {
+    if (settings.fork().isAtLeast(Fork.CANCUN) && !Bls12381.isAvailable()) {
+      log.warn("The library blst is missing: calls of the precompiles 0x0a to 0x11 are refused.");
+    }
     try {
       var _ = read(ChainView::tip);
     } catch (StoreException e) {

@@ -73,6 +73,28 @@ final class EvmStartIT {
         .isEmpty();
   }
 
+  @Test
+  void withoutNativeLibraries_onlyWhatNeedsBlstIsRefused() throws IOException {
+    String pairing = "'to':'0x%s0f','data':'0x%s'".formatted("00".repeat(19), "00".repeat(384));
+    String send = "{'from':'%s','gas':'0x100000',%s".formatted(TestRpc.ALICE, pairing);
+    try (var server =
+        ServerProcess.start(temp, "bare", List.of("-Dio.varve.native.dir=" + temp), DEV)) {
+      assertThat(server.log()).contains("blst is missing");
+      TestRpc rpc = TestRpc.at(server.port(), "/v1/evm/dev");
+      for (String method :
+          List.of("eth_call", "eth_estimateGas", "debug_traceCall", "eth_sendTransaction")) {
+        rpc.assertError(-32000, "precompile not available", method, send + "}");
+      }
+
+      String waiting = rpc.text("eth_sendTransaction", send + ",'nonce':'0x1'}");
+      rpc.call("eth_sendRawTransaction", TestRpc.transfer(0).encoded());
+      assertThat(rpc.call("eth_getTransactionByHash", waiting).isNull()).as("dropped").isTrue();
+      rpc.call("eth_sendRawTransaction", TestRpc.transfer(1).encoded());
+      assertThat(rpc.nonce()).isEqualTo(2);
+      assertThat(server.log()).doesNotContain(" ERROR ");
+    }
+  }
+
   /** The heap is that of the image in a container of 512 MB. */
   @Test
   void smallHeap_survivesHostileContracts() throws IOException {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.ContainerConfig;
 import io.varve.dashboard.PrometheusProcess;
+import io.varve.evm.rpc.TestRpc;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,11 +105,30 @@ final class ContainerIT {
           .contains("\"allocator\":\"jemalloc\"");
       assertThat(varve.run("cat", "/proc/1/maps"))
           .contains("/opt/varve/native/librocksdbjni.so")
-          .contains("/opt/varve/varve.aot");
+          .contains("/opt/varve/varve.aot")
+          .doesNotContain("libblst", "libsecp256k1");
       assertThat(varve.run("cat", "/opt/varve/sbom/varve.cdx.json"))
           .contains("\"CycloneDX\"", "pkg:maven/org.rocksdb/rocksdbjni@");
       assertThat(varve.log()).doesNotContain("WARNING", " ERROR ");
     }
+  }
+
+  @Test
+  void evm_loadsItsLibrariesFromTheImage() throws Exception {
+    try (HardenedContainer varve = HardenedContainer.start(volume, "--varve.evm.enabled=true")) {
+      String twentySeven = "00".repeat(31) + "1b";
+      String one = "00".repeat(31) + "01";
+      assertThat(callPrecompile(varve, "01", one + twentySeven + one + one)).hasSize(2 + 64);
+      assertThat(callPrecompile(varve, "0f", "00".repeat(384))).isEqualTo("0x" + one);
+      assertThat(varve.run("cat", "/proc/1/maps"))
+          .contains("/opt/varve/native/libblst.so", "/opt/varve/native/libsecp256k1-jni.so");
+    }
+  }
+
+  private static String callPrecompile(HardenedContainer varve, String address, String input) {
+    return TestRpc.at(varve.uri().getPort(), "/v1/evm/main")
+        .text(
+            "eth_call", "{'to':'0x%s','data':'0x%s'}".formatted("00".repeat(19) + address, input));
   }
 
   @Test

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The curve BLS12-381 in the encoding of EIP-2537, computed by Supranational's blst. Calls its C
  * interface, because its Java binding lacks the maps from a field element. Thread-safe.
  *
- * <p>Every operation throws {@link UnsupportedOperationException} unless {@link #isAvailable}.
+ * <p>Every operation throws {@link MissingLibraryException} unless {@link #isAvailable}.
  */
 public final class Bls12381 {
   /** The size of a point of G1 followed by a point of G2. */
@@ -95,7 +95,7 @@ public final class Bls12381 {
 
   private static Bls12381 instance() {
     if (INSTANCE == null) {
-      throw new UnsupportedOperationException(
+      throw new MissingLibraryException(
           "The precompiles 0x0a to 0x11 need the library blst, which cannot be loaded here.");
     }
     return INSTANCE;

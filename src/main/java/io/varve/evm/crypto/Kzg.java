@@ -35,7 +35,7 @@ public final class Kzg {
    * @param input versioned hash, z and y of 32 bytes each, then commitment and proof of 48 bytes
    *     each
    * @throws MalformedInputException if the input is invalid, or the proof is wrong
-   * @throws UnsupportedOperationException unless {@link Bls12381#isAvailable}
+   * @throws MissingLibraryException unless {@link Bls12381#isAvailable}
    */
   public static byte[] verifyEvaluation(byte[] input) throws MalformedInputException {
     require(input.length == 192, "The input does not have 192 bytes.");

@@ -56,7 +56,8 @@ public sealed interface Execution {
     RECIPIENT_MISSING("missing recipient"),
     INVALID_BLOBS("invalid blob hashes"),
     BLOB_FEE_CAP_TOO_LOW("max fee per blob gas less than block blob gas fee"),
-    NO_AUTHORIZATIONS("empty authorization list");
+    NO_AUTHORIZATIONS("empty authorization list"),
+    PRECOMPILE_UNAVAILABLE("precompile not available");
 
     private final String phrase;
 

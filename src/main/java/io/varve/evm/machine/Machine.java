@@ -1,5 +1,6 @@
 package io.varve.evm.machine;
 
+import io.varve.evm.crypto.MissingLibraryException;
 import io.varve.evm.machine.Execution.Invalid;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Transaction;
@@ -40,10 +41,16 @@ public final class Machine {
     if (invalid == null) {
       invalid = validation.checkSender(world, account);
     }
-    return invalid != null
-        ? invalid
-        : new Transition(world, block, transaction, account)
-            .apply(validation.intrinsicGas, options);
+    if (invalid != null) {
+      return invalid;
+    }
+    try {
+      return new Transition(world, block, transaction, account)
+          .apply(validation.intrinsicGas, options);
+    } catch (MissingLibraryException e) {
+      // A failed call would be a wrong result, which the contract could act on.
+      return Execution.Reason.PRECOMPILE_UNAVAILABLE.because(String.valueOf(e.getMessage()));
+    }
   }
 
   /** Runs the checks that need no state, and returns null if the transaction passes them. */

@@ -1,6 +1,7 @@
 package io.varve.evm.precompile;
 
 import io.varve.evm.crypto.Bls12381;
+import io.varve.evm.crypto.MissingLibraryException;
 import org.jspecify.annotations.Nullable;
 
 /** A contract that is built into the machine. Thread-safe; never changes or keeps its input. */
@@ -13,7 +14,7 @@ public interface Precompile {
    *
    * @param checkDeadline called between the steps of a long computation; may throw to end it
    * @return the output in a new array, or null if the call fails and consumes all its gas
-   * @throws UnsupportedOperationException if this contract needs BLS12-381, and {@link
+   * @throws MissingLibraryException if this contract needs BLS12-381, and {@link
    *     Bls12381#isAvailable} is false
    */
   byte @Nullable [] run(Input input, Runnable checkDeadline);
