@@ -3,6 +3,7 @@
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {call, isSignedIn, signIn} from './api.js';
 import {ofJson, toLine, toParameter} from './bytes.js';
+import {discover} from './chain.js';
 import {attempt, link, localTime, submit, tell} from './shell.js';
 
 let caller = null;
@@ -30,6 +31,7 @@ async function enter({token}, form) {
     signIn(null);
     throw problem;
   }
+  await discover();
   tell(`Signed in as ${caller.name}.`);
 }
 

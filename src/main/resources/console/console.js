@@ -4,18 +4,23 @@ import {html, nothing, render} from './lib/lit-html/lit-html.js';
 import {isSignedIn} from './api.js';
 import {link, notice, place, start, tell, update} from './shell.js';
 import * as access from './access.js';
+import * as chain from './chain.js';
 import * as history from './history.js';
 import * as keys from './keys.js';
 import * as live from './live.js';
 import * as operate from './operate.js';
 import * as transaction from './transaction.js';
 
-/** Each has `open` with the parameters of its address, `close` if it goes on by itself, and `template`. */
+/**
+ * Each has `open` with the parameters of its address, `close` if it goes on by itself, `isOffered` if not every
+ * service has it, and `template`.
+ */
 const VIEWS = new Map([
   ['keys', {title: 'Keys', ...keys}],
   ['history', {title: 'History', ...history}],
   ['transaction', {title: 'Transaction', ...transaction}],
   ['live', {title: 'Live', ...live}],
+  ['chain', {title: 'Chain', ...chain}],
   ['operate', {title: 'Operate', ...operate}],
   ['access', {title: 'Access', ...access}],
 ]);
@@ -38,7 +43,7 @@ function navigation() {
       <a class="skip" href="#main" @click=${skip}>Skip to content</a>
       <strong>Varve</strong>
       <nav aria-label="Views">
-        ${[...VIEWS].map(([name, view]) => html`
+        ${[...VIEWS].filter(([, view]) => view.isOffered?.() ?? true).map(([name, view]) => html`
           <a href=${link(name)} aria-current=${view === current ? 'page' : nothing}>${view.title}</a>`)}
       </nav>
       <span class="who">${isSignedIn() ? 'Signed in' : nothing}</span>
@@ -74,4 +79,5 @@ start(
     <main tabindex="-1">${current.template()}</main>`, document.body),
   follow,
 );
+chain.discover();
 addEventListener('focus', update);

@@ -2,6 +2,7 @@
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {call} from './api.js';
+import {facts, holdTimeField, table} from './parts.js';
 import {attempt, localTime, size, submit, tell, update} from './shell.js';
 
 const EVERY_MS = 2000;
@@ -91,15 +92,6 @@ function action(label, method, path, {json, done = `${label}: done.`} = {}) {
   return html`<button @click=${event => attempt(() => run(event))}>${label}</button>`;
 }
 
-function table(title, head, rows) {
-  return html`
-    <h2>${title}</h2>
-    ${rows.length ? html`<div class="scroll" role="region" tabindex="0" aria-label=${title}><table>
-      <thead><tr>${head.map(name => html`<th>${name}</th>`)}</tr></thead>
-      <tbody>${rows.map(cells => html`<tr>${cells.map(cell => html`<td>${cell ?? nothing}</td>`)}</tr>`)}</tbody>
-    </table></div>` : html`<p class="empty">None.</p>`}`;
-}
-
 function checkpoints() {
   const path = id => `/v1/admin/checkpoints/${encodeURIComponent(id)}`;
   const verified = ({ok, problems}) => ok ? 'The checkpoint is whole.' : `The checkpoint is damaged: ${problems.join(' ')}`;
@@ -151,7 +143,7 @@ function holds() {
     ]))}
     <form class="bar" @submit=${submit(hold)}>
       <label>Label <input name="label" required></label>
-      <label>For <select name="ttl"><option value="PT1H">an hour</option><option value="PT24H">a day</option><option value="PT168H">a week</option></select></label>
+      ${holdTimeField()}
       <button>Hold the newest revision</button>
     </form>`;
 }
@@ -173,12 +165,11 @@ function cluster() {
 
 function numbers() {
   const {state, stateReason, version, revision, durableRevision, keys, sstBytes, logBytes, activeTransactions} = status;
-  const facts = {
+  return facts({
     'State': stateReason ? `${state}: ${stateReason}` : state, 'Version': version, 'Revision': whole(revision),
     'Not durable yet': whole(revision - durableRevision), 'Keys, about': whole(keys), 'On disk': size(sstBytes + logBytes),
     'Open transactions': activeTransactions,
-  };
-  return html`<dl class="facts">${Object.entries(facts).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
+  });
 }
 
 export function template() {

@@ -209,8 +209,13 @@ final class Browser implements AutoCloseable {
         .toList();
   }
 
-  byte[] picture() {
-    return driver.getScreenshotAs(OutputType.BYTES);
+  /** Saves a picture of the page for {@code docs/console.md}, if documents are being written. */
+  void depict(String name) throws IOException {
+    if (Boolean.getBoolean("varve.documents.write")) {
+      run("scrollTo(0, 0)");
+      Files.write(
+          Path.of("docs", "console", name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
+    }
   }
 
   @Override

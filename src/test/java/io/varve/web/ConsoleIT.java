@@ -9,8 +9,6 @@ import io.varve.web.Api.Answer;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -32,8 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
 @VarveServer
 @DirtiesContext // one test replaces the store
 final class ConsoleIT {
-  private static final Path PICTURES = Path.of("docs", "console");
-
   private static final Logger log = LoggerFactory.getLogger(ConsoleIT.class);
 
   /** In {@link #manyKeys_areReadAsTheyAreLookedAt}; a million are no more to the browser. */
@@ -70,14 +66,6 @@ final class ConsoleIT {
     browser.open("http://127.0.0.1:" + port + "/console/" + place);
   }
 
-  private static void depict(String name) throws IOException {
-    if (Boolean.getBoolean("varve.documents.write")) {
-      Files.createDirectories(PICTURES);
-      browser.run("scrollTo(0, 0)");
-      Files.write(PICTURES.resolve(name + ".png"), browser.picture());
-    }
-  }
-
   private void awaitValue(String key, String value) {
     await()
         .atMost(ServerProcess.PATIENCE)
@@ -90,7 +78,7 @@ final class ConsoleIT {
     browser.click("users/");
     browser.click("ada");
     browser.awaitText("\"name\": \"Ada\"");
-    depict("keys");
+    browser.depict("keys");
 
     browser.click("Edit");
     browser.write("Value", "Ada Lovelace");
@@ -144,7 +132,7 @@ final class ConsoleIT {
     browser.awaitText("Another client changed this key");
     browser.awaitText("Robert");
     browser.awaitText("Bobby");
-    depict("conflict");
+    browser.depict("conflict");
     assertThat(api.get("/v1/kv/users/bob").body()).isEqualTo("Robert");
     browser.click("Save yours");
     awaitValue("users/bob", "Bobby");
@@ -187,7 +175,7 @@ final class ConsoleIT {
     browser.awaitText("second\nsame");
     assertThat(browser.find(".diff del").getText()).isEqualTo("first");
     assertThat(browser.find(".diff ins").getText()).isEqualTo("second");
-    depict("history");
+    browser.depict("history");
     browser.click("Restore");
     awaitValue("plan", "first\nsame\n");
   }
@@ -200,7 +188,7 @@ final class ConsoleIT {
     browser.awaitText("You see the past: revision " + before);
     browser.awaitText("first\nsame");
     assertThat(browser.text()).doesNotContain("Edit", "Delete", "New key");
-    depict("time-travel");
+    browser.depict("time-travel");
     browser.click("Back to now");
     browser.awaitText("There is no such key.");
   }
@@ -216,7 +204,7 @@ final class ConsoleIT {
     awaitValue("stock", "10");
     browser.click("Run");
     browser.awaitText("The comparisons held: success ran.");
-    depict("transaction");
+    browser.depict("transaction");
     awaitValue("stock", "9");
   }
 
@@ -231,7 +219,7 @@ final class ConsoleIT {
               api.put("/v1/kv/users/ada", "online", "Content-Type", "text/plain");
               assertThat(browser.text()).contains("users/ada = online");
             });
-    depict("live");
+    browser.depict("live");
     browser.click("Pause");
     api.put("/v1/kv/users/ada", "meanwhile", "Content-Type", "text/plain");
     browser.awaitText("Paused");
@@ -245,7 +233,7 @@ final class ConsoleIT {
     browser.click("Make a checkpoint");
     browser.awaitText("Make a checkpoint: done.");
     browser.find(".uplot canvas");
-    depict("operate");
+    browser.depict("operate");
     api.put("/v1/kv/note", "made later");
     browser.click("Restore …");
     browser.write("Id of the store", "0000000000000000");
@@ -315,6 +303,13 @@ final class ConsoleIT {
       }
     }
     assertThat(browser.complaints()).isEmpty();
+  }
+
+  @Test
+  void chain_isNotOfferedWithoutTheEvm() {
+    open("#chain");
+    browser.awaitText("This service has no chain that you may read.");
+    assertThat(browser.find("nav").getText()).contains("Keys").doesNotContain("Chain");
   }
 
   @Test

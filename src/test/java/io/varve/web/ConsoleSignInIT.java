@@ -12,6 +12,11 @@ import org.springframework.test.context.TestPropertySource;
 @ContextConfiguration(initializers = {EmptyStore.class, GateProbe.TokensNeeded.class})
 @TestPropertySource(
     properties = {
+      "varve.evm.enabled=true",
+      "varve.security.tokens.auditor.sha256="
+          + "ba1315421b7c58d465abec0bd552af5ff314ed8f9c5c0a7b7a6a6ecbac9bcbe5",
+      "varve.security.tokens.auditor.roles=reader",
+      "varve.security.tokens.auditor.prefixes=evm/main/",
       "varve.security.tokens.clerk.sha256="
           + "6928eb94c15cb00c92def9c21d106cfae70f3ecc56d8e7ff4039cb619e39e5e5",
       "varve.security.tokens.clerk.roles=reader",
@@ -45,9 +50,11 @@ final class ConsoleSignInIT {
       browser.click("orders/");
       browser.click("1");
       browser.awaitText("value of orders/1");
-      assertThat(browser.text()).doesNotContain("salaries/");
+      assertThat(browser.text()).doesNotContain("salaries/", "Chain");
       browser.click("Time travel");
-      assertThat(browser.find("input[type=range]").getDomAttribute("max")).isEqualTo("2");
+      assertThat(browser.find("input[type=range]").getDomAttribute("max"))
+          .as("the first block and two keys")
+          .isEqualTo("3");
 
       browser.click("Access");
       browser.click("Sign out");
@@ -66,6 +73,19 @@ final class ConsoleSignInIT {
 
       browser.reload();
       browser.awaitText("UNAUTHENTICATED");
+    }
+  }
+
+  @Test
+  void readerOfTheChain_seesBlocksButCannotHoldThem() {
+    try (Browser browser = Browser.start()) {
+      browser.open("http://127.0.0.1:" + port + "/console/#chain");
+      browser.click("Sign in");
+      signIn(browser, "auditor-token");
+      browser.click("Chain");
+      browser.click("0");
+      browser.awaitText("Block 0");
+      assertThat(browser.text()).doesNotContain("Hold this block");
     }
   }
 
