@@ -135,6 +135,26 @@ disk:
 # -- Ranges that are kept equal to ranges of other stores, by name: each with `url` and `prefix`, and where it needs them
 # `into`, `overwrite: true`, and `tokenSecret`, a Secret whose key `token` the other store takes.
 followers: {}
+evm:
+  # -- Runs Ethereum contracts on the store, with JSON-RPC at `/v1/evm/<chain>`. See "Contracts".
+  enabled: false
+  # -- Name of the chain. Its keys begin with `evm/<chain>/`.
+  chain: main
+  # -- The chain id that transactions are signed for.
+  chainId: 1337
+  # -- Rules of the machine: `shanghai`, `cancun`, `prague` or `osaka`.
+  fork: osaka
+  # -- Makes a development chain: it funds accounts whose keys are public, and every writer can rewind it.
+  dev: false
+  # -- Keeps a Merkle-Patricia trie, for state roots and `eth_getProof`.
+  stateRoot: false
+  # -- Wei of each account in the first block, by address. Put both in quotes, or YAML reads them as numbers.
+  balances: {}
+  block:
+    # -- Time between two blocks, such as `1s`; empty for one block for each transaction.
+    interval: ""
+    # -- Gas limit of a block; 0 for the service's own default.
+    gasLimit: 0
 # -- Any settings of the service, as in `application.yml`; they win over those above. No secrets: it is a ConfigMap.
 config: {}
 # -- `text`, or `json` for logs in the Elastic Common Schema.

@@ -112,6 +112,26 @@ sync:
     {{- end }}
   {{- end }}
 {{- end }}
+{{- if .Values.evm.enabled }}
+{{- with .Values.evm }}
+evm:
+  enabled: true
+  chain: {{ .chain | quote }}
+  chain-id: {{ int64 .chainId | quote }}
+  fork: {{ .fork }}
+  dev: {{ .dev }}
+  state-root: {{ .stateRoot }}
+  {{- /* An address alone would lose its quotes on the way, and Spring would read it as a number. */}}
+  {{- range $address, $wei := .balances }}
+  "balances.{{ lower $address }}": {{ $wei | quote }}
+  {{- end }}
+  {{- if or .block.interval .block.gasLimit }}
+  block:
+    {{- include "varve.setting" (dict "name" "interval" "value" .block.interval) | indent 4 }}
+    {{- include "varve.setting" (dict "name" "gas-limit" "value" (int64 .block.gasLimit)) | indent 4 }}
+  {{- end }}
+{{- end }}
+{{- end }}
 tracing:
   {{- include "varve.setting" (dict "name" "endpoint" "value" .Values.tracing.endpoint) | indent 2 }}
   {{- include "varve.setting" (dict "name" "sampling" "value" (toString .Values.tracing.sampling)) | indent 2 }}

@@ -48,6 +48,12 @@ final class ChartRefusalsTest {
           flush.maxBytes                          | 64M                  | /flush/maxBytes
           prune.keepVersions                      | -1                   | /prune/keepVersions
           disk.reserve                            | 10%                  | /disk/reserve
+          evm.chain                               | a/b                  | /evm/chain
+          evm.chainId                             | 0                    | /evm/chainId
+          evm.fork                                | london               | /evm/fork
+          evm.balances.0x12                       | ten                  | 0x12
+          evm.balances.0xabababababababababababababababababababab | 1000                 | /evm/balances
+          evm.block.interval                      | soon                 | /evm/block/interval
           tracing.endpoint                        | collector:4318       | /tracing/endpoint
           tracing.sampling                        | 2                    | /tracing/sampling
           persistence.size                        | large                | /persistence/size

@@ -257,6 +257,30 @@ final class ChartSettingsTest {
     return Chart.render(MINIMAL, all).settings().at("varve", "security", "jwt").value();
   }
 
+  /** YAML would make a number of an address, and Helm would round a balance. */
+  @Test
+  void evm_arrivesExactly() {
+    Map<String, String> settings =
+        settings(Chart.render("ci/evm-values.yaml", Map.of("evm.dev", "true")));
+    assertThat(settings)
+        .containsEntry("varve.evm.enabled", "true")
+        .containsEntry("varve.evm.chain", "ledger")
+        .containsEntry("varve.evm.chain-id", "20270131")
+        .containsEntry("varve.evm.fork", "prague")
+        .containsEntry("varve.evm.dev", "true")
+        .containsEntry("varve.evm.state-root", "true")
+        .containsEntry("varve.evm.block.interval", "1s")
+        .containsEntry("varve.evm.block.gas-limit", "100000000");
+    assertThat(
+            new Binder(new MapConfigurationPropertySource(settings))
+                .bind("varve.evm.balances", Bindable.mapOf(String.class, String.class))
+                .get())
+        .isEqualTo(
+            Map.of(
+                "0x00000000000000000000000000000000000000a1", "5",
+                "0xab00000000000000000000000000000000000001", "1000000000000000000000001"));
+  }
+
   @Test
   void jsonLogs_areAProfile() {
     assertThat(settings(Chart.render(MINIMAL, Map.of("logFormat", "json"))))
