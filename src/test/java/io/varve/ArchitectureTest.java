@@ -67,6 +67,9 @@ final class ArchitectureTest {
               "metrics",
               Set.of(
                   "model",
+                  "evm",
+                  "evm.model",
+                  "evm.rpc",
                   "storage",
                   "mvcc",
                   "txn",

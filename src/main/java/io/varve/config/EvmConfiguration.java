@@ -6,6 +6,9 @@ import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.rpc.JsonRpc;
 import io.varve.evm.rpc.RpcListener;
+import io.varve.metrics.EvmMeters;
+import io.varve.metrics.EvmReadings;
+import io.varve.metrics.RpcMeters;
 import io.varve.session.StoreSessions;
 import io.varve.web.evm.EvmPools;
 import io.varve.web.evm.EvmPortFactory;
@@ -13,22 +16,28 @@ import io.varve.web.limits.Admission;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.info.BuildProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Configures the chain and its JSON-RPC. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty("varve.evm.enabled")
 @EnableConfigurationProperties(EvmProperties.class)
-@Import(ChainLifecycle.class)
+@Import({ChainLifecycle.class, EvmMeters.class, EvmReadings.class, RpcMeters.class})
 final class EvmConfiguration {
+  private static final Duration READINGS = Duration.ofSeconds(1);
+
   @Bean
   ChainSettings chainSettings(EvmProperties evm, MemoryBudget memory) {
     memory.checkPartOfHeap("varve.evm.mempool.max-bytes", evm.mempool().maxBytes());
@@ -57,35 +66,35 @@ final class EvmConfiguration {
       StoreSessions sessions,
       WriteAdmission admission,
       InstantSource clock,
-      ObjectProvider<ChainListener> listener) {
+      ChainListener listener) {
     if (!evm.directWrites()) {
       admission.reserve(settings.prefix());
     }
-    return new Chain(
-        settings, sessions::transactions, clock, listener.getIfAvailable(() -> ChainListener.NONE));
+    return new Chain(settings, sessions::transactions, clock, listener);
   }
 
   @Bean
   JsonRpc jsonRpc(
-      EvmProperties evm,
-      Chain chain,
-      ObjectProvider<BuildProperties> build,
-      ObjectProvider<RpcListener> listener) {
+      EvmProperties evm, Chain chain, ObjectProvider<BuildProperties> build, RpcListener listener) {
     String version =
         Optional.ofNullable(build.getIfAvailable())
             .map(BuildProperties::getVersion)
             .orElse("unknown");
     return JsonRpc.of(
-        chain,
-        evm.rpc().toLimits(),
-        version,
-        System::nanoTime,
-        new SecureRandom(),
-        listener.getIfAvailable(() -> RpcListener.NONE));
+        chain, evm.rpc().toLimits(), version, System::nanoTime, new SecureRandom(), listener);
   }
 
   @Bean
   EvmPortFactory evmPortFactory(EvmProperties evm) {
     return new EvmPortFactory(evm.port(), evm.chain());
+  }
+
+  @Bean
+  ApplicationRunner evmReadingsTimer(
+      EvmReadings readings,
+      @Qualifier(MetricsConfiguration.SCHEDULER) ThreadPoolTaskScheduler scheduler) {
+    return _ -> {
+      var _ = scheduler.scheduleWithFixedDelay(readings::read, READINGS);
+    };
   }
 }

@@ -44,7 +44,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
   SyncMeters.class
 })
 final class MetricsConfiguration {
-  private static final String SCHEDULER = "metricsScheduler";
+  static final String SCHEDULER = "metricsScheduler";
   private static final Duration RATES = Duration.ofSeconds(1);
   private static final Duration CHECKPOINTS = Duration.ofSeconds(10);
   private static final Duration KEYS = Duration.ofMinutes(1);

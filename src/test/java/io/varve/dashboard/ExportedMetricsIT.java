@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.ServerProcess;
 import io.varve.dashboard.Exposition.Family;
+import io.varve.evm.rpc.TestRpc;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,8 +22,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a running server exports, and what is said of it elsewhere. It is in a group: that has
- * meters too.
+ * What a running server exports, and what is said of it elsewhere. It is in a group and has a
+ * chain: these have meters too.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ExportedMetricsIT {
@@ -47,7 +48,8 @@ final class ExportedMetricsIT {
   @BeforeAll
   void scrape(@TempDir Path directory) throws Exception {
     try (ServerProcess server =
-        ServerProcess.start(directory, "server", List.of(), ServerProcess.groupOfOne())) {
+        ServerProcess.start(
+            directory, "server", List.of("-Dvarve.evm.enabled=true"), ServerProcess.groupOfOne())) {
       server.awaitLeader();
       Api api = server.api();
       assertThat(api.put("/v1/kv/" + SECRET, SECRET).status()).isEqualTo(201);
@@ -56,6 +58,7 @@ final class ExportedMetricsIT {
           .isEqualTo(201);
       assertThat(api.get("/v1/kv/none-of-" + SECRET).status()).isEqualTo(404);
       assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
+      TestRpc.at(server.port(), "/v1/evm/main").assertError(-32601, "method", SECRET);
       text = api.get("/actuator/prometheus").body();
     }
     scraped = Exposition.parse(text);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.chart.ChartGrid;
 import io.varve.dashboard.PrometheusProcess.Sample;
+import io.varve.evm.rpc.TestRpc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * From the store to the panel, with the real thing: a server under load, a Prometheus that scrapes
  * it, and every query of the dashboard and of the alert rules asked through Prometheus. The server
- * is a group of one, for there are panels and rules about groups.
+ * is a group of one with a chain, for there are panels about both.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PrometheusIT {
@@ -62,6 +63,9 @@ final class PrometheusIT {
     settings.add("--varve.flush.interval=1h");
     settings.add("--varve.prune.interval=1h");
     settings.add("--varve.disk.max-store-bytes=10GB");
+    settings.add("--varve.evm.enabled=true");
+    settings.add("--varve.evm.dev=true");
+    settings.add("--varve.evm.chain-id=31337");
     ServerProcess running =
         ServerProcess.start(
             directory, "server", List.of("-Xmx512m"), settings.toArray(String[]::new));
@@ -69,7 +73,7 @@ final class PrometheusIT {
     running.awaitLeader();
     PrometheusProcess prometheus = PrometheusProcess.start(directory, running.port(), ALERTS);
     started = prometheus;
-    WatchedLoad load = new WatchedLoad(running.api());
+    WatchedLoad load = new WatchedLoad(running.api(), TestRpc.at(running.port(), "/v1/evm/main"));
     done = load;
     from = Instant.now().plusSeconds(2);
     work(load, prometheus);
@@ -95,6 +99,7 @@ final class PrometheusIT {
               .toList();
       try {
         for (int turn = 0; scrapes(prometheus) < SCRAPES; turn++) {
+          load.useChain();
           load.flush();
           load.prune();
           if (turn % 10 == 0) {
@@ -212,11 +217,25 @@ final class PrometheusIT {
     assertThat(value("sum(varve_txn_begun_total) - sum(varve_txn_completed_total)")).isEqualTo(1);
     assertThat(value("sum(varve_txn_duration_seconds_count)"))
         .isEqualTo(value("sum(varve_txn_completed_total)"));
-    double records = load.committed.doubleValue() + 2; // the retention, and the hold
+    double blocks = 1 + 2 * load.chainRounds.doubleValue();
+    double records = load.committed.doubleValue() + blocks + 2; // the retention, and the hold
     assertThat(value("sum(varve_commit_group_size_sum)")).isEqualTo(records);
     assertThat(value("max(varve_revision_current)")).isEqualTo(records);
     assertThat(value("sum(varve_txn_commit_duration_seconds_count{phase=\"wal\"})"))
         .isEqualTo(load.committed.doubleValue());
+  }
+
+  @Test
+  void chain_isThatOfTheLoad() {
+    double rounds = load().chainRounds.doubleValue();
+    assertThat(prometheus().query("varve_evm_transactions_total"))
+        .extracting(Sample::value)
+        .containsExactly(rounds, rounds, rounds);
+    assertThat(value("max(varve_evm_block_number)")).isEqualTo(2 * rounds);
+    assertThat(value("sum(varve_evm_block_execution_seconds_count)")).isEqualTo(2 * rounds);
+    String sends = "sum(varve_evm_rpc_calls_total{kind=\"send\",outcome=\"%s\"})";
+    assertThat(value(sends.formatted("ok"))).isEqualTo(2 * rounds);
+    assertThat(value(sends.formatted("refused"))).isEqualTo(rounds);
   }
 
   @Test
@@ -230,7 +249,7 @@ final class PrometheusIT {
     assertThat(value("sum(varve_flush_bytes_total)")).isPositive();
     assertThat(value("sum(varve_flush_versions_total) + sum(varve_flush_collapsed_total)"))
         .isPositive()
-        .isLessThanOrEqualTo(load.committed.doubleValue());
+        .isLessThanOrEqualTo(load.committed.doubleValue() + load.chainWrites());
     // The load asks for more, but a group drops nothing that its settings keep.
     assertThat(value("sum(varve_prune_versions_total)")).isZero();
     assertThat(value("sum(varve_wal_bytes_total)"))

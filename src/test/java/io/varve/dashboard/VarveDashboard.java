@@ -23,6 +23,8 @@ final class VarveDashboard {
             Row.of("Watchers", ProcessPanels.watchers()),
             Row.of("Followers", ProcessPanels.followers()),
             Row.of("Group", GroupPanels.group()),
-            Row.of("Jobs and checkpoints", ProcessPanels.jobs())));
+            Row.of("Jobs and checkpoints", ProcessPanels.jobs()),
+            Row.of("Chain", ChainPanels.chain()),
+            Row.of("JSON-RPC", ChainPanels.rpc())));
   }
 }

@@ -2,8 +2,12 @@ package io.varve.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.evm.TestChain;
+import io.varve.evm.model.Data;
+import io.varve.evm.rpc.TestRpc;
 import io.varve.web.Api;
 import io.varve.web.Api.Answer;
+import java.math.BigInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -17,6 +21,7 @@ final class WatchedLoad {
   private static final int WRITES_A_ROUND = 10;
 
   private final Api api;
+  private final TestRpc chain;
 
   /** Transactions that were committed, conflicted and given up, in all threads. */
   final AtomicLong committed = new AtomicLong();
@@ -31,13 +36,22 @@ final class WatchedLoad {
   final AtomicLong prunes = new AtomicLong();
   final AtomicLong checkpoints = new AtomicLong();
 
-  WatchedLoad(Api api) {
+  /** Calls of {@link #useChain}. */
+  final AtomicLong chainRounds = new AtomicLong();
+
+  WatchedLoad(Api api, TestRpc chain) {
     this.api = api;
+    this.chain = chain;
   }
 
   /** The bytes of values that were put. */
   long bytesPut() {
     return puts.get() * VALUE_BYTES;
+  }
+
+  /** The keys that the chain wrote: 23 for its first block, then 8 and 7 for those of a round. */
+  double chainWrites() {
+    return 23 + 15 * chainRounds.doubleValue();
   }
 
   /** Puts, gets, scans and transactions of the thread that has this number. */
@@ -94,6 +108,19 @@ final class WatchedLoad {
 
   private Answer commit(String id) {
     return api.post("/v1/transactions/" + id + "/commit", "");
+  }
+
+  /** Sends three transactions to the chain: one succeeds, one fails, and one is refused. */
+  void useChain() {
+    long nonce = 2 * chainRounds.getAndIncrement();
+    chain.call("eth_sendRawTransaction", creation(nonce, "0x00"));
+    chain.call("eth_sendRawTransaction", creation(nonce + 1, "0x5f5ffd"));
+    chain.assertError(-32000, "nonce too low", "eth_sendRawTransaction", creation(nonce, "0x"));
+  }
+
+  private static Data creation(long nonce, String initCode) {
+    return TestChain.sign(0, TestChain.transaction(nonce, null, BigInteger.ZERO, initCode, 1))
+        .encoded();
   }
 
   void flush() {

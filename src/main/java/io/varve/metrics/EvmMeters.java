@@ -1,0 +1,57 @@
+package io.varve.metrics;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.varve.evm.ChainListener;
+import io.varve.evm.model.BlockHeader;
+import java.util.concurrent.TimeUnit;
+
+/** Counts the blocks that this node makes, and their transactions. Thread-safe. */
+public final class EvmMeters implements ChainListener {
+  private final Timer execution;
+  private final Counter succeeded;
+  private final Counter failed;
+  private final Counter refused;
+  private final Counter reexecuted;
+  private final Counter gas;
+
+  public EvmMeters(MeterRegistry registry) {
+    execution =
+        Timer.builder("varve.evm.block.execution")
+            .description("Time to execute the transactions of a block, without its commit")
+            .serviceLevelObjectives(Buckets.ofPhases())
+            .register(registry);
+    succeeded = transactions("succeeded", registry);
+    failed = transactions("failed", registry);
+    refused = transactions("refused", registry);
+    reexecuted =
+        Counter.builder("varve.evm.reexecutions")
+            .description(
+                "Transactions that ran again because an earlier one changed what they read")
+            .register(registry);
+    gas = Counter.builder("varve.evm.gas").description("Gas used by blocks").register(registry);
+  }
+
+  private static Counter transactions(String outcome, MeterRegistry registry) {
+    return Counter.builder("varve.evm.transactions")
+        .tag("outcome", outcome)
+        .description("Transactions of the chain; a failed one is in a block, a refused one is not")
+        .register(registry);
+  }
+
+  @Override
+  public void blockCommitted(
+      BlockHeader header, int transactions, int failed, int reexecuted, long executionNanos) {
+    execution.record(executionNanos, TimeUnit.NANOSECONDS);
+    gas.increment((double) header.gasUsed());
+    succeeded.increment(transactions - failed);
+    this.failed.increment(failed);
+    this.reexecuted.increment(reexecuted);
+  }
+
+  @Override
+  public void refused() {
+    refused.increment();
+  }
+}

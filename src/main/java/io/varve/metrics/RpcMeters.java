@@ -1,0 +1,109 @@
+package io.varve.metrics;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.varve.evm.rpc.RpcListener;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Counts and times the calls of JSON-RPC. Methods of similar cost share a label: a histogram for
+ * each of some fifty methods would add about a thousand series. Thread-safe.
+ */
+public final class RpcMeters implements RpcListener {
+  private enum Kind {
+    SEND,
+    CALL,
+    STATE,
+    BLOCK,
+    RECEIPT,
+    LOGS,
+    TRACE,
+    OTHER,
+    UNKNOWN
+  }
+
+  private enum Outcome {
+    OK,
+    REVERTED,
+    REFUSED,
+    LIMITED,
+    UNAVAILABLE,
+    ERROR
+  }
+
+  private record Meters(Timer duration, Map<Outcome, Counter> calls) {}
+
+  /** Does not change after construction. */
+  private final Map<Kind, Meters> meters = new EnumMap<>(Kind.class);
+
+  public RpcMeters(MeterRegistry registry) {
+    for (Kind kind : Kind.values()) {
+      Map<Outcome, Counter> calls = new EnumMap<>(Outcome.class);
+      for (Outcome outcome : Outcome.values()) {
+        calls.put(
+            outcome,
+            Counter.builder("varve.evm.rpc.calls")
+                .tags("kind", label(kind), "outcome", label(outcome))
+                .description("Calls of JSON-RPC; each call of a batch counts")
+                .register(registry));
+      }
+      Timer duration =
+          Timer.builder("varve.evm.rpc.duration")
+              .tag("kind", label(kind))
+              .description("Time that a call of JSON-RPC ran, with its wait for durability")
+              .serviceLevelObjectives(Buckets.ofRequests())
+              .register(registry);
+      meters.put(kind, new Meters(duration, calls));
+    }
+  }
+
+  @Override
+  public void answered(String method, int errorCode, long nanos) {
+    Meters ofKind = Objects.requireNonNull(meters.get(kind(method)));
+    ofKind.duration().record(nanos, TimeUnit.NANOSECONDS);
+    Objects.requireNonNull(ofKind.calls().get(outcome(errorCode))).increment();
+  }
+
+  private static Kind kind(String method) {
+    return switch (method) {
+      case "eth_sendRawTransaction", "eth_sendTransaction" -> Kind.SEND;
+      case "eth_call", "eth_estimateGas", "eth_createAccessList" -> Kind.CALL;
+      case "eth_getBalance",
+          "eth_getTransactionCount",
+          "eth_getCode",
+          "eth_getStorageAt",
+          "eth_getProof",
+          "varve_getStorage" ->
+          Kind.STATE;
+      case "eth_blockNumber", "eth_getBlockByNumber", "eth_getBlockByHash", "eth_feeHistory" ->
+          Kind.BLOCK;
+      case "eth_getTransactionReceipt", "eth_getTransactionByHash", "eth_getBlockReceipts" ->
+          Kind.RECEIPT;
+      case "eth_getLogs", "eth_getFilterLogs", "eth_getFilterChanges" -> Kind.LOGS;
+      case "debug_traceTransaction", "debug_traceCall" -> Kind.TRACE;
+      case "unknown" -> Kind.UNKNOWN;
+      default -> Kind.OTHER;
+    };
+  }
+
+  /** The codes are those of JSON-RPC 2.0 and EIP-1474; -32050 is a write of unknown outcome. */
+  private static Outcome outcome(int errorCode) {
+    return switch (errorCode) {
+      case 0 -> Outcome.OK;
+      case 3 -> Outcome.REVERTED;
+      case -32005 -> Outcome.LIMITED;
+      case -32002 -> Outcome.UNAVAILABLE;
+      case -32603, -32050 -> Outcome.ERROR;
+      default -> Outcome.REFUSED;
+    };
+  }
+
+  private static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+}
