@@ -7,5 +7,10 @@ import picocli.CommandLine.Command;
     name = "evm",
     mixinStandardHelpOptions = true,
     description = "Measures the EVM. Run it in the root of the repository.",
-    subcommands = {LoopCommand.class, TransfersCommand.class})
+    subcommands = {
+      LoopCommand.class,
+      TransfersCommand.class,
+      ParallelCommand.class,
+      LayoutCommand.class
+    })
 public final class EvmCommand {}

@@ -84,13 +84,15 @@ public final class StateTrie {
       Function<byte[], byte @Nullable []> nodes, Address address, List<Word> slots) {
     Found account = find(nodes, ACCOUNTS, address.toBytes());
     Entry entry = Entry.decode(account.value());
-    List<SlotProof> proofs = new ArrayList<>();
-    for (Word slot : slots) {
-      Found found = find(nodes, concat(STORAGE, address.toBytes()), slot.toBytes());
-      proofs.add(new SlotProof(slot, decode(found.value()), found.way()));
-    }
-    return new AccountProof(
-        address, entry.account(), entry.storageRoot(), account.way(), List.copyOf(proofs));
+    List<SlotProof> proofs = slots.stream().map(slot -> proveSlot(nodes, address, slot)).toList();
+    return new AccountProof(address, entry.account(), entry.storageRoot(), account.way(), proofs);
+  }
+
+  /** Proves one slot against the storage root of its account; otherwise like {@link #prove}. */
+  public static SlotProof proveSlot(
+      Function<byte[], byte @Nullable []> nodes, Address address, Word slot) {
+    Found found = find(nodes, concat(STORAGE, address.toBytes()), slot.toBytes());
+    return new SlotProof(slot, decode(found.value()), found.way());
   }
 
   private static Found find(Function<byte[], byte @Nullable []> nodes, byte[] owner, byte[] name) {
