@@ -59,6 +59,11 @@ final class LiveAccount {
     return current;
   }
 
+  /** Tells whether the state has the account, even an empty one, or will have it. */
+  boolean exists() {
+    return !get().isEmpty() || original != null;
+  }
+
   boolean is(Flag flag) {
     return flags.contains(flag);
   }

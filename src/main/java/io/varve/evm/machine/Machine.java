@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The machine does not pay the tip, and reads the coinbase only if the transaction names it.
  * Otherwise all transactions of a block would conflict. The caller adds {@link Done#tip}.
+ *
+ * <p>A transaction holds at most about 2 bytes of heap for each unit of gas, by filling transient
+ * storage. Memory can be cheaper, but grows only with the square root of the gas: up to 25 MB for
+ * 10 million, and 65 MB for 60 million. Stored code adds up to 8 MiB, and that of the waiting
+ * calls.
  */
 public final class Machine {
   private Machine() {}

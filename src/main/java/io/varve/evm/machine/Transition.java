@@ -104,7 +104,7 @@ final class Transition {
     if (world.isContract(authority) || authority.get().nonce() != authorization.nonce()) {
       return;
     }
-    if (!authority.get().isEmpty()) {
+    if (authority.exists()) {
       world.addRefund(Gas.EXISTING_AUTHORITY_REFUND);
     }
     Address target = authorization.address();

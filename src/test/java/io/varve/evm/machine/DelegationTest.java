@@ -29,6 +29,14 @@ final class DelegationTest {
   }
 
   @Test
+  void refund_isGivenForAnAccountThatIsStoredButEmpty() {
+    var scenario = new Scenario(Fork.PRAGUE, "INVALID");
+    scenario.state.put(AUTHORITY, 0, BigInteger.ZERO, new byte[0]);
+
+    assertThat(scenario.authorizing(to(WALLET, 0)).run().gasRefunded()).isEqualTo(12_500);
+  }
+
+  @Test
   void sender_runsTheCodeAsItself_withTheNextNonce() {
     var scenario =
         new Scenario(
