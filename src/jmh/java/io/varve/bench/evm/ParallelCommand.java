@@ -49,10 +49,10 @@ final class ParallelCommand implements Callable<Integer> {
   @Option(names = "--dir", defaultValue = "target", description = "Where the stores are.")
   private Path directory = Path.of("");
 
-  @Option(names = "--rounds", defaultValue = "15", description = "Rounds of ten blocks.")
+  @Option(names = "--rounds", defaultValue = "8", description = "Rounds of ten blocks.")
   private int rounds;
 
-  @Option(names = "--warmup", defaultValue = "15", description = "Rounds before these.")
+  @Option(names = "--warmup", defaultValue = "8", description = "Rounds before these.")
   private int warmup;
 
   @Option(names = "--threads", defaultValue = "2", description = "Threads of the parallel chain.")
@@ -64,7 +64,7 @@ final class ParallelCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     RunDirectory stores = RunDirectory.in(directory);
-    System.out.println("Milliseconds a block: median [least, most] of the rounds");
+    System.out.println("Milliseconds a block: median [least, most]");
     for (Load load : loads) {
       measure(load, stores);
     }
@@ -95,12 +95,12 @@ final class ParallelCommand implements Callable<Integer> {
         for (List<SignedTransaction> block : blocks) {
           order.forEach(chain -> chain.mine(block));
           order = order.reversed();
+          if (round >= 0) {
+            execution.add(serial.executionNanos, parallel.executionNanos);
+            whole.add(serial.wholeNanos, parallel.wholeNanos);
+          }
         }
         Invariant.check(serial.headHash().equals(parallel.headHash()), "both chains are equal");
-        if (round >= 0) {
-          execution.add(serial.executionNanos, parallel.executionNanos);
-          whole.add(serial.wholeNanos, parallel.wholeNanos);
-        }
       }
     }
     System.out.printf("%s%n  execution    %s%n  whole block  %s%n", load, execution, whole);
@@ -130,8 +130,8 @@ final class ParallelCommand implements Callable<Integer> {
     private final Samples speedup = new Samples();
 
     void add(long serialNanos, long parallelNanos) {
-      serialMs.add(serialNanos / 1e6 / BLOCKS_PER_ROUND);
-      parallelMs.add(parallelNanos / 1e6 / BLOCKS_PER_ROUND);
+      serialMs.add(serialNanos / 1e6);
+      parallelMs.add(parallelNanos / 1e6);
       speedup.add((double) serialNanos / parallelNanos);
     }
 
@@ -141,7 +141,7 @@ final class ParallelCommand implements Callable<Integer> {
     }
   }
 
-  /** A chain that makes a block only when asked, and sums up the time of its blocks. */
+  /** A chain that makes a block only when asked, and keeps the times of its last block. */
   private static final class TimedChain implements ChainListener, AutoCloseable {
     private final LocalStore store;
     private final Chain chain;
@@ -180,8 +180,6 @@ final class ParallelCommand implements Callable<Integer> {
       mine(List.of(deployment));
       mine(grants);
       store.versions().flush();
-      executionNanos = 0;
-      wholeNanos = 0;
     }
 
     void mine(List<SignedTransaction> block) {
@@ -189,7 +187,7 @@ final class ParallelCommand implements Callable<Integer> {
       waits.forEach(Runnable::run);
       long beganNanos = System.nanoTime();
       chain.dev().mine(null);
-      wholeNanos += System.nanoTime() - beganNanos;
+      wholeNanos = System.nanoTime() - beganNanos;
       Invariant.check(succeeded == block.size(), "all transactions succeed in one block");
     }
 
@@ -201,7 +199,7 @@ final class ParallelCommand implements Callable<Integer> {
     public void blockCommitted(
         BlockHeader header, int transactions, int failed, int reexecuted, long nanos) {
       succeeded = transactions - failed;
-      executionNanos += nanos;
+      executionNanos = nanos;
     }
 
     @Override

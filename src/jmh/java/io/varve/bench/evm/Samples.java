@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** A figure of each round. */
+/** Repeated measurements of one figure. */
 final class Samples {
   private final List<Double> sorted = new ArrayList<>();
 

@@ -44,7 +44,9 @@ final class TrieState implements State, Nodes {
 
   /** Returns the writes of the nodes that {@code changes} affect, together with {@code others}. */
   WriteSet writes(StateChanges changes, WriteSet others) {
-    StateTrie.update(this, changes);
+    if (!changes.accounts().isEmpty()) {
+      StateTrie.update(this, changes);
+    }
     writes.addAll(others.writes());
     deletedRanges.addAll(others.deletedRanges());
     return new WriteSet(deletedRanges, writes, Set.of());
