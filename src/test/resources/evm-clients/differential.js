@@ -80,6 +80,16 @@ async function mine(raw) {
   return (await both(['eth_getTransactionReceipt', hash], head))[0];
 }
 
+/** Prints the first step of a transaction that leaves different stacks or gas on the two chains. */
+async function printFirstDifference(hash) {
+  const call = ['debug_traceTransaction', hash, { disableMemory: true, disableStorage: true }];
+  const traces = [...(await varve(call)), await hardhat(...call)];
+  const [ours, theirs] = traces.map(({ structLogs }) => structLogs);
+  const state = (step) => `${step?.gas} ${step?.stack.map((word) => word.replace(/^(0x)?0*/, ''))}`;
+  const at = ours.findIndex((step, index) => state(step) !== state(theirs[index]));
+  console.error({ step: ours[at - 1], varve: ours[at], hardhat: theirs[at] });
+}
+
 const nonceOf = async (address) => Number(await hardhat('eth_getTransactionCount', address));
 const transactions = new Transactions(new Random(seed), nonceOf);
 const accounts = new Set([await hardhat('eth_coinbase'), ...(await hardhat('eth_accounts'))]);
@@ -102,6 +112,7 @@ for (let number = 1; number <= count; number++) {
     outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
   } catch (error) {
     console.error(`Transaction ${number} of seed ${seed} (${kind}): ${raw}`);
+    await printFirstDifference(hre.ethers.keccak256(raw)).catch(console.error);
     throw error;
   }
 }
