@@ -32,7 +32,9 @@ function comparable(method, answer) {
     case 'eth_getBlockByNumber':
       return only(answer, ['number', 'gasUsed', 'transactionsRoot', 'receiptsRoot', 'logsBloom']);
     case 'debug_traceTransaction':
-      return answer.structLogs.map((step) => only(step, ['pc', 'gas', 'depth']));
+      return answer.structLogs
+        .filter(({ op }, index) => index > 0 || op !== 'STOP') // Hardhat omits this first step
+        .map((step) => only(step, ['pc', 'gas', 'depth']));
     default:
       return answer;
   }
