@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
     description = "Measures token transfers through JSON-RPC, a block for each.")
 final class TransfersCommand implements Callable<Integer> {
   private static final int ACCOUNTS = 19;
+  private static final int JIT_REQUESTS = 200;
   private static final int RECIPIENTS = 1000;
   private static final long FIRST_RECIPIENT = 0x10000;
   private static final Address TOKEN = Address.ofCreate(new DevWallet(ACCOUNTS).address(), 0);
@@ -55,13 +56,24 @@ final class TransfersCommand implements Callable<Integer> {
   @Option(names = "--batch", defaultValue = "1", description = "Transfers in a request.")
   private int batch;
 
+  @Option(
+      names = "--jit-transfers",
+      defaultValue = "150000",
+      description = "Transfers that Varve alone gets first, until its JVM has compiled the server.")
+  private int jitTransfers;
+
   private final Map<ChainServer, List<DevWallet>> wallets = new HashMap<>();
   private final Random random = new Random(1);
 
   @Override
   public Integer call() throws Exception {
-    for (ChainServer chain : comparison.start(rivals)) {
+    List<ChainServer> chains = comparison.start(rivals);
+    for (ChainServer chain : chains) {
       wallets.put(chain, distributeTokens(chain));
+    }
+    ChainServer varve = chains.getFirst();
+    for (int sent = 0; sent < jitTransfers; sent += ACCOUNTS * JIT_REQUESTS * batch) {
+      round(varve, wallets.get(varve), JIT_REQUESTS);
     }
     for (int clients : clientCounts) {
       comparison.measure(
