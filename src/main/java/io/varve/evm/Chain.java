@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -217,16 +219,29 @@ public final class Chain implements AutoCloseable {
   }
 
   private boolean mineBlock(int limit) {
+    AtomicReference<List<SignedTransaction>> chosen = new AtomicReference<>(List.of());
     try {
-      return sequencer.write(turn -> turn.mineWaiting(limit, false)).await();
+      return sequencer
+          .write(
+              turn -> {
+                boolean isFull = turn.mineWaiting(limit, false);
+                chosen.set(turn.chosen());
+                return isFull;
+              })
+          .await();
     } catch (StoreException e) {
+      List<SignedTransaction> tried = Objects.requireNonNull(chosen.get());
+      if (e.code() == ErrorCode.TRANSACTION_TOO_LARGE && tried.size() == 1) {
+        // Otherwise it would be the first of every later block too, and stop the chain.
+        return sequencer.write(turn -> turn.dropOversized(tried.getFirst())).await();
+      }
       // The log of a group bounds the size of a commit, and a busy store its duration.
       boolean mayFitIfSmaller =
           e.code() == ErrorCode.TRANSACTION_TOO_LARGE || e.code() == ErrorCode.TRANSACTION_CONFLICT;
-      if (!mayFitIfSmaller || limit == 1) {
+      if (!mayFitIfSmaller || tried.size() <= 1) {
         throw e;
       }
-      return mineBlock(limit / 2);
+      return mineBlock(tried.size() / 2);
     }
   }
 

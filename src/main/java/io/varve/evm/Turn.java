@@ -42,6 +42,7 @@ final class Turn {
 
   private long timestamp;
   private long offsetSeconds;
+  private List<SignedTransaction> chosen = List.of();
 
   Turn(
       RangeUpdate update,
@@ -150,9 +151,22 @@ final class Turn {
 
   /** Makes a block of up to {@code limit} waiting transactions; returns whether it is full. */
   boolean mineWaiting(int limit, boolean evenIfEmpty) {
-    List<SignedTransaction> chosen =
-        mempool.runnable(chain, Math.min(limit, ChainKeys.MAX_TRANSACTIONS));
+    chosen = mempool.runnable(chain, Math.min(limit, ChainKeys.MAX_TRANSACTIONS));
     return mine(chosen, evenIfEmpty, this::leaveMempool) < chosen.size() || chosen.size() == limit;
+  }
+
+  /** Returns the transactions that {@link #mineWaiting} took for its block. */
+  List<SignedTransaction> chosen() {
+    return chosen;
+  }
+
+  /** Removes a transaction whose block fits in no commit, and returns whether it still waited. */
+  boolean dropOversized(SignedTransaction signed) {
+    boolean waits = chain.pending(signed.hash()) != null;
+    if (waits) {
+      drop(signed, "TRANSACTION_TOO_LARGE");
+    }
+    return waits;
   }
 
   private void leaveMempool(SignedTransaction signed, Execution execution) {

@@ -1,0 +1,64 @@
+package io.varve.cluster;
+
+import static io.varve.evm.TestChain.DEV;
+import static io.varve.evm.TestChain.GWEI;
+import static io.varve.evm.TestChain.sign;
+import static io.varve.evm.TestChain.transaction;
+import static java.math.BigInteger.ZERO;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.evm.Chain;
+import io.varve.evm.ChainListener;
+import io.varve.evm.ChainSettings;
+import io.varve.evm.ChainView;
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Fork;
+import io.varve.evm.model.SignedTransaction;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of a chain on the log of a group, which bounds the size of a commit. */
+final class ChainInGroupTest {
+  private static final long GAS = 300_000_000;
+  private static final String LOG_ONE_MEGABYTE = "621000005fa0";
+  private static final ChainSettings SETTINGS =
+      new ChainSettings(
+          DEV.name(),
+          DEV.prefix(),
+          DEV.chainId(),
+          Fork.SHANGHAI,
+          true,
+          false,
+          Map.of(),
+          new ChainSettings.Blocks(Duration.ofMillis(100), 100, GAS, GWEI, Address.ZERO, 1),
+          DEV.mempool(),
+          DEV.calls());
+
+  @Test
+  void miner_dropsATransactionThatFitsInNoCommit(@TempDir Path directory) {
+    SignedTransaction huge =
+        sign(0, transaction(0, null, ZERO, LOG_ONE_MEGABYTE.repeat(33), 2).withGasLimit(GAS));
+    SignedTransaction small = sign(1, transaction(0, Address.ZERO, ZERO, "", 1));
+    try (TestGroup group = TestGroup.start(directory, 1);
+        Chain chain =
+            new Chain(
+                SETTINGS,
+                group.leader().sessions()::transactions,
+                InstantSource.system(),
+                ChainListener.NONE)) {
+      chain.submit(huge).run();
+      chain.submit(small).run();
+
+      chain.start();
+
+      await().atMost(Duration.ofSeconds(30)).until(() -> chain.headNumber() == 1);
+      assertThat(chain.read(ChainView::head).transactions()).containsExactly(small.hash());
+      assertThat(chain.mempoolCount()).isZero();
+    }
+  }
+}
