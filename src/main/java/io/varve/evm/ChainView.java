@@ -238,11 +238,21 @@ public final class ChainView {
     try {
       return at(next.baseRevision(), block.hash(), work);
     } catch (ChainException e) {
-      if (e.kind() != MISSING_STATE) {
+      if (e.kind() != MISSING_STATE || !isOwnCommit(block)) {
         throw e;
       }
       return at(block.revision(), block.hash(), work);
     }
+  }
+
+  /**
+   * Whether a block was made in this store. A copy arrives in chunks, so the revision of a copied
+   * block may have only a part of its state.
+   */
+  private boolean isOwnCommit(Block block) {
+    Block parent = block.number() == 0 ? null : block(block.number() - 1);
+    return block.baseRevision() < block.revision()
+        && (parent == null || parent.revision() <= block.baseRevision());
   }
 
   /**

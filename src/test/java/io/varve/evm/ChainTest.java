@@ -202,6 +202,32 @@ final class ChainTest {
   }
 
   @Test
+  void state_ofAChainCopiedInChunksIsNeverPartial(@TempDir Path elsewhere) {
+    Address counter = test.deploy(Contracts.COUNTER);
+    test.send(0, counter, 0, "");
+    Key slots = new ChainKeys(DEV.prefix()).storage(counter);
+    List<Entry> rows = rows();
+    int split = (int) rows.stream().takeWhile(row -> !row.key().startsWith(slots)).count();
+    try (TestChain copy = new TestChain(elsewhere, SETTINGS)) {
+      for (List<Entry> chunk : List.of(rows.subList(0, split), rows.subList(split, rows.size()))) {
+        write(copy, view -> chunk.forEach(row -> view.put(row.key(), row.value())));
+      }
+      Block copied = copy.head();
+      copy.store()
+          .holds()
+          .add("0123456789abcdef", new Revision(copied.revision()), Duration.ofDays(1), null);
+      copy.send(0, counter, 0, "");
+      Word beforePrune = copy.at(copied, state -> state.slot(counter, Word.ZERO));
+
+      copy.prune();
+
+      assertThat(beforePrune).isEqualTo(Word.of(1));
+      assertThatThrownBy(() -> copy.at(copied, state -> state.slot(counter, Word.ZERO)))
+          .hasMessageStartingWith("missing state");
+    }
+  }
+
+  @Test
   void selfDestruct_deletesTheSlotsButNotTheirHistory() {
     Address mortal = test.deploy(Contracts.MORTAL);
     test.send(0, mortal, 0, "");
