@@ -115,6 +115,18 @@ final class ArchitectureTest {
                   "web.gate",
                   "web.openapi")),
           Map.entry(
+              "web.transactions",
+              Set.of(
+                  "model",
+                  "txn",
+                  "session",
+                  "security.access",
+                  "web.limits",
+                  "web.http",
+                  "web.gate",
+                  "web.data",
+                  "web.openapi")),
+          Map.entry(
               "web.watch",
               Set.of(
                   "model",

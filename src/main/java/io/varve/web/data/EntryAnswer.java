@@ -43,4 +43,4 @@ import java.lang.annotation.Target;
     example = "raw")
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
-@interface EntryAnswer {}
+public @interface EntryAnswer {}

@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Answers the read of a key: as the bytes that are stored, or as JSON. */
 @Component
-final class EntryAnswers {
+public final class EntryAnswers {
   private static final int NOT_MODIFIED = 304;
 
   private final StoreSessions sessions;
@@ -71,7 +71,7 @@ final class EntryAnswers {
   }
 
   /** Reads the entry of {@code key} in {@code view}. Throws KEY_NOT_FOUND. */
-  Entry read(HttpServletResponse response, ReadView view, Key key) {
+  public Entry read(HttpServletResponse response, ReadView view, Key key) {
     headers.set(response, view.readRevision());
     Entry found = view.get(key);
     if (found == null) {
@@ -84,7 +84,8 @@ final class EntryAnswers {
    * Writes an entry in the form that {@code wish} chooses. For a path that has only one form, the
    * wish is {@code Form.ENTRY.wish(request)}.
    */
-  void write(HttpServletRequest request, HttpServletResponse response, Entry entry, Form.Wish wish)
+  public void write(
+      HttpServletRequest request, HttpServletResponse response, Entry entry, Form.Wish wish)
       throws IOException {
     StoreId storeId = sessions.storeId();
     Form form = wish.choose(entry.value().contentType());

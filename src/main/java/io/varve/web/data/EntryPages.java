@@ -29,9 +29,9 @@ import org.springframework.stereotype.Component;
 
 /** Reads ranges page by page, in the store or inside of a transaction. */
 @Component
-final class EntryPages {
+public final class EntryPages {
   /** Parameters that choose a range and how it is read. */
-  static final Set<String> PARAMETERS =
+  public static final Set<String> PARAMETERS =
       Set.of("prefix", "start", "end", "limit", "reverse", "keysOnly", "pageToken", "encoding");
 
   private final PageTokens tokens;
@@ -48,7 +48,7 @@ final class EntryPages {
    * Reads the scan that a request asks for; its page token must be of {@code scope}. Throws
    * FORBIDDEN, even with a page token: grants may have changed since it was issued.
    */
-  ScanRequest scan(HttpServletRequest request, QueryParameters query, String scope) {
+  public ScanRequest scan(HttpServletRequest request, QueryParameters query, String scope) {
     Caller caller = Caller.of(request);
     ScanRequest scan = ScanRequest.of(query, tokens, sessions.storeId(), scope, caller);
     caller.require(Action.READ, scan.whole());
@@ -86,12 +86,12 @@ final class EntryPages {
   }
 
   /** How many entries a request wants on a page. */
-  int limit(QueryParameters query) {
+  public int limit(QueryParameters query) {
     return query.count("limit", limits.pageEntriesDefault(), limits.pageEntries());
   }
 
   /** Reads a page, and adds its bytes to the share of the request. */
-  EntriesAnswer page(
+  public EntriesAnswer page(
       HttpServletRequest request, ReadView view, ScanRequest scan, int limit, String scope) {
     ByteBudget.Share share = ByteBudget.of(request);
     share.add(limits.pageBytes());
@@ -141,7 +141,7 @@ final class EntryPages {
   }
 
   @Schema(description = "A page of a range.")
-  record EntriesAnswer(
+  public record EntriesAnswer(
       @Schema(description = "The revision that all pages of this scan show.", example = "913")
           long revision,
       @Schema(description = "The entries, in the order of the scan.") List<EntryJson> entries,

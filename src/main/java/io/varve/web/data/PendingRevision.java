@@ -14,9 +14,9 @@ import tools.jackson.databind.ValueSerializer;
  * for the revision, and a byte of 1 for the revision in a key. JSON has these bytes nowhere else:
  * in a string they would be escaped. Once the revision is known, its digits replace them.
  */
-final class PendingRevision {
+public final class PendingRevision {
   /** Stands for the revision in the records that become JSON. */
-  static final long VALUE = -1;
+  public static final long VALUE = -1;
 
   /** Stands for the revision in a key, see {@link RevisionKey#digits}. */
   static final char KEY_PLACE = 1;
@@ -43,7 +43,7 @@ final class PendingRevision {
   }
 
   /** Writes a revision, or the byte that stands for it. */
-  static final class Writer extends ValueSerializer<Long> {
+  public static final class Writer extends ValueSerializer<Long> {
     @Override
     public void serialize(Long revision, JsonGenerator json, SerializationContext context) {
       if (revision == VALUE) {

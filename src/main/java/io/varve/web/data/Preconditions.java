@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  * @param ifMatch tags of which one must name the entry, or null
  * @param ifNoneMatch tags of which none may name it, or null
  */
-record Preconditions(@Nullable EntityTags ifMatch, @Nullable EntityTags ifNoneMatch) {
-  static Preconditions of(HttpServletRequest request) {
+public record Preconditions(@Nullable EntityTags ifMatch, @Nullable EntityTags ifNoneMatch) {
+  public static Preconditions of(HttpServletRequest request) {
     return new Preconditions(
         EntityTags.parse("If-Match", request.getHeaders("If-Match")),
         EntityTags.parse("If-None-Match", request.getHeaders("If-None-Match")));
   }
 
   /** Whether there is any condition; without one the entry need not be read. */
-  boolean isAny() {
+  public boolean isAny() {
     return ifMatch != null || ifNoneMatch != null;
   }
 
   /** Checks a write to {@code key}, whose entry is {@code current}; throws PRECONDITION_FAILED. */
-  void check(StoreId storeId, Key key, @Nullable Entry current) {
+  public void check(StoreId storeId, Key key, @Nullable Entry current) {
     Revision revision = current == null ? null : current.revision();
     if (ifMatch != null && !ifMatch.matchStrongly(storeId, revision)) {
       throw failed(ifMatch, key, revision);

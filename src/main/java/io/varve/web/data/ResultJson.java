@@ -14,7 +14,7 @@ import tools.jackson.databind.annotation.JsonSerialize;
     description = "The result of one operation, in the field with the name of the operation.",
     minProperties = 1,
     maxProperties = 1)
-record ResultJson(
+public record ResultJson(
     @Schema(description = "The result of a get.") @Nullable GetResult get,
     @Schema(description = "The result of a put.") @Nullable PutResult put,
     @Schema(description = "The result of a delete.") @Nullable DeleteResult delete,
@@ -25,7 +25,7 @@ record ResultJson(
     @Schema(description = "The result of a range delete.") @Nullable DeleteRangeResult deleteRange,
     @Schema(description = "The result of a touch.") @Nullable TouchResult touch) {
   /** The revision of writes that are not committed yet. */
-  static final long BUFFERED = 0;
+  public static final long BUFFERED = 0;
 
   /**
    * The results of operations that were carried out.
@@ -33,7 +33,7 @@ record ResultJson(
    * @param revision the revision of their commit, {@link PendingRevision#VALUE} or {@link
    *     #BUFFERED}
    */
-  static List<ResultJson> of(
+  public static List<ResultJson> of(
       List<@Nullable OperationJson> operations, List<Outcome> outcomes, long revision) {
     List<ResultJson> results = new ArrayList<>(outcomes.size());
     for (int i = 0; i < outcomes.size(); i++) {

@@ -18,7 +18,7 @@ import io.varve.web.http.QueryParameters;
  * @param reverse whether to scan from the highest key down
  * @param keysOnly whether to leave out the values
  */
-record ScanRequest(
+public record ScanRequest(
     ReadPoint point, KeyRange whole, KeyRange rest, boolean reverse, boolean keysOnly) {
   /**
    * Reads the scan that {@code query} asks for: a new one, or the next page of the scan that its

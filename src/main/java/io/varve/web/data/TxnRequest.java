@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A transaction in one request, as clients write it. Fields that are left out are null. */
 @Schema(description = "A transaction in one request: conditions, and two lists of operations.")
-record TxnRequest(
+public record TxnRequest(
     @Schema(description = "The conditions. An empty or missing list always holds.")
         @Nullable List<@Nullable CompareJson> compare,
     @Schema(description = "The operations to run, in order, if all conditions hold.")
@@ -175,7 +175,7 @@ record TxnRequest(
       description = "An operation. Exactly one field must be set.",
       minProperties = 1,
       maxProperties = 1)
-  record OperationJson(
+  public record OperationJson(
       @Schema(description = "Read a key.") @Nullable KeyJson get,
       @Schema(description = "Write a key.") @Nullable PutJson put,
       @Schema(description = "Delete a key.") @Nullable KeyJson delete,
@@ -190,7 +190,7 @@ record TxnRequest(
       @Schema(description = "Delete all keys of a range.") @Nullable DeleteRangeJson deleteRange,
       @Schema(description = "Change the expiry of a key.") @Nullable TouchJson touch) {
     /** Returns the operations of a list, which errors call {@code name}; none if it is left out. */
-    static List<Operation> toOperations(
+    public static List<Operation> toOperations(
         String name, @Nullable List<@Nullable OperationJson> list, WebLimits limits) {
       List<Operation> operations = new ArrayList<>();
       if (list != null) {

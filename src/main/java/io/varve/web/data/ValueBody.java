@@ -17,7 +17,7 @@ import org.springframework.stereotype.Component;
 
 /** Reads a value that is the body of a request. */
 @Component
-final class ValueBody {
+public final class ValueBody {
   private final BodyLimit limit;
   private final WorkPools pools;
 
@@ -31,7 +31,7 @@ final class ValueBody {
   }
 
   /** Reads all of the body, with its content type and expiry. Throws {@code VALUE_TOO_LARGE}. */
-  Value read(HttpServletRequest request) throws IOException {
+  public Value read(HttpServletRequest request) throws IOException {
     requireWhole(request);
     String contentType = contentType(request);
     RequestFingerprint.noteStoredType(request, contentType);

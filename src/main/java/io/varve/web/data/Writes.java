@@ -40,7 +40,7 @@ import tools.jackson.databind.json.JsonMapper;
  * sent.
  */
 @Component
-final class Writes {
+public final class Writes {
   private static final Logger log = LoggerFactory.getLogger(Writes.class);
 
   private final StoreSessions sessions;
@@ -73,7 +73,7 @@ final class Writes {
    *
    * @param <T> the result of the write
    */
-  interface Execution<T> {
+  public interface Execution<T> {
     Executed<T> run(StoreSession session, Function<Executed<T>, List<OutcomeRecord>> outcomes);
   }
 
@@ -82,7 +82,7 @@ final class Writes {
    *
    * @param <T> the result of the write
    */
-  interface Answering<T> {
+  public interface Answering<T> {
     /** Returns the answer. Both revisions may be {@link PendingRevision#VALUE}. */
     Answer answer(T result, long revision, long durableRevision);
   }
@@ -94,9 +94,9 @@ final class Writes {
    * @param tagged whether its revision is the ETag of an entry
    * @param body the body, which is written as JSON
    */
-  record Answer(int status, boolean tagged, Object body) {
+  public record Answer(int status, boolean tagged, Object body) {
     /** Returns an answer with status 200 and without an ETag. */
-    static Answer ok(Object body) {
+    public static Answer ok(Object body) {
       return new Answer(200, false, body);
     }
   }
@@ -140,7 +140,7 @@ final class Writes {
    * Runs the write that a request asks for, unless it ran before, and answers. The body of the
    * request must have been read.
    */
-  <T> void run(
+  public <T> void run(
       HttpServletRequest request,
       HttpServletResponse response,
       Execution<T> execution,

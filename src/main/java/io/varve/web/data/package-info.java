@@ -1,6 +1,6 @@
 /**
  * The calls that read and write keys: one controller per resource, which translates and does not
- * decide. Those of an interactive transaction are here too, since they share requests and answers.
+ * decide. The public types are the requests and answers that {@code web.transactions} shares.
  *
  * <p>Begin at {@code KvController} for single keys, and at {@code TxnController} for transactions
  * in one request.

@@ -1,4 +1,4 @@
-package io.varve.web.data;
+package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
@@ -16,6 +16,8 @@ import io.varve.txn.Executed;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionRef;
 import io.varve.txn.TransactionStatus;
+import io.varve.web.data.PendingRevision;
+import io.varve.web.data.Writes;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Guarded;
 import io.varve.web.gate.RevisionHeaders;

@@ -1,4 +1,4 @@
-package io.varve.web.data;
+package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.StoreErrors;

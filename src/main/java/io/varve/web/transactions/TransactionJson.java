@@ -1,10 +1,11 @@
-package io.varve.web.data;
+package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.txn.CommittedTransaction;
 import io.varve.txn.Isolation;
 import io.varve.txn.TransactionState;
 import io.varve.txn.TransactionStatus;
+import io.varve.web.data.PendingRevision;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonSerialize;

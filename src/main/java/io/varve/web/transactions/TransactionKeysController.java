@@ -1,4 +1,4 @@
-package io.varve.web.data;
+package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -11,6 +11,10 @@ import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.session.StoreSessions;
 import io.varve.txn.WriteView;
+import io.varve.web.data.EntryAnswer;
+import io.varve.web.data.EntryAnswers;
+import io.varve.web.data.Preconditions;
+import io.varve.web.data.ValueBody;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Guarded;
 import io.varve.web.gate.RevisionHeaders;

@@ -1,4 +1,4 @@
-package io.varve.web.data;
+package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
@@ -8,6 +8,9 @@ import io.varve.session.StoreSessions;
 import io.varve.txn.OneShot;
 import io.varve.txn.Operation;
 import io.varve.txn.WriteView;
+import io.varve.web.data.EntryPages;
+import io.varve.web.data.ResultJson;
+import io.varve.web.data.ScanRequest;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Guarded;
