@@ -21,7 +21,6 @@ import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.overlay.OverlayLimits;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.FailingStorageService;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
@@ -36,7 +35,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,40 +48,19 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @NullMarked
 @Timeout(120)
-abstract class HoldsContract {
+abstract class HoldsContract extends CrashFixture {
   private static final StoreId ID = StoreId.of(0xAB);
   private static final long START = 1_700_000_000_000L;
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Retention KEEP_ONE = new Retention(1, Duration.ZERO);
 
-  /** Where the store is. */
-  @TempDir Path directory;
-
   private final ManualClock clock = new ManualClock(START);
   private final StoreModel model = new StoreModel();
   private final MemoryLogs logs = new MemoryLogs(1);
   private long ids;
-  private @Nullable FailingStorageService storage;
 
   /** Runs once, after the next batch of the engine. */
   private Runnable afterNextWrite = () -> {};
-
-  private @Nullable MvccStore store;
-
-  /** Opens what is there. */
-  abstract StorageService openStorage();
-
-  /** Takes the storage away from under the store, as the end of the process does. */
-  abstract void crash(StorageService abandoned);
-
-  @AfterEach
-  final void closeStore() {
-    if (store != null) {
-      store.close();
-    } else if (storage != null) {
-      storage.close();
-    }
-  }
 
   // What is kept.
 
@@ -700,22 +677,25 @@ abstract class HoldsContract {
   }
 
   private void open(MvccSettings settings, @Nullable Survivors before) {
-    FailingStorageService opened =
-        new FailingStorageService(
-            new ForwardingStorageService(openStorage()) {
-              @Override
-              public void write(StorageBatch batch) {
-                super.write(batch);
-                Runnable next = afterNextWrite;
-                afterNextWrite = () -> {};
-                next.run();
-              }
-            });
-    StoreLogs failing =
-        new StoreLogs(opened.over(settings.logs().directory()), settings.logs().segmentBytes());
-    storage = opened;
-    store = null;
-    store = MvccStore.open(opened, settings.with(failing), clock, ID, MvccListener.NONE, before);
+    StorageService engine =
+        new ForwardingStorageService(lives.open()) {
+          @Override
+          public void write(StorageBatch batch) {
+            super.write(batch);
+            Runnable next = afterNextWrite;
+            afterNextWrite = () -> {};
+            next.run();
+          }
+        };
+    openOver(
+        engine,
+        opened -> {
+          StoreLogs failing =
+              new StoreLogs(
+                  opened.over(settings.logs().directory()), settings.logs().segmentBytes());
+          return MvccStore.open(
+              opened, settings.with(failing), clock, ID, MvccListener.NONE, before);
+        });
     model.loseAbove(store().visible().value());
   }
 
@@ -726,25 +706,12 @@ abstract class HoldsContract {
 
   private void crash() {
     logs.kill();
-    MvccStore ended = store();
-    store = null;
-    crash(storage());
-    StoreCommits.end(ended);
+    endProcess();
   }
 
   private void reopenAfterCrash(MvccSettings settings) {
     crash();
     open(settings);
-  }
-
-  private MvccStore store() {
-    assertThat(store).isNotNull();
-    return store;
-  }
-
-  private FailingStorageService storage() {
-    assertThat(storage).isNotNull();
-    return storage;
   }
 
   private String nextId() {
@@ -782,17 +749,6 @@ abstract class HoldsContract {
 
   private static Revision rev(long revision) {
     return new Revision(revision);
-  }
-
-  /** The versions on disk. */
-  private List<String> versions() {
-    List<String> found = new ArrayList<>();
-    try (StorageIterator rows = storage().iterate(ColumnFamily.VERSIONS)) {
-      for (rows.seek(VersionedKeyCodec.FIRST_VERSION); rows.valid(); rows.next()) {
-        found.add(VersionedKeyCodec.key(rows.key()) + "@" + VersionedKeyCodec.revision(rows.key()));
-      }
-    }
-    return found;
   }
 
   private int holdRows() {

@@ -29,9 +29,7 @@ import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
 import io.varve.overlay.OverlayLimits;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.FailingStorageService;
 import io.varve.storage.StorageBatch;
-import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,10 +39,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What {@link MvccStore} must do over every {@link StorageService}. */
 @NullMarked
 @Timeout(120)
-abstract class MvccStoreContract {
+abstract class MvccStoreContract extends CrashFixture {
   private static final StoreId ID = StoreId.of(0xAB);
   private static final Duration BUDGET = Duration.ofMinutes(1);
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -66,34 +62,11 @@ abstract class MvccStoreContract {
   private static final Retention KEEP_ALL = new Retention(1_000, Duration.ofDays(1));
   private static final Retention KEEP_ONE = new Retention(1, Duration.ZERO);
 
-  /** Where the store is. */
-  @TempDir Path directory;
-
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
   private StoreModel model = new StoreModel();
-  private @Nullable FailingStorageService storage;
-  private @Nullable MvccStore store;
 
   private MemoryLogs disks = new MemoryLogs(1);
   private ControlledLogs logs = new ControlledLogs(disks);
-
-  /** Opens what is there. */
-  abstract StorageService openStorage();
-
-  /** Takes the storage away from under the store, as the end of the process does. */
-  abstract void crash(StorageService abandoned);
-
-  /** Begins anew, with an empty directory. */
-  abstract void wipe();
-
-  @AfterEach
-  final void closeStore() {
-    if (store != null) {
-      store.close();
-    } else if (storage != null) {
-      storage.close();
-    }
-  }
 
   // Recovery.
 
@@ -678,7 +651,7 @@ abstract class MvccStoreContract {
         failed = flushFailsAt(call, settings(durability).with(KEEP_ONE), afterEffect, again);
         calls += failed ? 1 : 0;
         store().close();
-        wipe();
+        lives.wipe();
         useLogs(new MemoryLogs(call));
         new SyncedFile(directory, ID).raiseTo(0);
         model = new StoreModel();
@@ -837,7 +810,7 @@ abstract class MvccStoreContract {
     assertThat(prune().versions()).isEqualTo(2);
 
     assertThat(history("a", 9)).isEmpty();
-    assertThat(rows()).containsExactly("b@1");
+    assertThat(versions()).containsExactly("b@1");
     model.checkFrom(store(), 2);
     model.checkNewest(store());
   }
@@ -879,7 +852,7 @@ abstract class MvccStoreContract {
     PruneResult result = prune();
     assertThat(result.versions()).as("a@1, and b with its tombstone").isEqualTo(3);
     assertThat(result.position()).isEqualTo(rev(3));
-    assertThat(rows()).containsExactly("a@3", "c@3");
+    assertThat(versions()).containsExactly("a@3", "c@3");
     model.checkNewest(store());
   }
 
@@ -904,7 +877,7 @@ abstract class MvccStoreContract {
     reopenAfterCrash(settings);
 
     assertThat(prune().versions()).as("a@1").isEqualTo(1);
-    assertThat(rows()).containsExactly("a@2", "b@4");
+    assertThat(versions()).containsExactly("a@2", "b@4");
     assertThat(logged()).as("nothing is left to be done with them").isEmpty();
     reopen(settings);
     model.checkNewest(store());
@@ -919,14 +892,14 @@ abstract class MvccStoreContract {
     }
     commit(delete("b1"));
     store().flush();
-    List<String> before = rows();
+    List<String> before = versions();
 
     PruneResult dry = store().prune(new PruneRequest(KEEP_ONE, true, BUDGET));
 
     assertThat(dry.dryRun()).isTrue();
     assertThat(dry.versions()).isEqualTo(6);
     assertThat(dry.complete()).isTrue();
-    assertThat(rows()).isEqualTo(before);
+    assertThat(versions()).isEqualTo(before);
     assertThat(new StoreMeta(storage()).fullPrune()).isNull();
     assertThat(store().status().revisions().prunedTo()).isEqualTo(Revision.ZERO);
     model.checkFrom(store(), 0);
@@ -979,7 +952,7 @@ abstract class MvccStoreContract {
 
     assertThat(result.versions()).isEqualTo(1);
     assertThat(result.complete()).isTrue();
-    assertThat(rows()).containsExactly("a@2");
+    assertThat(versions()).containsExactly("a@2");
   }
 
   @Test
@@ -1000,7 +973,7 @@ abstract class MvccStoreContract {
     assertThat(result.complete()).isTrue();
     assertThat(result.versions()).isEqualTo(keys + keys / 3);
     model.checkNewest(store());
-    assertThat(rows()).hasSize(keys - keys / 3);
+    assertThat(versions()).hasSize(keys - keys / 3);
   }
 
   @Test
@@ -1143,7 +1116,7 @@ abstract class MvccStoreContract {
     assertThat(result.position()).isEqualTo(rev(4));
     assertThat(result.complete()).isTrue();
     assertThat(logged()).containsExactly(4L);
-    assertThat(rows()).containsExactly("a@3", "b@4");
+    assertThat(versions()).containsExactly("a@3", "b@4");
     assertThat(new StoreMeta(storage()).fullPrune()).isNull();
     reopenAfterCrash(settings);
     model.checkNewest(store());
@@ -1159,7 +1132,7 @@ abstract class MvccStoreContract {
 
     store().prune(new PruneRequest(new Retention(2, Duration.ZERO), false, BUDGET));
 
-    assertThat(rows()).containsExactly("a@3", "a@2", "b@4");
+    assertThat(versions()).containsExactly("a@3", "a@2", "b@4");
     assertThat(logged()).containsExactly(1L, 2L, 3L, 4L);
   }
 
@@ -1174,7 +1147,7 @@ abstract class MvccStoreContract {
     assertThat(logged()).containsExactly(4L);
     assertThat(result.logRecordsUpTo()).isEqualTo(rev(4));
     assertThat(result.complete()).isFalse();
-    assertThat(rows()).containsExactly("a@3", "a@2", "a@1", "b@4");
+    assertThat(versions()).containsExactly("a@3", "a@2", "a@1", "b@4");
     model.checkFrom(store(), 0);
     if (how.contains("crashed")) {
       reopenAfterCrash(settings);
@@ -1189,7 +1162,7 @@ abstract class MvccStoreContract {
     assertThat(prune().versions()).isEqualTo(2);
     assertThat(prune().complete()).isTrue();
     assertThat(new StoreMeta(storage()).fullPrune()).isNull();
-    assertThat(rows()).containsExactly("a@3", "b@4");
+    assertThat(versions()).containsExactly("a@3", "b@4");
     model.checkNewest(store());
   }
 
@@ -1431,11 +1404,8 @@ abstract class MvccStoreContract {
   }
 
   private MvccStore open(MvccSettings settings) {
-    FailingStorageService opened = new FailingStorageService(openStorage());
-    storage = opened;
-    store = null;
-    store = MvccStore.open(opened, settings, clock, ID, MvccListener.NONE);
-    return store;
+    return openOver(
+        lives.open(), opened -> MvccStore.open(opened, settings, clock, ID, MvccListener.NONE));
   }
 
   private void reopen(MvccSettings settings) {
@@ -1448,13 +1418,6 @@ abstract class MvccStoreContract {
     endProcess();
   }
 
-  private void endProcess() {
-    MvccStore ended = store();
-    store = null;
-    crash(storage());
-    StoreCommits.end(ended);
-  }
-
   private void reopenAfterCrash(MvccSettings settings) {
     crash();
     open(settings);
@@ -1464,16 +1427,6 @@ abstract class MvccStoreContract {
     disks.powerFailure();
     endProcess();
     open(settings);
-  }
-
-  private MvccStore store() {
-    assertThat(store).isNotNull();
-    return store;
-  }
-
-  private FailingStorageService storage() {
-    assertThat(storage).isNotNull();
-    return storage;
   }
 
   private long commit(Write... writes) {
@@ -1509,17 +1462,6 @@ abstract class MvccStoreContract {
           .map(e -> e.revision() + "=" + (e.value() == null ? "-" : e.value().utf8()))
           .toList();
     }
-  }
-
-  /** The versions on disk. */
-  private List<String> rows() {
-    List<String> found = new ArrayList<>();
-    try (StorageIterator rows = storage().iterate(ColumnFamily.VERSIONS)) {
-      for (rows.seek(VersionedKeyCodec.FIRST_VERSION); rows.valid(); rows.next()) {
-        found.add(VersionedKeyCodec.key(rows.key()) + "@" + VersionedKeyCodec.revision(rows.key()));
-      }
-    }
-    return found;
   }
 
   /** The commits that the log still has, of those that are in no overlay. */

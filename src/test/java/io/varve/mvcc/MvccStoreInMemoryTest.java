@@ -1,24 +1,11 @@
 package io.varve.mvcc;
 
 import io.varve.storage.InMemoryStorageService;
-import io.varve.storage.StorageService;
 
 /** Tests for {@link MvccStore} over {@link InMemoryStorageService}. */
 final class MvccStoreInMemoryTest extends MvccStoreContract {
-  private InMemoryStorageService.State state = new InMemoryStorageService.State();
-
   @Override
-  StorageService openStorage() {
-    return InMemoryStorageService.over(state);
-  }
-
-  @Override
-  void crash(StorageService abandoned) {
-    // It is simply forgotten.
-  }
-
-  @Override
-  void wipe() {
-    state = new InMemoryStorageService.State();
+  StorageLives newLives() {
+    return new StorageLives.InMemory();
   }
 }

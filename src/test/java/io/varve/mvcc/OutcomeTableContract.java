@@ -28,18 +28,14 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a store must do with outcomes over every {@link StorageService}. */
 @NullMarked
 @Timeout(120)
-abstract class OutcomeTableContract {
+abstract class OutcomeTableContract extends CrashFixture {
   private static final StoreId ID = StoreId.of(0xAB);
   private static final long START = 1_700_000_000_000L;
   private static final Duration HOUR = Duration.ofHours(1);
@@ -60,33 +56,10 @@ abstract class OutcomeTableContract {
   private static final byte[] ROWS = ascii("outcome/");
   private static final byte[] ENDS = ascii("outcome-end/");
 
-  /** Where the store is. */
-  @TempDir Path directory;
-
   private final ManualClock clock = new ManualClock(START);
   private MemoryLogs disks = new MemoryLogs(1);
   private ControlledLogs logs = new ControlledLogs(disks);
   private final AtomicInteger flushesAskedFor = new AtomicInteger();
-  private @Nullable FailingStorageService storage;
-  private @Nullable MvccStore store;
-
-  /** Opens what is there. */
-  abstract StorageService openStorage();
-
-  /** Takes the storage away from under the store, as the end of the process does. */
-  abstract void crash(StorageService abandoned);
-
-  /** Begins anew, with an empty directory. */
-  abstract void wipe();
-
-  @AfterEach
-  final void closeStore() {
-    if (store != null) {
-      store.close();
-    } else if (storage != null) {
-      storage.close();
-    }
-  }
 
   // Kept with the commit.
 
@@ -305,7 +278,7 @@ abstract class OutcomeTableContract {
         failed = flushFailsAt(call, settings(durability), afterEffect, again);
         calls += failed ? 1 : 0;
         store().close();
-        wipe();
+        lives.wipe();
         disks = new MemoryLogs(call);
         logs = new ControlledLogs(disks);
         new SyncedFile(directory, ID).raiseTo(0);
@@ -653,9 +626,6 @@ abstract class OutcomeTableContract {
   }
 
   private void open(MvccSettings settings) {
-    FailingStorageService opened = new FailingStorageService(openStorage());
-    storage = opened;
-    store = null;
     MvccListener listener =
         new MvccListener() {
           @Override
@@ -663,7 +633,7 @@ abstract class OutcomeTableContract {
             flushesAskedFor.incrementAndGet();
           }
         };
-    store = MvccStore.open(opened, settings, clock, ID, listener);
+    openOver(lives.open(), opened -> MvccStore.open(opened, settings, clock, ID, listener));
   }
 
   private void reopen(MvccSettings settings) {
@@ -679,23 +649,6 @@ abstract class OutcomeTableContract {
   private void crash() {
     disks.kill();
     endProcess();
-  }
-
-  private void endProcess() {
-    MvccStore ended = store();
-    store = null;
-    crash(storage());
-    StoreCommits.end(ended);
-  }
-
-  private MvccStore store() {
-    assertThat(store).isNotNull();
-    return store;
-  }
-
-  private FailingStorageService storage() {
-    assertThat(storage).isNotNull();
-    return storage;
   }
 
   private OutcomeTable outcomes() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A RocksDB that goes on, after a crash, with a copy of the files of that moment. */
 @NullMarked
-final class RocksDbLives {
+final class RocksDbLives implements StorageLives {
   private final Path directory;
   private int life;
 
@@ -28,7 +28,8 @@ final class RocksDbLives {
     return directory.resolve("db" + life);
   }
 
-  StorageService open() {
+  @Override
+  public StorageService open() {
     return RocksDbStorageService.open(
         RocksDbSettings.defaults(database())
             .withBlockCacheBytes(4 << 20)
@@ -36,7 +37,8 @@ final class RocksDbLives {
   }
 
   /** Goes on with a copy of the files as they are at this moment. */
-  void crash(StorageService abandoned) {
+  @Override
+  public void crash(StorageService abandoned) {
     Path before = database();
     try {
       Map<Path, Long> files;
@@ -73,8 +75,8 @@ final class RocksDbLives {
     return sizes;
   }
 
-  /** Begins anew. */
-  void wipe() {
+  @Override
+  public void wipe() {
     life++;
   }
 }
