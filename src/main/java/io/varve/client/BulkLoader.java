@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import static java.net.HttpURLConnection.HTTP_CLIENT_TIMEOUT;
+
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -204,7 +206,8 @@ final class BulkLoader {
   }
 
   private BulkLoadException failed(VarveException cause) {
-    boolean isExact = cause.fate() != Fate.UNKNOWN;
+    // A follower that times out has forwarded lines already, and cannot tell what the leader did.
+    boolean isExact = cause.fate() != Fate.UNKNOWN && cause.status() != HTTP_CLIENT_TIMEOUT;
     return new BulkLoadException(cause.problem(), committed, isExact, 0, cause);
   }
 

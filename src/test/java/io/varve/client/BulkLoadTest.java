@@ -233,6 +233,26 @@ final class BulkLoadTest {
   }
 
   @Test
+  void timeoutWithoutAReport_leavesTheCountOpen() {
+    server.problem(408, "REQUEST_TIMEOUT", "");
+    BulkLoadException failure =
+        catchThrowableOfType(BulkLoadException.class, () -> load(puts(10), 20));
+    assertThat(failure.code()).isEqualTo("REQUEST_TIMEOUT");
+    assertThat(failure.exact()).isFalse();
+  }
+
+  @Test
+  void timeoutAtTheEndOfAReport_hasAnExactCount() {
+    server.lines(
+        "{'chunk':1,'operations':2,'revision':5}",
+        "{'done':false,'problem':{'status':408,'code':'REQUEST_TIMEOUT'}}");
+    BulkLoadException failure =
+        catchThrowableOfType(BulkLoadException.class, () -> load(puts(10), 20));
+    assertThat(failure.committedOperations()).isEqualTo(2);
+    assertThat(failure.exact()).isTrue();
+  }
+
+  @Test
   void lostAnswer_leavesTheCountOpen() {
     server.lines("{'chunk':1,'operations':2,'revision':5}", "{'done':true}").lose();
     BulkLoadException failure =
