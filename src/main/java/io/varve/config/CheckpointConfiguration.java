@@ -33,6 +33,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.info.BuildProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
@@ -43,6 +44,9 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 final class CheckpointConfiguration {
   /** When the first checkpoint is made at the earliest: a start has enough to do. */
   private static final Duration SOON = Duration.ofMinutes(5);
+
+  /** How long a stopping service waits for an interrupted checkpoint. */
+  private static final int STOP_SECONDS = 5;
 
   private static final Logger log = LoggerFactory.getLogger(CheckpointConfiguration.class);
 
@@ -95,9 +99,16 @@ final class CheckpointConfiguration {
     return new JobRunner<>(job, System::nanoTime, listener);
   }
 
+  /**
+   * Closing the store does not wait for a checkpoint, which works on a copy. So this scheduler
+   * interrupts the job and waits until it has removed its files, while the beans still exist.
+   */
+  @DependsOn("storeSessions")
   @Bean(name = JobSchedules.CHECKPOINT_SCHEDULER, defaultCandidate = false)
   ThreadPoolTaskScheduler checkpointScheduler() {
-    return JobsConfiguration.scheduler("varve-checkpoint-");
+    ThreadPoolTaskScheduler scheduler = JobsConfiguration.scheduler("varve-checkpoint-");
+    scheduler.setAwaitTerminationSeconds(STOP_SECONDS);
+    return scheduler;
   }
 
   @Bean

@@ -117,7 +117,7 @@ final class StartFailureIT {
         .contains(description)
         .contains(action)
         .as("a stack trace helps nobody here")
-        .doesNotContain("\tat org.springframework.boot.SpringApplication.run");
+        .doesNotContain("\tat io.varve");
   }
 
   private static ConfigurableApplicationContext start(Path directory, String... more) {
