@@ -337,6 +337,21 @@ final class ArchitectureTest {
   }
 
   @Test
+  void publicTypesOfTheClient_haveNamesOfTheirOwn() {
+    var inClient = resideInAPackage(qualified("client"));
+    assertThat(publicNames(MAIN.that(inClient)))
+        .as("a search by name must not lead from the server into the client")
+        .doesNotContainAnyElementsOf(publicNames(MAIN.that(DescribedPredicate.not(inClient))));
+  }
+
+  private static Set<String> publicNames(JavaClasses classes) {
+    return classes.stream()
+        .filter(type -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
+        .map(JavaClass::getSimpleName)
+        .collect(toCollection(TreeSet::new));
+  }
+
+  @Test
   void packages_areNullMarked() {
     assertThat(MAIN.stream().map(JavaClass::getPackage))
         .as("every package needs a package-info.java with @NullMarked")

@@ -3,11 +3,11 @@ package io.varve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.client.OneShot;
-import io.varve.client.Operation;
+import io.varve.client.OneShotRequest;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.VarveOperation;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -135,7 +135,11 @@ final class ExactlyOnceIT {
     @Override
     public long inOneRequest(String name) {
       return untilItMeetsNoOther(
-          () -> client.run(OneShot.of(Operation.add(COUNTER, 1)).labelled(name)).results().sum(0));
+          () ->
+              client
+                  .run(OneShotRequest.of(VarveOperation.add(COUNTER, 1)).labelled(name))
+                  .results()
+                  .sum(0));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.varve.cli;
 
-import io.varve.client.Operation;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -74,7 +74,7 @@ enum EntryFormat {
   }
 
   /** Reads the entries of a file lazily, and reports to {@code misfits} what does not fit. */
-  Stream<Operation.Put> read(InputStream in, Misfits misfits) {
+  Stream<VarveOperation.Put> read(InputStream in, Misfits misfits) {
     return switch (this) {
       case NDJSON -> objects(in, null).map(EntryFormat::ofJson);
       case CSV -> rows(in);
@@ -112,7 +112,7 @@ enum EntryFormat {
     }
   }
 
-  private static Operation.Put ofJson(JsonNode json) {
+  private static VarveOperation.Put ofJson(JsonNode json) {
     return put(
         Notation.ofJson(json.path("key")),
         Notation.ofJson(json.path("value")),
@@ -120,7 +120,7 @@ enum EntryFormat {
         json.path("expiresAt").asString(""));
   }
 
-  private static Stream<Operation.Put> rows(InputStream in) {
+  private static Stream<VarveOperation.Put> rows(InputStream in) {
     var rows =
         new CsvRows(
             new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder())));
@@ -142,7 +142,7 @@ enum EntryFormat {
     }
   }
 
-  private static Operation.Put ofRow(List<String> columns, List<String> cells) {
+  private static VarveOperation.Put ofRow(List<String> columns, List<String> cells) {
     if (cells.size() != columns.size()) {
       throw new IllegalArgumentException(
           "A line has " + cells.size() + " cells and should have " + columns.size() + '.');
@@ -158,15 +158,16 @@ enum EntryFormat {
         row.getOrDefault("expiresAt", ""));
   }
 
-  private static Operation.Put put(byte[] key, byte[] value, String contentType, String expiresAt) {
+  private static VarveOperation.Put put(
+      byte[] key, byte[] value, String contentType, String expiresAt) {
     VarveValue typed = VarveValue.of(value);
     typed = contentType.isEmpty() ? typed : typed.as(contentType);
-    return new Operation.Put(
+    return new VarveOperation.Put(
         VarveKey.of(key), expiresAt.isEmpty() ? typed : typed.expiringAt(Instant.parse(expiresAt)));
   }
 
   /** Converts an entry of {@code etcdctl get --prefix -w json}. */
-  private static Operation.@Nullable Put ofEtcd(JsonNode kv, Misfits misfits) {
+  private static VarveOperation.@Nullable Put ofEtcd(JsonNode kv, Misfits misfits) {
     byte[] key = Notation.ofBase64(kv.path("key"));
     if (kv.path("lease").asLong(0) != 0) {
       misfits.changed("With a lease, which the file does not describe, so they do not expire", key);
@@ -175,7 +176,7 @@ enum EntryFormat {
   }
 
   /** Converts an entry of {@code consul kv export}. */
-  private static Operation.@Nullable Put ofConsul(JsonNode kv, Misfits misfits) {
+  private static VarveOperation.@Nullable Put ofConsul(JsonNode kv, Misfits misfits) {
     byte[] key = kv.path("key").asString("").getBytes(StandardCharsets.UTF_8);
     if (kv.path("flags").asLong(0) != 0) {
       misfits.changed("With flags, which are not kept", key);

@@ -1,6 +1,6 @@
 package io.varve.cli;
 
-import io.varve.client.Operation;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.net.URI;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class EtcdGateway implements AutoCloseable {
   }
 
   /** Reads all keys at one revision, lazily. */
-  Stream<Operation.Put> read() {
+  Stream<VarveOperation.Put> read() {
     return Stream.generate(this::nextPage)
         .takeWhile(page -> !page.isEmpty())
         .flatMap(JsonNode::valueStream)
@@ -68,16 +68,16 @@ final class EtcdGateway implements AutoCloseable {
     return page;
   }
 
-  private Operation.@Nullable Put put(JsonNode kv) {
+  private VarveOperation.@Nullable Put put(JsonNode kv) {
     byte[] key = Notation.ofBase64(kv.path("key"));
-    Operation.Put put = misfits.fitting(key, Notation.ofBase64(kv.path("value")));
+    VarveOperation.Put put = misfits.fitting(key, Notation.ofBase64(kv.path("value")));
     String lease = kv.path("lease").asString("");
     if (put == null || lease.isEmpty()) {
       return put;
     }
     misfits.changed("With a lease, of which the time that is left is kept", key);
     VarveValue value = put.value().expiringAfter(leases.computeIfAbsent(lease, this::left));
-    return new Operation.Put(put.key(), value);
+    return new VarveOperation.Put(put.key(), value);
   }
 
   private Duration left(String lease) {

@@ -1,7 +1,7 @@
 package io.varve.cli;
 
-import io.varve.client.Operation;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -9,12 +9,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over the entries to import and counts them, so that an error names the entry. */
-final class ImportSource implements Iterator<Operation.Put> {
-  private final Iterator<Operation.Put> entries;
+final class ImportSource implements Iterator<VarveOperation.Put> {
+  private final Iterator<VarveOperation.Put> entries;
   private long count;
   private @Nullable VarveKey last;
 
-  ImportSource(Stream<Operation.Put> entries) {
+  ImportSource(Stream<VarveOperation.Put> entries) {
     this.entries = entries.iterator();
   }
 
@@ -35,8 +35,8 @@ final class ImportSource implements Iterator<Operation.Put> {
   }
 
   @Override
-  public Operation.Put next() {
-    Operation.Put next = numbered(entries::next);
+  public VarveOperation.Put next() {
+    VarveOperation.Put next = numbered(entries::next);
     count++;
     last = next.key();
     return next;

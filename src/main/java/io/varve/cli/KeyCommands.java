@@ -1,15 +1,15 @@
 package io.varve.cli;
 
-import io.varve.client.Comparison;
-import io.varve.client.Condition;
 import io.varve.client.KeyHistory;
-import io.varve.client.OneShot;
+import io.varve.client.OneShotRequest;
 import io.varve.client.OneShotResult;
-import io.varve.client.Operation;
 import io.varve.client.OperationResult.RangeDeleted;
 import io.varve.client.Scan;
+import io.varve.client.VarveComparison;
+import io.varve.client.VarveCondition;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,14 +79,14 @@ final class KeyCommands {
         text != null ? VarveValue.text(text) : VarveValue.of(read(session.shell().in(), file));
     value = contentType == null ? value : value.as(contentType);
     value = ttl == null ? value : value.expiringAfter(ttl);
-    List<Condition> conditions = unchanged(key, ifRevision);
+    List<VarveCondition> conditions = unchanged(key, ifRevision);
     if (ifAbsent) {
-      conditions.add(new Condition.Exists(key, false));
+      conditions.add(new VarveCondition.Exists(key, false));
     }
     long revision =
         conditions.isEmpty()
             ? session.client().put(key, value).revision()
-            : run(session, conditions, List.of(new Operation.Put(key, value))).revision();
+            : run(session, conditions, List.of(new VarveOperation.Put(key, value))).revision();
     session.printer().one(Result.of(Result.object().put("revision", revision)));
   }
 
@@ -104,11 +104,11 @@ final class KeyCommands {
     if ((key == null) == (prefix == null) || (prefix != null && ifRevision != null)) {
       throw new Failure(ExitCode.USAGE, "Give a key or --prefix; --if-revision goes with a key.");
     }
-    List<Condition> conditions = key == null ? List.of() : unchanged(key, ifRevision);
-    Operation delete =
+    List<VarveCondition> conditions = key == null ? List.of() : unchanged(key, ifRevision);
+    VarveOperation delete =
         key == null
-            ? new Operation.DeleteRange(Scan.prefix(Objects.requireNonNull(prefix)))
-            : new Operation.Delete(key);
+            ? new VarveOperation.DeleteRange(Scan.prefix(Objects.requireNonNull(prefix)))
+            : new VarveOperation.Delete(key);
     OneShotResult done = run(session, conditions, List.of(delete));
     RangeDeleted deleted =
         key == null
@@ -136,18 +136,19 @@ final class KeyCommands {
     }
   }
 
-  private static List<Condition> unchanged(VarveKey key, @Nullable Long revision) {
-    List<Condition> conditions = new ArrayList<>();
+  private static List<VarveCondition> unchanged(VarveKey key, @Nullable Long revision) {
+    List<VarveCondition> conditions = new ArrayList<>();
     if (revision != null) {
-      conditions.add(new Condition.OfRevision(key, Comparison.EQ, revision));
+      conditions.add(new VarveCondition.OfRevision(key, VarveComparison.EQ, revision));
     }
     return conditions;
   }
 
   /** Runs a transaction whose conditions must hold. */
   private static OneShotResult run(
-      Session session, List<Condition> conditions, List<Operation> operations) {
-    OneShotResult done = session.client().run(new OneShot(conditions, operations, List.of(), null));
+      Session session, List<VarveCondition> conditions, List<VarveOperation> operations) {
+    OneShotResult done =
+        session.client().run(new OneShotRequest(conditions, operations, List.of(), null));
     if (!done.succeeded()) {
       throw new Failure(
           ExitCode.CONFLICT, "Nothing was written: the key is not as the condition says.");

@@ -1,7 +1,7 @@
 package io.varve.cli;
 
-import io.varve.client.Operation;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.io.PrintStream;
 import java.util.Map;
@@ -33,9 +33,9 @@ final class Misfits {
   }
 
   /** Returns the operation that writes this entry, or null if the server would refuse it. */
-  Operation.@Nullable Put fitting(byte[] key, byte[] value) {
+  VarveOperation.@Nullable Put fitting(byte[] key, byte[] value) {
     if (key.length > 0 && key.length <= maxKeyBytes && value.length <= maxValueBytes) {
-      return new Operation.Put(VarveKey.of(key), VarveValue.of(value));
+      return new VarveOperation.Put(VarveKey.of(key), VarveValue.of(value));
     }
     leftOut++;
     changed(

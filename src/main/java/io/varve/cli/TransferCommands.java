@@ -1,11 +1,11 @@
 package io.varve.cli;
 
 import io.varve.client.BulkLoadException;
-import io.varve.client.Operation;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -145,7 +145,7 @@ final class TransferCommands {
   private static long loadFile(
       Session session,
       @Nullable Path file,
-      Function<InputStream, Stream<Operation.Put>> format,
+      Function<InputStream, Stream<VarveOperation.Put>> format,
       ImportPosition position)
       throws IOException {
     try (InputStream in = file == null ? session.shell().in() : Files.newInputStream(file);

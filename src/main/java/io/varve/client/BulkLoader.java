@@ -65,7 +65,7 @@ final class BulkLoader {
   }
 
   /** Loads the whole source. */
-  BulkResult load(Iterator<? extends Operation.Write> source) {
+  BulkResult load(Iterator<? extends VarveOperation.Write> source) {
     while (hasNext(source)) {
       Filled filled = sendPart(source);
       if (filled.failure() != null) {
@@ -93,7 +93,7 @@ final class BulkLoader {
   private record Filled(long operations, @Nullable RuntimeException failure) {}
 
   /** Sends one request. If the source fails, the operations before the failure are still loaded. */
-  private Filled sendPart(Iterator<? extends Operation.Write> source) {
+  private Filled sendPart(Iterator<? extends VarveOperation.Write> source) {
     CompletableFuture<HttpResponse<byte[]>> answer = null;
     try (var pipe = new BodyPipe(MAX_BLOCKS)) {
       answer = calls.begin(CALL, BodyPublishers.ofInputStream(() -> pipe));
@@ -123,7 +123,7 @@ final class BulkLoader {
    * Writes operations until the request is large enough, the source ends, or the body is no longer
    * read.
    */
-  private Filled fill(BodyPipe pipe, Iterator<? extends Operation.Write> source)
+  private Filled fill(BodyPipe pipe, Iterator<? extends VarveOperation.Write> source)
       throws InterruptedException, TimeoutException {
     var lines = new ByteArrayOutputStream(2 * BLOCK_BYTES);
     JsonGenerator json = RequestJson.lines(lines);

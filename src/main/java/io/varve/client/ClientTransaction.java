@@ -56,7 +56,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   /**
    * Begins a transaction. If the answer is lost, the transaction that it names expires by itself.
    */
-  static ClientTransaction begin(HttpCalls calls, TransactionOptions options) {
+  static ClientTransaction begin(HttpCalls calls, ClientTransactionOptions options) {
     Call call = Call.of("POST", PATH, Call.Kind.SAFE).json(RequestJson.of(options));
     return calls.send(call).read(begun -> new ClientTransaction(calls, begun));
   }
@@ -93,7 +93,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
   @Override
   public long count(Scan range) {
-    return run(Operation.count(range)).count(0);
+    return run(VarveOperation.count(range)).count(0);
   }
 
   /** Creates a savepoint for {@link #rollbackTo}, and returns its number. */
@@ -118,7 +118,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   @Override
-  public OperationResults run(List<Operation> operations) {
+  public OperationResults run(List<VarveOperation> operations) {
     Call call = buffered("POST", path + "/operations").json(RequestJson.of(operations));
     Answer answer = observed(call);
     return answer.read(results -> Json.results(results, answer.storeId()));
@@ -223,7 +223,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     if (!answer.isSuccess()) {
       return new CommitOutcome.RolledBack(answer.problem());
     }
-    TransactionStatus status = answer.read(Json::status);
+    ClientTransactionStatus status = answer.read(Json::status);
     return switch (status.state()) {
       case COMMITTED -> committed(status, answer);
       case CONFLICTED ->
@@ -235,7 +235,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     };
   }
 
-  private CommitOutcome committed(TransactionStatus status, Answer answer) {
+  private CommitOutcome committed(ClientTransactionStatus status, Answer answer) {
     long revision = status.revision() == null ? snapshotRevision : status.revision();
     long durable = answer.header("Varve-Durable-Revision").map(Long::parseLong).orElse(0L);
     return new CommitOutcome.Committed(revision, durable);
@@ -259,7 +259,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   /** Asks the server for the state of the transaction. */
-  public TransactionStatus status() {
+  public ClientTransactionStatus status() {
     return calls.send(Call.read(path)).read(Json::status);
   }
 

@@ -18,7 +18,7 @@ public sealed interface CommitOutcome {
    * @param conflicts the conflicts; may be empty if the outcome was asked for later
    * @param problem the reason
    */
-  record Conflicted(List<Conflict> conflicts, Problem problem) implements CommitOutcome {
+  record Conflicted(List<VarveConflict> conflicts, Problem problem) implements CommitOutcome {
     public Conflicted {
       conflicts = List.copyOf(conflicts);
     }

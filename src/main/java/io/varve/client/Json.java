@@ -285,21 +285,21 @@ final class Json {
     return new CommitOutcome.Committed(number(answer, REVISION), number(answer, DURABLE_REVISION));
   }
 
-  static TransactionStatus status(JsonNode answer) {
+  static ClientTransactionStatus status(JsonNode answer) {
     JsonNode revision = optional(answer, REVISION);
-    return new TransactionStatus(
+    return new ClientTransactionStatus(
         text(answer, "id"),
-        TransactionState.valueOf(text(answer, "state")),
+        ClientTransactionState.valueOf(text(answer, "state")),
         revision == null ? null : revision.longValue());
   }
 
   /** Reads the conflicts of a transaction; empty if the problem names none. */
-  static List<Conflict> conflicts(JsonNode problem) {
+  static List<VarveConflict> conflicts(JsonNode problem) {
     return list(problem.path("conflicts"), Json::conflict);
   }
 
-  private static Conflict conflict(JsonNode conflict) {
-    return new Conflict(
+  private static VarveConflict conflict(JsonNode conflict) {
+    return new VarveConflict(
         keyOrNull(conflict, "key"),
         text(conflict, "kind"),
         number(conflict, "snapshotRevision"),

@@ -1,7 +1,7 @@
 package io.varve.client;
 
 /**
- * The result of a {@link OneShot}.
+ * The result of a {@link OneShotRequest}.
  *
  * @param succeeded whether all conditions held
  * @param revision the revision that it created, or the one it read if it wrote nothing

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class RequestJson {
   private RequestJson() {}
 
-  static byte[] of(OneShot transaction) {
+  static byte[] of(OneShotRequest transaction) {
     ObjectNode body =
         object()
             .set("compare", array(transaction.conditions(), RequestJson::condition))
@@ -25,16 +25,16 @@ final class RequestJson {
     return bytes(withText(body, "label", transaction.label()));
   }
 
-  static byte[] of(List<? extends Operation> operations) {
+  static byte[] of(List<? extends VarveOperation> operations) {
     return bytes(object().set("operations", array(operations, RequestJson::operation)));
   }
 
   /** Creates the range of a pop. */
-  static byte[] of(Operation.Pop pop) {
+  static byte[] of(VarveOperation.Pop pop) {
     return bytes(range(pop.range()));
   }
 
-  static byte[] of(TransactionOptions options) {
+  static byte[] of(ClientTransactionOptions options) {
     ObjectNode body = withText(object(), "isolation", options.isolation());
     if (options.readOnly()) {
       body.put("readOnly", true);
@@ -50,8 +50,8 @@ final class RequestJson {
   }
 
   /** Writes an operation as a line, with its line end. A put needs no tree: imports have many. */
-  static void line(Operation.Write operation, JsonGenerator lines) {
-    if (operation instanceof Operation.Put(VarveKey key, VarveValue value)
+  static void line(VarveOperation.Write operation, JsonGenerator lines) {
+    if (operation instanceof VarveOperation.Put(VarveKey key, VarveValue value)
         && !value.isDescribed()
         && value.ttl() == null
         && value.expiresAt().isEmpty()) {
@@ -91,40 +91,41 @@ final class RequestJson {
     return JsonNodeFactory.instance.arrayNode().addAll(items.stream().map(json).toList());
   }
 
-  private static ObjectNode condition(Condition condition) {
+  private static ObjectNode condition(VarveCondition condition) {
     return switch (condition) {
-      case Condition.Exists(VarveKey key, boolean exists) -> keyed(key).put("exists", exists);
-      case Condition.OfRevision(VarveKey key, Comparison comparison, long revision) ->
+      case VarveCondition.Exists(VarveKey key, boolean exists) -> keyed(key).put("exists", exists);
+      case VarveCondition.OfRevision(VarveKey key, VarveComparison comparison, long revision) ->
           keyed(key).set("revision", object().put(comparison.jsonName(), revision));
-      case Condition.OfValue(VarveKey key, Comparison comparison, VarveValue value) ->
+      case VarveCondition.OfValue(VarveKey key, VarveComparison comparison, VarveValue value) ->
           keyed(key).set("value", object().set(comparison.jsonName(), text(value.array())));
-      case Condition.OfCount(Scan range, Comparison comparison, long keys) ->
+      case VarveCondition.OfCount(Scan range, VarveComparison comparison, long keys) ->
           object()
               .set("range", keys(range))
               .set("count", object().put(comparison.jsonName(), keys));
-      case Condition.Unchanged(Scan range, long revision) ->
+      case VarveCondition.Unchanged(Scan range, long revision) ->
           object().set("range", keys(range)).put("unchangedSince", revision);
     };
   }
 
-  private static ObjectNode operation(Operation operation) {
+  private static ObjectNode operation(VarveOperation operation) {
     return switch (operation) {
-      case Operation.Get(VarveKey key) -> step("get", keyed(key));
-      case Operation.Delete(VarveKey key) -> step("delete", keyed(key));
-      case Operation.Put(VarveKey key, VarveValue value) ->
+      case VarveOperation.Get(VarveKey key) -> step("get", keyed(key));
+      case VarveOperation.Delete(VarveKey key) -> step("delete", keyed(key));
+      case VarveOperation.Put(VarveKey key, VarveValue value) ->
           step("put", withValue(keyed(key), value));
-      case Operation.Append(String prefix, VarveValue value) -> {
+      case VarveOperation.Append(String prefix, VarveValue value) -> {
         ObjectNode key = object().put("prefix", prefix).put("revision", true);
         yield step("put", withValue(object().set("key", key), value));
       }
-      case Operation.Touch(VarveKey key, Duration ttl) ->
+      case VarveOperation.Touch(VarveKey key, Duration ttl) ->
           step("touch", withText(keyed(key), "ttl", ttl));
-      case Operation.Add(VarveKey key, long delta) -> step("add", keyed(key).put("delta", delta));
-      case Operation.ReadRange(Scan scan) -> step("scan", range(scan));
-      case Operation.Count(Scan range) -> step("count", keys(range));
-      case Operation.DeleteRange(Scan range) ->
+      case VarveOperation.Add(VarveKey key, long delta) ->
+          step("add", keyed(key).put("delta", delta));
+      case VarveOperation.ReadRange(Scan scan) -> step("scan", range(scan));
+      case VarveOperation.Count(Scan range) -> step("count", keys(range));
+      case VarveOperation.DeleteRange(Scan range) ->
           step("deleteRange", range == null ? object().put("all", true) : keys(range));
-      case Operation.Pop(Scan range) -> step("pop", range(range));
+      case VarveOperation.Pop(Scan range) -> step("pop", range(range));
     };
   }
 

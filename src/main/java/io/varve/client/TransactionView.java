@@ -26,10 +26,10 @@ public interface TransactionView extends EntryReader {
   }
 
   /** Runs several operations in one request. */
-  OperationResults run(List<Operation> operations);
+  OperationResults run(List<VarveOperation> operations);
 
   /** Runs several operations in one request. */
-  default OperationResults run(Operation... operations) {
+  default OperationResults run(VarveOperation... operations) {
     return run(List.of(operations));
   }
 

@@ -14,7 +14,7 @@ final class Transactor {
   private Transactor() {}
 
   static <T extends @Nullable Object, E extends Exception> T run(
-      HttpCalls calls, TransactionOptions options, TransactionWork<T, E> work) throws E {
+      HttpCalls calls, ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
     String key = calls.newKey();
     Backoff backoff = calls.backoff();
     while (true) {

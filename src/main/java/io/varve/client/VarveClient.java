@@ -181,7 +181,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /** Runs a transaction in one request. The server itself retries it after conflicts. */
-  public OneShotResult run(OneShot transaction) {
+  public OneShotResult run(OneShotRequest transaction) {
     Answer answer = calls.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
     return answer.read(result -> Json.oneShot(result, answer.storeId()));
   }
@@ -192,26 +192,27 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public List<VarveEntry> pop(Scan range) {
     Answer answer =
-        calls.send(write("POST", BASE + "/pop").json(RequestJson.of(Operation.pop(range))));
+        calls.send(write("POST", BASE + "/pop").json(RequestJson.of(VarveOperation.pop(range))));
     return answer.read(popped -> Json.popped(popped, answer.storeId())).entries();
   }
 
   /**
    * Removes all keys of a range, however many there are.
    *
-   * @throws IllegalArgumentException if the range has no bound: see {@link Operation#deleteAll}
+   * @throws IllegalArgumentException if the range has no bound: see {@link
+   *     VarveOperation#deleteAll}
    */
   public OperationResult.RangeDeleted deleteRange(Scan range) {
-    return run(OneShot.of(Operation.deleteRange(range))).results().deletedRange(0);
+    return run(OneShotRequest.of(VarveOperation.deleteRange(range))).results().deletedRange(0);
   }
 
   /** Runs several writes atomically. */
-  public BatchResult batch(Operation.Write... writes) {
+  public BatchResult batch(VarveOperation.Write... writes) {
     return batch(List.of(writes));
   }
 
   /** Runs several writes atomically. */
-  public BatchResult batch(List<? extends Operation.Write> writes) {
+  public BatchResult batch(List<? extends VarveOperation.Write> writes) {
     return calls
         .send(write("POST", BASE + "/batch").json(RequestJson.of(writes)))
         .read(Json::batch);
@@ -219,21 +220,21 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Begins a transaction. The caller must close it, which rolls it back unless it is committed. */
   public ClientTransaction begin() {
-    return begin(TransactionOptions.DEFAULT);
+    return begin(ClientTransactionOptions.DEFAULT);
   }
 
   /** Begins a transaction. The caller must close it, which rolls it back unless it is committed. */
-  public ClientTransaction begin(TransactionOptions options) {
+  public ClientTransaction begin(ClientTransactionOptions options) {
     return ClientTransaction.begin(calls, options);
   }
 
   /**
    * Runs {@code work} in a transaction with the server's default options; see {@link
-   * #transact(TransactionOptions, TransactionWork)}.
+   * #transact(ClientTransactionOptions, TransactionWork)}.
    */
   public <T extends @Nullable Object, E extends Exception> T transact(TransactionWork<T, E> work)
       throws E {
-    return transact(TransactionOptions.DEFAULT, work);
+    return transact(ClientTransactionOptions.DEFAULT, work);
   }
 
   /**
@@ -247,12 +248,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     RetryPolicy} allows; nothing was written
    */
   public <T extends @Nullable Object, E extends Exception> T transact(
-      TransactionOptions options, TransactionWork<T, E> work) throws E {
+      ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
     return Transactor.run(calls, options, work);
   }
 
   /** Loads many writes; see {@link #bulkLoad(Stream, Consumer)}. */
-  public BulkResult bulkLoad(Stream<? extends Operation.Write> writes) {
+  public BulkResult bulkLoad(Stream<? extends VarveOperation.Write> writes) {
     return bulkLoad(writes, _ -> {});
   }
 
@@ -265,12 +266,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @throws BulkLoadException if the load stops early; it tells how much is committed
    */
   public BulkResult bulkLoad(
-      Stream<? extends Operation.Write> writes, Consumer<? super BulkChunk> progress) {
+      Stream<? extends VarveOperation.Write> writes, Consumer<? super BulkChunk> progress) {
     return bulkLoad(writes, progress, BulkLoader.PartLimits.DEFAULT);
   }
 
   BulkResult bulkLoad(
-      Stream<? extends Operation.Write> writes,
+      Stream<? extends VarveOperation.Write> writes,
       Consumer<? super BulkChunk> progress,
       BulkLoader.PartLimits limits) {
     try (writes) {

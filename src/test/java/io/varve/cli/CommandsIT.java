@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
-import io.varve.client.Operation;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.io.IOException;
 import java.net.URI;
@@ -203,11 +203,11 @@ final class CommandsIT {
 
   @Test
   void level_stepsOverFolders() {
-    var writes = new ArrayList<Operation.Write>();
+    var writes = new ArrayList<VarveOperation.Write>();
     IntStream.range(0, 450)
         .mapToObj(i -> "level/" + (i < 250 ? "many/" + i : i < 350 ? "f" + i + "/x" : "k" + i))
-        .forEach(key -> writes.add(Operation.put(key, "")));
-    writes.add(Operation.put("level/", "the folder itself"));
+        .forEach(key -> writes.add(VarveOperation.put(key, "")));
+    writes.add(VarveOperation.put("level/", "the folder itself"));
     client.batch(writes);
     List<String> expected =
         Stream.concat(

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.varve.client.Operation;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,11 +53,11 @@ final class EtcdGatewayTest {
     try (var etcd = new EtcdGateway(address, misfits)) {
       assertThat(etcd.read())
           .containsExactly(
-              new Operation.Put(VarveKey.of("a"), VarveValue.of(new byte[] {'1'})),
-              new Operation.Put(
+              new VarveOperation.Put(VarveKey.of("a"), VarveValue.of(new byte[] {'1'})),
+              new VarveOperation.Put(
                   VarveKey.of("b"),
                   VarveValue.of(new byte[] {'2'}).expiringAfter(Duration.ofSeconds(60))),
-              new Operation.Put(VarveKey.of("c"), VarveValue.of(new byte[0])));
+              new VarveOperation.Put(VarveKey.of("c"), VarveValue.of(new byte[0])));
     } finally {
       server.stop(0);
     }

@@ -40,11 +40,11 @@ final class BulkLoadTest {
     server.close();
   }
 
-  private static Stream<Operation.Write> puts(int count) {
-    return IntStream.range(0, count).mapToObj(i -> Operation.put("k" + i, "v" + i));
+  private static Stream<VarveOperation.Write> puts(int count) {
+    return IntStream.range(0, count).mapToObj(i -> VarveOperation.put("k" + i, "v" + i));
   }
 
-  private BulkResult load(Stream<? extends Operation.Write> writes, long partOperations) {
+  private BulkResult load(Stream<? extends VarveOperation.Write> writes, long partOperations) {
     return client.bulkLoad(
         writes, chunks::add, new BulkLoader.PartLimits(partOperations, Long.MAX_VALUE));
   }
@@ -92,13 +92,13 @@ final class BulkLoadTest {
             "{'chunk':2,'operations':1,'revision':8}",
             "{'done':true}")
         .lines("{'chunk':1,'operations':1,'revision':9}", "{'done':true}");
-    Stream<Operation.Write> writes =
+    Stream<VarveOperation.Write> writes =
         Stream.of(
-            Operation.put("a", VarveValue.of(new byte[] {(byte) 0xFF})),
-            Operation.delete("b"),
-            Operation.put("c", "3"),
-            Operation.delete("d"),
-            Operation.delete("e"));
+            VarveOperation.put("a", VarveValue.of(new byte[] {(byte) 0xFF})),
+            VarveOperation.delete("b"),
+            VarveOperation.put("c", "3"),
+            VarveOperation.delete("d"),
+            VarveOperation.delete("e"));
     assertThat(load(writes, 2)).isEqualTo(new BulkResult(5, 4, 9));
     assertThat(chunks)
         .containsExactly(
@@ -149,12 +149,12 @@ final class BulkLoadTest {
           duplex(exchange, 1_000, "");
         });
     VarveValue large = VarveValue.text("x".repeat(64 << 10));
-    Stream<Operation.Write> writes =
+    Stream<VarveOperation.Write> writes =
         LongStream.range(0, 1_000)
             .mapToObj(
                 i -> {
                   taken.incrementAndGet();
-                  return Operation.put("k" + i, large);
+                  return VarveOperation.put("k" + i, large);
                 });
     Thread loader = Thread.ofPlatform().start(() -> load(writes, 1_000));
     await()
@@ -181,8 +181,8 @@ final class BulkLoadTest {
           exchange.close();
         });
     VarveValue large = VarveValue.text("x".repeat(64 << 10));
-    Stream<Operation.Write> writes =
-        IntStream.range(0, 1_000).mapToObj(i -> Operation.put("k" + i, large));
+    Stream<VarveOperation.Write> writes =
+        IntStream.range(0, 1_000).mapToObj(i -> VarveOperation.put("k" + i, large));
     try (VarveClient impatient =
         VarveClient.builder(server.uri()).requestTimeout(Duration.ofMillis(500)).build()) {
       BulkLoadException failure =
@@ -284,11 +284,11 @@ final class BulkLoadTest {
   @Test
   void failingSource_isLoadedUpToThere() {
     server.lines("{'chunk':1,'operations':3,'revision':5}", "{'done':true}");
-    Stream<Operation.Write> writes =
+    Stream<VarveOperation.Write> writes =
         puts(10)
             .peek(
                 write -> {
-                  if (write instanceof Operation.Put put && put.key().text().equals("k3")) {
+                  if (write instanceof VarveOperation.Put put && put.key().text().equals("k3")) {
                     throw new IllegalStateException("of the source");
                   }
                 });

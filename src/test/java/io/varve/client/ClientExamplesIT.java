@@ -100,7 +100,8 @@ final class ClientExamplesIT {
   void bulk() {
     BulkResult loaded =
         varve.bulkLoad(
-            IntStream.range(0, 5_000).mapToObj(i -> Operation.put("client-bulk/" + i, "v" + i)));
+            IntStream.range(0, 5_000)
+                .mapToObj(i -> VarveOperation.put("client-bulk/" + i, "v" + i)));
     assertThat(loaded.operations()).isEqualTo(5_000);
   }
 

@@ -130,21 +130,21 @@ final class ClientIT {
   @Test
   void oneShot_doesOneOfTwoLists() {
     VarveEntry entry = written("shot/old", "0");
-    OneShot transaction =
-        OneShot.when(
-                Condition.unchanged(entry),
-                Condition.absent("shot/new"),
-                Condition.value("shot/old", Comparison.LT, "1"),
-                Condition.revision("shot/old", Comparison.GE, entry.revision()),
-                Condition.exists("shot/old"))
+    OneShotRequest transaction =
+        OneShotRequest.when(
+                VarveCondition.unchanged(entry),
+                VarveCondition.absent("shot/new"),
+                VarveCondition.value("shot/old", VarveComparison.LT, "1"),
+                VarveCondition.revision("shot/old", VarveComparison.GE, entry.revision()),
+                VarveCondition.exists("shot/old"))
             .then(
-                Operation.put("shot/new", "1"),
-                Operation.get("shot/new"),
-                Operation.get("shot/none"),
-                Operation.add("shot/n", 5),
-                Operation.scan(Scan.prefix("shot/").pageSize(2)),
-                Operation.delete("shot/old"))
-            .otherwise(Operation.get("shot/new"))
+                VarveOperation.put("shot/new", "1"),
+                VarveOperation.get("shot/new"),
+                VarveOperation.get("shot/none"),
+                VarveOperation.add("shot/n", 5),
+                VarveOperation.scan(Scan.prefix("shot/").pageSize(2)),
+                VarveOperation.delete("shot/old"))
+            .otherwise(VarveOperation.get("shot/new"))
             .labelled("billing");
     OneShotResult done = client.run(transaction);
     assertThat(done.succeeded()).isTrue();
@@ -165,7 +165,7 @@ final class ClientIT {
   @Test
   void refusal_hasItsCode() {
     client.put("text", "no number");
-    assertThatThrownBy(() -> client.run(OneShot.of(Operation.add("text", 1))))
+    assertThatThrownBy(() -> client.run(OneShotRequest.of(VarveOperation.add("text", 1))))
         .isInstanceOfSatisfying(
             VarveException.class, e -> assertThat(e.code()).isEqualTo("NOT_A_NUMBER"))
         .hasMessageNotContaining("no number");
@@ -196,10 +196,10 @@ final class ClientIT {
         .containsExactly(true, true, true);
     OneShotResult result =
         client.run(
-            OneShot.when(
-                    Condition.count(jobs, Comparison.EQ, 1),
-                    Condition.unchangedSince(Scan.prefix("elsewhere"), before))
-                .then(Operation.count(jobs), Operation.pop(jobs)));
+            OneShotRequest.when(
+                    VarveCondition.count(jobs, VarveComparison.EQ, 1),
+                    VarveCondition.unchangedSince(Scan.prefix("elsewhere"), before))
+                .then(VarveOperation.count(jobs), VarveOperation.pop(jobs)));
     assertThat(result.succeeded()).isTrue();
     assertThat(result.results().count(0)).isEqualTo(1);
     assertThat(result.results().popped(1)).extracting(VarveEntry::text).containsExactly("v4");

@@ -55,10 +55,10 @@ final class ClientTransactionTest {
       transaction.put("a b", "v");
       transaction.delete("k");
       assertThat(transaction.scan(Scan.all())).hasSize(1);
-      assertThat(transaction.run(Operation.put("a", "1"), Operation.add("n", 1)).sum(1))
+      assertThat(transaction.run(VarveOperation.put("a", "1"), VarveOperation.add("n", 1)).sum(1))
           .isEqualTo(5);
       assertThat(transaction.status())
-          .isEqualTo(new TransactionStatus("t1", TransactionState.ACTIVE, null));
+          .isEqualTo(new ClientTransactionStatus("t1", ClientTransactionState.ACTIVE, null));
       assertThat(transaction.commit()).isEqualTo(new CommitOutcome.Committed(10, 8));
       assertThat(transaction.commit()).isEqualTo(new CommitOutcome.Committed(10, 8));
     }
@@ -120,7 +120,7 @@ final class ClientTransactionTest {
           ",'conflicts':[{'key':'k','kind':'READ_WRITE','snapshotRevision':9,"
               + "'conflictRevision':12,'label':'x'}]");
       assertThat(((CommitOutcome.Conflicted) transaction.commit()).conflicts())
-          .containsExactly(new Conflict(VarveKey.of("k"), "READ_WRITE", 9, 12));
+          .containsExactly(new VarveConflict(VarveKey.of("k"), "READ_WRITE", 9, 12));
     }
     assertThat(server.asked()).containsExactly("POST /v1/transactions", COMMIT);
   }

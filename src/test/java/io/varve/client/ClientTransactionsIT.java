@@ -53,7 +53,8 @@ final class ClientTransactionsIT {
   void transaction_seesItsOwnWrites_andOthersSeeThemOnceItCommits() {
     client.put("own/a", "1");
     try (ClientTransaction transaction =
-        client.begin(TransactionOptions.DEFAULT.timeout(Duration.ofSeconds(20)).labelled("own"))) {
+        client.begin(
+            ClientTransactionOptions.DEFAULT.timeout(Duration.ofSeconds(20)).labelled("own"))) {
       transaction.put("own/b", "2");
       transaction.put("own/c;d", "3");
       transaction.delete("own/a");
@@ -64,18 +65,18 @@ final class ClientTransactionsIT {
       assertThat(client.get("own/b")).isEmpty();
       OperationResults results =
           transaction.run(
-              Operation.add("own/n", 5),
-              Operation.get("own/n"),
-              Operation.delete("own/none"),
-              Operation.scan(Scan.prefix("own/").pageSize(2)));
+              VarveOperation.add("own/n", 5),
+              VarveOperation.get("own/n"),
+              VarveOperation.delete("own/none"),
+              VarveOperation.scan(Scan.prefix("own/").pageSize(2)));
       assertThat(results.sum(0)).isEqualTo(5);
       assertThat(results.entry(1).map(VarveEntry::text)).contains("5");
       assertThat(results.deleted(2)).isFalse();
       assertThat(results.entries(3)).hasSize(2);
-      assertThat(transaction.status().state()).isEqualTo(TransactionState.ACTIVE);
+      assertThat(transaction.status().state()).isEqualTo(ClientTransactionState.ACTIVE);
       CommitOutcome outcome = transaction.commit();
       assertThat(outcome).isInstanceOf(CommitOutcome.Committed.class);
-      assertThat(transaction.status().state()).isEqualTo(TransactionState.COMMITTED);
+      assertThat(transaction.status().state()).isEqualTo(ClientTransactionState.COMMITTED);
     }
     assertThat(client.keys(Scan.prefix("own/")))
         .containsExactly(VarveKey.of("own/b"), VarveKey.of("own/c;d"), VarveKey.of("own/n"));
@@ -93,7 +94,7 @@ final class ClientTransactionsIT {
   void readOnlyTransaction_readsThePast() {
     long before = client.put("old", "1").revision();
     client.put("old", "2");
-    try (ClientTransaction transaction = client.begin(TransactionOptions.readingAt(before))) {
+    try (ClientTransaction transaction = client.begin(ClientTransactionOptions.readingAt(before))) {
       assertThat(transaction.snapshotRevision()).isEqualTo(before);
       assertThat(number(transaction, "old")).isEqualTo(1);
     }
@@ -109,11 +110,11 @@ final class ClientTransactionsIT {
           .isInstanceOfSatisfying(
               CommitOutcome.Conflicted.class,
               outcome -> {
-                Conflict conflict = outcome.conflicts().getFirst();
+                VarveConflict conflict = outcome.conflicts().getFirst();
                 assertThat(conflict.key()).isEqualTo(VarveKey.of("conflict"));
                 assertThat(conflict.conflictRevision()).isEqualTo(winner);
               });
-      assertThat(transaction.status().state()).isEqualTo(TransactionState.CONFLICTED);
+      assertThat(transaction.status().state()).isEqualTo(ClientTransactionState.CONFLICTED);
     }
     assertThat(client.get("conflict").map(VarveEntry::text)).contains("3");
   }
@@ -161,9 +162,9 @@ final class ClientTransactionsIT {
     client.put("client-batch/b", "1");
     BatchResult batch =
         client.batch(
-            Operation.put("client-batch/a", VarveValue.of(new byte[] {(byte) 0xFF})),
-            Operation.delete("client-batch/b"),
-            Operation.delete("client-batch/none"));
+            VarveOperation.put("client-batch/a", VarveValue.of(new byte[] {(byte) 0xFF})),
+            VarveOperation.delete("client-batch/b"),
+            VarveOperation.delete("client-batch/none"));
     assertThat(batch.operations()).isEqualTo(3);
     assertThat(client.scan(Scan.prefix("client-batch/")))
         .extracting(VarveEntry::revision)
@@ -174,8 +175,9 @@ final class ClientTransactionsIT {
   void bulkLoad_andScanAll_streamManyEntries() {
     int count = 30_000;
     List<BulkChunk> chunks = new ArrayList<>();
-    Stream<Operation.Write> writes =
-        IntStream.range(0, count).mapToObj(i -> Operation.put("bulk/" + (100_000 + i), "v" + i));
+    Stream<VarveOperation.Write> writes =
+        IntStream.range(0, count)
+            .mapToObj(i -> VarveOperation.put("bulk/" + (100_000 + i), "v" + i));
     BulkResult result = client.bulkLoad(writes, chunks::add);
     assertThat(result.operations()).isEqualTo(count);
     assertThat(chunks).hasSize((int) result.chunks());
@@ -193,8 +195,8 @@ final class ClientTransactionsIT {
 
   @Test
   void bulkLoad_inSeveralRequests_isOneLoad() {
-    Stream<Operation.Write> writes =
-        IntStream.range(0, 1_000).mapToObj(i -> Operation.put("parts/" + i, "v"));
+    Stream<VarveOperation.Write> writes =
+        IntStream.range(0, 1_000).mapToObj(i -> VarveOperation.put("parts/" + i, "v"));
     BulkResult result =
         client.bulkLoad(writes, _ -> {}, new BulkLoader.PartLimits(300, Long.MAX_VALUE));
     assertThat(result.operations()).isEqualTo(1_000);
@@ -204,11 +206,11 @@ final class ClientTransactionsIT {
   @Test
   void bulkLoad_withABadLine_saysWhatIsThere() {
     VarveValue tooLarge = VarveValue.text("x".repeat(9 << 20));
-    Stream<Operation.Write> writes =
+    Stream<VarveOperation.Write> writes =
         Stream.of(
-            Operation.put("bad/1", "v"),
-            Operation.put("bad/2", "v"),
-            Operation.put("bad/3", tooLarge));
+            VarveOperation.put("bad/1", "v"),
+            VarveOperation.put("bad/2", "v"),
+            VarveOperation.put("bad/3", tooLarge));
     BulkLoadException failure =
         catchThrowableOfType(BulkLoadException.class, () -> client.bulkLoad(writes));
     assertThat(client.keys(Scan.prefix("bad/")).count()).isEqualTo(failure.committedOperations());

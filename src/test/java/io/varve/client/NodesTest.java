@@ -234,12 +234,12 @@ final class NodesTest {
     findGroup();
     n2.close();
     n1.lines("{'chunk':1,'operations':1,'revision':7}", "{'done':true}");
-    assertThatThrownBy(() -> client.bulkLoad(Stream.of(Operation.put("k", "v"))))
+    assertThatThrownBy(() -> client.bulkLoad(Stream.of(VarveOperation.put("k", "v"))))
         .isInstanceOf(BulkLoadException.class);
     await()
         .pollInSameThread()
         .ignoreExceptionsInstanceOf(BulkLoadException.class)
-        .until(() -> client.bulkLoad(Stream.of(Operation.put("k", "v"))).operations() == 1);
+        .until(() -> client.bulkLoad(Stream.of(VarveOperation.put("k", "v"))).operations() == 1);
     assertThat(n1.asked()).endsWith("POST /v1/bulk");
   }
 

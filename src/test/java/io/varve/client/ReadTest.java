@@ -228,7 +228,7 @@ final class ReadTest {
             + "{'put':{'revision':10}},{'delete':{'deleted':true}},"
             + "{'scan':{'entries':[{'key':'b','value':'2','revision':4}],'more':true}},"
             + "{'add':{'value':5}}]}");
-    OneShotResult result = client.run(OneShot.of(Operation.get("a")));
+    OneShotResult result = client.run(OneShotRequest.of(VarveOperation.get("a")));
     assertThat(result.succeeded()).isTrue();
     assertThat(result.revision()).isEqualTo(10);
     assertThat(result.durableRevision()).isEqualTo(9);
@@ -247,7 +247,7 @@ final class ReadTest {
   @Test
   void batch_givesItsRevision() {
     server.json(200, "{'revision':10,'durableRevision':9,'operations':2}");
-    assertThat(client.batch(Operation.put("a", "1"), Operation.delete("b")))
+    assertThat(client.batch(VarveOperation.put("a", "1"), VarveOperation.delete("b")))
         .isEqualTo(new BatchResult(10, 9, 2));
   }
 }

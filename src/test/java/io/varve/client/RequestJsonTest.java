@@ -21,22 +21,22 @@ final class RequestJsonTest {
   @Test
   void oneShot_hasAllItsParts() {
     VarveEntry entry = new VarveEntry(VarveKey.of("e"), VarveValue.text("1"), 7, "s");
-    OneShot transaction =
-        OneShot.when(
-                Condition.exists("a"),
-                Condition.absent("b"),
-                Condition.revision("c", Comparison.LE, 3),
-                Condition.value("d", Comparison.NE, "x"),
-                Condition.unchanged(entry))
+    OneShotRequest transaction =
+        OneShotRequest.when(
+                VarveCondition.exists("a"),
+                VarveCondition.absent("b"),
+                VarveCondition.revision("c", VarveComparison.LE, 3),
+                VarveCondition.value("d", VarveComparison.NE, "x"),
+                VarveCondition.unchanged(entry))
             .then(
-                Operation.get("a"),
-                Operation.put("b", "2"),
-                new Operation.Put(NO_TEXT, VarveValue.of(new byte[] {(byte) 0xFE})),
-                Operation.add("n", -1))
+                VarveOperation.get("a"),
+                VarveOperation.put("b", "2"),
+                new VarveOperation.Put(NO_TEXT, VarveValue.of(new byte[] {(byte) 0xFE})),
+                VarveOperation.add("n", -1))
             .otherwise(
-                Operation.delete("c"),
-                Operation.scan(Scan.prefix("p/").pageSize(10)),
-                Operation.scan(Scan.range(VarveKey.of("s"), null).reversed()))
+                VarveOperation.delete("c"),
+                VarveOperation.scan(Scan.prefix("p/").pageSize(10)),
+                VarveOperation.scan(Scan.range(VarveKey.of("s"), null).reversed()))
             .labelled("billing");
     assertJson(
         RequestJson.of(transaction),
@@ -54,31 +54,34 @@ final class RequestJsonTest {
 
   @Test
   void options_areLeftOutWhereTheServerChooses() {
-    assertJson(RequestJson.of(TransactionOptions.DEFAULT), "{}");
+    assertJson(RequestJson.of(ClientTransactionOptions.DEFAULT), "{}");
     assertJson(
         RequestJson.of(
-            TransactionOptions.DEFAULT
-                .isolation(Isolation.SNAPSHOT)
+            ClientTransactionOptions.DEFAULT
+                .isolation(VarveIsolation.SNAPSHOT)
                 .timeout(Duration.ofSeconds(10))
                 .labelled("x")),
         "{'isolation':'SNAPSHOT','timeout':'PT10S','label':'x'}");
-    assertJson(RequestJson.of(TransactionOptions.readingAt(5)), "{'readOnly':true,'revision':5}");
-    assertThatThrownBy(() -> new TransactionOptions(null, false, null, null, 5L))
+    assertJson(
+        RequestJson.of(ClientTransactionOptions.readingAt(5)), "{'readOnly':true,'revision':5}");
+    assertThatThrownBy(() -> new ClientTransactionOptions(null, false, null, null, 5L))
         .hasMessageContaining("only reads");
   }
 
   @Test
   void operations_areAList() {
     assertJson(
-        RequestJson.of(List.of(Operation.delete("a"))), "{'operations':[{'delete':{'key':'a'}}]}");
+        RequestJson.of(List.of(VarveOperation.delete("a"))),
+        "{'operations':[{'delete':{'key':'a'}}]}");
   }
 
   @Test
   void deletedRange_ofEveryKey_mustBeMeant() {
     assertJson(
-        RequestJson.of(List.of(Operation.deleteRange(Scan.prefix("a/")), Operation.deleteAll())),
+        RequestJson.of(
+            List.of(VarveOperation.deleteRange(Scan.prefix("a/")), VarveOperation.deleteAll())),
         "{'operations':[{'deleteRange':{'prefix':'a/'}},{'deleteRange':{'all':true}}]}");
-    assertThatThrownBy(() -> Operation.deleteRange(Scan.prefix("")))
+    assertThatThrownBy(() -> VarveOperation.deleteRange(Scan.prefix("")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("deleteAll");
   }
@@ -87,10 +90,10 @@ final class RequestJsonTest {
   void line_hasNoLineBreakWithin() {
     var lines = new ByteArrayOutputStream();
     JsonGenerator json = RequestJson.lines(lines);
-    RequestJson.line(Operation.put("a", VarveValue.text("x\ny").as("t")), json);
-    RequestJson.line(Operation.put("c", VarveValue.of(new byte[] {'x'})), json);
-    RequestJson.line(Operation.put("d", VarveValue.of(new byte[] {-1})), json);
-    RequestJson.line(Operation.delete("b"), json);
+    RequestJson.line(VarveOperation.put("a", VarveValue.text("x\ny").as("t")), json);
+    RequestJson.line(VarveOperation.put("c", VarveValue.of(new byte[] {'x'})), json);
+    RequestJson.line(VarveOperation.put("d", VarveValue.of(new byte[] {-1})), json);
+    RequestJson.line(VarveOperation.delete("b"), json);
     assertJson(
         lines.toByteArray(),
         """

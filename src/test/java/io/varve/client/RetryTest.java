@@ -104,7 +104,7 @@ final class RetryTest {
   @Test
   void lostAnswer_thenConflict_isNotUnknown() {
     server.lose().problem(409, "TRANSACTION_CONFLICT", "");
-    assertThatThrownBy(() -> client.run(OneShot.of(Operation.delete("k"))))
+    assertThatThrownBy(() -> client.run(OneShotRequest.of(VarveOperation.delete("k"))))
         .isInstanceOf(VarveException.class)
         .isNotInstanceOf(UnknownOutcomeException.class);
   }
@@ -114,7 +114,7 @@ final class RetryTest {
     for (int i = 0; i < 3; i++) {
       server.json(503, "{}");
     }
-    assertThatThrownBy(() -> client.batch(Operation.delete("k")))
+    assertThatThrownBy(() -> client.batch(VarveOperation.delete("k")))
         .isInstanceOf(UnknownOutcomeException.class)
         .hasMessageContaining("POST /v1/batch got status 503");
     assertThat(server.keys()).containsExactly("name1", "name1", "name1");

@@ -66,7 +66,7 @@ final class TokenTest {
     server.lines(
         "{'chunk':1,'operations':1,'revision':7}", "{'done':true,'operations':1,'chunks':1}");
     try (VarveClient client = countingClient()) {
-      client.bulkLoad(Stream.of(Operation.put("k", "v")));
+      client.bulkLoad(Stream.of(VarveOperation.put("k", "v")));
     }
     assertThat(server.requests().getFirst().header("Authorization")).contains("Bearer token-1");
   }
@@ -168,7 +168,8 @@ final class TokenTest {
     try (VarveClient client = countingClient()) {
       ForbiddenException refused =
           catchThrowableOfType(
-              ForbiddenException.class, () -> client.run(OneShot.of(Operation.delete("k"))));
+              ForbiddenException.class,
+              () -> client.run(OneShotRequest.of(VarveOperation.delete("k"))));
       assertThat(refused.code()).isEqualTo("FORBIDDEN");
       assertThat(refused.status()).isEqualTo(403);
       assertThat(stackTrace(refused)).doesNotContain("token-1");
@@ -182,7 +183,8 @@ final class TokenTest {
     try (VarveClient client = countingClient()) {
       BulkLoadException failure =
           catchThrowableOfType(
-              BulkLoadException.class, () -> client.bulkLoad(Stream.of(Operation.put("k", "v"))));
+              BulkLoadException.class,
+              () -> client.bulkLoad(Stream.of(VarveOperation.put("k", "v"))));
       assertThat(failure.code()).isEqualTo("FORBIDDEN");
       assertThat(failure.exact()).isTrue();
       assertThat(failure).hasCauseInstanceOf(ForbiddenException.class);

@@ -63,6 +63,6 @@ final class ValuesTest {
   void valueInALog_isNotShown() {
     assertThat(VarveValue.text("secret"))
         .hasToString("VarveValue[6 bytes, text/plain;charset=UTF-8]");
-    assertThat(Operation.put("k", "secret").toString()).doesNotContain("secret");
+    assertThat(VarveOperation.put("k", "secret").toString()).doesNotContain("secret");
   }
 }

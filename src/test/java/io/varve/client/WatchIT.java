@@ -54,10 +54,10 @@ final class WatchIT {
       client.put("elsewhere", "1");
       OneShotResult done =
           client.run(
-              OneShot.of(
-                      Operation.put("watch/a", "2"),
-                      Operation.put("elsewhere", "2"),
-                      Operation.put("watch/b", "1"))
+              OneShotRequest.of(
+                      VarveOperation.put("watch/a", "2"),
+                      VarveOperation.put("elsewhere", "2"),
+                      VarveOperation.put("watch/b", "1"))
                   .labelled("billing"));
       long deleted = client.delete("watch/a").revision();
 
@@ -86,13 +86,13 @@ final class WatchIT {
   @Test
   void largeTransaction_isPutTogether() {
     VarveValue large = VarveValue.of(new byte[700_000]);
-    List<Operation.Put> writes =
+    List<VarveOperation.Put> writes =
         List.of(
-            Operation.put("large/1", large),
-            Operation.put("large/2", large),
-            Operation.put("large/3", large),
-            Operation.put("large/4", large),
-            Operation.put("large/5", large));
+            VarveOperation.put("large/1", large),
+            VarveOperation.put("large/2", large),
+            VarveOperation.put("large/3", large),
+            VarveOperation.put("large/4", large),
+            VarveOperation.put("large/5", large));
     try (WatchStream events = client.watch(Scan.prefix("large/")).open()) {
       client.batch(writes);
       assertThat(nextCommit(events).changes())
@@ -103,11 +103,12 @@ final class WatchIT {
 
   @Test
   void deletedRange_isDelivered() {
-    client.batch(Operation.put("ranges/a", "1"), Operation.put("ranges/b", "1"));
+    client.batch(VarveOperation.put("ranges/a", "1"), VarveOperation.put("ranges/b", "1"));
     try (WatchStream events = client.watch(Scan.prefix("ranges/")).open()) {
       client.run(
-          OneShot.of(
-              Operation.deleteRange(Scan.prefix("ranges/")), Operation.put("ranges/b", "2")));
+          OneShotRequest.of(
+              VarveOperation.deleteRange(Scan.prefix("ranges/")),
+              VarveOperation.put("ranges/b", "2")));
 
       WatchEvent.Commit commit = nextCommit(events);
       assertThat(commit.deletedRanges()).hasSize(1);
@@ -119,7 +120,7 @@ final class WatchIT {
 
   @Test
   void deletedRange_leavesTheMirror() {
-    client.batch(Operation.put("left/a", "1"), Operation.put("left/b", "1"));
+    client.batch(VarveOperation.put("left/a", "1"), VarveOperation.put("left/b", "1"));
     client.put("left/c", "1");
     try (Mirror mirror = client.mirror(Scan.prefix("left/"))) {
       mirror.awaitCurrent(PATIENCE);
@@ -176,7 +177,10 @@ final class WatchIT {
     for (int i = 0; i < 600; i++) {
       String from = "transfer/" + random.nextInt(ACCOUNTS);
       String to = "transfer/" + random.nextInt(ACCOUNTS);
-      last = client.run(OneShot.of(Operation.add(from, -1), Operation.add(to, 1))).revision();
+      last =
+          client
+              .run(OneShotRequest.of(VarveOperation.add(from, -1), VarveOperation.add(to, 1)))
+              .revision();
       if (i % 40 == 0) {
         network.breakAll();
       }

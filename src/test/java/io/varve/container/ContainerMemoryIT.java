@@ -3,10 +3,10 @@ package io.varve.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.BulkResult;
-import io.varve.client.Operation;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
+import io.varve.client.VarveOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -81,7 +81,9 @@ final class ContainerMemoryIT {
         client.bulkLoad(
             IntStream.range(0, LOADED)
                 .mapToObj(
-                    i -> Operation.put("load/" + loader + "/" + i, text(random, LOADED_BYTES))));
+                    i ->
+                        VarveOperation.put(
+                            "load/" + loader + "/" + i, text(random, LOADED_BYTES))));
     assertThat(result.operations()).isEqualTo(LOADED);
   }
 

@@ -4,10 +4,10 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.client.OneShot;
-import io.varve.client.Operation;
+import io.varve.client.OneShotRequest;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
@@ -129,11 +129,11 @@ final class ExpiryIT {
       var results =
           client
               .run(
-                  OneShot.of(
-                      Operation.touch("expiry/client", Duration.ofHours(1)),
-                      Operation.put(
+                  OneShotRequest.of(
+                      VarveOperation.touch("expiry/client", Duration.ofHours(1)),
+                      VarveOperation.put(
                           "expiry/soon", VarveValue.text("v").expiringAfter(Duration.ofMillis(1))),
-                      Operation.persist("expiry/client")))
+                      VarveOperation.persist("expiry/client")))
               .results();
       assertThat(results.touched(0)).isTrue();
       assertThat(client.get("expiry/client").map(VarveEntry::value).flatMap(VarveValue::expiresAt))

@@ -1,16 +1,16 @@
 package io.varve.bench.soak;
 
 import io.varve.client.ClientTransaction;
+import io.varve.client.ClientTransactionOptions;
 import io.varve.client.CommitOutcome;
 import io.varve.client.DeleteResult;
 import io.varve.client.EntryReader;
-import io.varve.client.Operation;
 import io.varve.client.Scan;
-import io.varve.client.TransactionOptions;
 import io.varve.client.TransactionView;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import io.varve.client.VarveVersion;
 import java.util.List;
@@ -50,7 +50,7 @@ final class HttpStore implements SoakStore {
   /** In a transaction, which tells its revision. */
   @Override
   public Snapshot scan(Span span) {
-    try (ClientTransaction reading = client.begin(TransactionOptions.reading())) {
+    try (ClientTransaction reading = client.begin(ClientTransactionOptions.reading())) {
       return new Snapshot(reading.snapshotRevision(), scan(reading, span));
     }
   }
@@ -98,10 +98,10 @@ final class HttpStore implements SoakStore {
     return client.bulkLoad(changes.stream().map(HttpStore::operation)).revision();
   }
 
-  private static Operation.Write operation(Change change) {
+  private static VarveOperation.Write operation(Change change) {
     return switch (change) {
-      case Change.Put put -> Operation.put(put.key(), put.value());
-      case Change.Delete delete -> Operation.delete(delete.key());
+      case Change.Put put -> VarveOperation.put(put.key(), put.value());
+      case Change.Delete delete -> VarveOperation.delete(delete.key());
     };
   }
 

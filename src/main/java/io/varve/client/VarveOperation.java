@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** An operation of a transaction. Each one sees the writes of those before it. */
-public sealed interface Operation {
+public sealed interface VarveOperation {
   /** Reads a key. */
   static Get get(String key) {
     return new Get(VarveKey.of(key));
@@ -82,36 +82,36 @@ public sealed interface Operation {
   }
 
   /** An operation that writes without reading, as batches and bulk loads need. */
-  sealed interface Write extends Operation {}
+  sealed interface Write extends VarveOperation {}
 
   /** Reads a key; gives {@link OperationResult.Got}. */
-  record Get(VarveKey key) implements Operation {}
+  record Get(VarveKey key) implements VarveOperation {}
 
   /** Writes a key; gives {@link OperationResult.Written}. */
   record Put(VarveKey key, VarveValue value) implements Write {}
 
   /** Writes a key that ends with the revision; gives {@link OperationResult.Appended}. */
-  record Append(String prefix, VarveValue value) implements Operation {}
+  record Append(String prefix, VarveValue value) implements VarveOperation {}
 
   /** Removes a key; gives {@link OperationResult.Deleted}. */
   record Delete(VarveKey key) implements Write {}
 
   /** Reads a range; gives {@link OperationResult.Scanned}. */
-  record ReadRange(Scan scan) implements Operation {}
+  record ReadRange(Scan scan) implements VarveOperation {}
 
   /** Adds to a number; gives {@link OperationResult.Added}. */
-  record Add(VarveKey key, long delta) implements Operation {}
+  record Add(VarveKey key, long delta) implements VarveOperation {}
 
   /** Changes when a key expires, null for never; gives {@link OperationResult.Touched}. */
-  record Touch(VarveKey key, @Nullable Duration ttl) implements Operation {}
+  record Touch(VarveKey key, @Nullable Duration ttl) implements VarveOperation {}
 
   /** Counts keys; gives {@link OperationResult.Counted}. */
-  record Count(Scan range) implements Operation {}
+  record Count(Scan range) implements VarveOperation {}
 
   /**
    * Removes all keys of a range, null for every key; gives {@link OperationResult.RangeDeleted}.
    */
-  record DeleteRange(@Nullable Scan range) implements Operation {
+  record DeleteRange(@Nullable Scan range) implements VarveOperation {
     public DeleteRange {
       if (range != null && range.isAll()) {
         throw new IllegalArgumentException(
@@ -121,7 +121,7 @@ public sealed interface Operation {
   }
 
   /** Reads the first entries of a range and deletes them; gives {@link OperationResult.Popped}. */
-  record Pop(Scan range) implements Operation {
+  record Pop(Scan range) implements VarveOperation {
     public Pop {
       if (range.reverse()) {
         throw new IllegalArgumentException("Only the first entries of a range can be taken out.");

@@ -1,7 +1,7 @@
 package io.varve.client;
 
 /** The isolation level of a transaction. */
-public enum Isolation {
+public enum VarveIsolation {
   /** Transactions behave as if they ran one after the other. */
   SERIALIZABLE,
   /** All reads see one revision and no write is lost; write skew is possible. */

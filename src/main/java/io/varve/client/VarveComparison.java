@@ -3,10 +3,10 @@ package io.varve.client;
 import java.util.Locale;
 
 /**
- * How a {@link Condition} compares the stored operand with the given one. Values compare as
+ * How a {@link VarveCondition} compares the stored operand with the given one. Values compare as
  * unsigned bytes.
  */
-public enum Comparison {
+public enum VarveComparison {
   /** The operands are equal. */
   EQ,
   /** The operands differ. */

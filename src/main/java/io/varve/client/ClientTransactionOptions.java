@@ -12,44 +12,44 @@ import org.jspecify.annotations.Nullable;
  * @param label a name for the server's history
  * @param revision the revision to read; only for a read-only transaction
  */
-public record TransactionOptions(
-    @Nullable Isolation isolation,
+public record ClientTransactionOptions(
+    @Nullable VarveIsolation isolation,
     boolean readOnly,
     @Nullable Duration timeout,
     @Nullable String label,
     @Nullable Long revision) {
   /** The server's defaults. */
-  public static final TransactionOptions DEFAULT =
-      new TransactionOptions(null, false, null, null, null);
+  public static final ClientTransactionOptions DEFAULT =
+      new ClientTransactionOptions(null, false, null, null, null);
 
-  public TransactionOptions {
+  public ClientTransactionOptions {
     if (revision != null && !readOnly) {
       throw new IllegalArgumentException("Only a transaction that only reads can have a revision.");
     }
   }
 
   /** A read-only transaction on the revision that is the newest when it begins. */
-  public static TransactionOptions reading() {
-    return new TransactionOptions(null, true, null, null, null);
+  public static ClientTransactionOptions reading() {
+    return new ClientTransactionOptions(null, true, null, null, null);
   }
 
   /** A read-only transaction on a past revision. */
-  public static TransactionOptions readingAt(long revision) {
-    return new TransactionOptions(null, true, null, null, revision);
+  public static ClientTransactionOptions readingAt(long revision) {
+    return new ClientTransactionOptions(null, true, null, null, revision);
   }
 
   /** Returns a copy with another isolation level. */
-  public TransactionOptions isolation(Isolation newIsolation) {
-    return new TransactionOptions(newIsolation, readOnly, timeout, label, revision);
+  public ClientTransactionOptions isolation(VarveIsolation newIsolation) {
+    return new ClientTransactionOptions(newIsolation, readOnly, timeout, label, revision);
   }
 
   /** Returns a copy with another limit on how long the transaction may stay open. */
-  public TransactionOptions timeout(Duration newTimeout) {
-    return new TransactionOptions(isolation, readOnly, newTimeout, label, revision);
+  public ClientTransactionOptions timeout(Duration newTimeout) {
+    return new ClientTransactionOptions(isolation, readOnly, newTimeout, label, revision);
   }
 
   /** Returns a copy with a name for the server's history. */
-  public TransactionOptions labelled(String newLabel) {
-    return new TransactionOptions(isolation, readOnly, timeout, newLabel, revision);
+  public ClientTransactionOptions labelled(String newLabel) {
+    return new ClientTransactionOptions(isolation, readOnly, timeout, newLabel, revision);
   }
 }

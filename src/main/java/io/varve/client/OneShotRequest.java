@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * those to run if not. Immutable.
  *
  * <pre>{@code
- * OneShot.when(Condition.absent("lock"))
- *     .then(Operation.put("lock", "me"))
- *     .otherwise(Operation.get("lock"))
+ * OneShotRequest.when(VarveCondition.absent("lock"))
+ *     .then(VarveOperation.put("lock", "me"))
+ *     .otherwise(VarveOperation.get("lock"))
  * }</pre>
  *
  * @param conditions the conditions
@@ -18,39 +18,39 @@ import org.jspecify.annotations.Nullable;
  * @param failure the operations to run if a condition does not hold
  * @param label a name for the server's history, or null
  */
-public record OneShot(
-    List<Condition> conditions,
-    List<Operation> success,
-    List<Operation> failure,
+public record OneShotRequest(
+    List<VarveCondition> conditions,
+    List<VarveOperation> success,
+    List<VarveOperation> failure,
     @Nullable String label) {
-  public OneShot {
+  public OneShotRequest {
     conditions = List.copyOf(conditions);
     success = List.copyOf(success);
     failure = List.copyOf(failure);
   }
 
   /** Creates a transaction with conditions, and no operations yet. */
-  public static OneShot when(Condition... conditions) {
-    return new OneShot(List.of(conditions), List.of(), List.of(), null);
+  public static OneShotRequest when(VarveCondition... conditions) {
+    return new OneShotRequest(List.of(conditions), List.of(), List.of(), null);
   }
 
   /** Creates a transaction without conditions. */
-  public static OneShot of(Operation... operations) {
+  public static OneShotRequest of(VarveOperation... operations) {
     return when().then(operations);
   }
 
   /** Returns a copy that runs these operations if all conditions hold. */
-  public OneShot then(Operation... operations) {
-    return new OneShot(conditions, List.of(operations), failure, label);
+  public OneShotRequest then(VarveOperation... operations) {
+    return new OneShotRequest(conditions, List.of(operations), failure, label);
   }
 
   /** Returns a copy that runs these operations if a condition does not hold. */
-  public OneShot otherwise(Operation... operations) {
-    return new OneShot(conditions, success, List.of(operations), label);
+  public OneShotRequest otherwise(VarveOperation... operations) {
+    return new OneShotRequest(conditions, success, List.of(operations), label);
   }
 
   /** Returns a copy with a name for the server's history. */
-  public OneShot labelled(String newLabel) {
-    return new OneShot(conditions, success, failure, newLabel);
+  public OneShotRequest labelled(String newLabel) {
+    return new OneShotRequest(conditions, success, failure, newLabel);
   }
 }

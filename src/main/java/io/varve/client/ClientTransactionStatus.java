@@ -9,4 +9,5 @@ import org.jspecify.annotations.Nullable;
  * @param state whether it is open, and how it ended if not
  * @param revision the revision that it created; null if there is none
  */
-public record TransactionStatus(String id, TransactionState state, @Nullable Long revision) {}
+public record ClientTransactionStatus(
+    String id, ClientTransactionState state, @Nullable Long revision) {}

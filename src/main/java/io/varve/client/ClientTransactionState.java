@@ -1,7 +1,7 @@
 package io.varve.client;
 
 /** The state of a transaction. */
-public enum TransactionState {
+public enum ClientTransactionState {
   /** It is open. */
   ACTIVE,
   /** It is committed, with all its writes. */

@@ -10,5 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotRevision the revision that the transaction read
  * @param conflictRevision the revision of the other transaction
  */
-public record Conflict(
+public record VarveConflict(
     @Nullable VarveKey key, String kind, long snapshotRevision, long conflictRevision) {}

@@ -1,0 +1,58 @@
+package io.varve.client;
+
+/**
+ * A condition of a {@link OneShotRequest}. If all of them hold, its first list of operations runs.
+ */
+public sealed interface VarveCondition {
+  /** The key exists. */
+  static VarveCondition exists(String key) {
+    return new Exists(VarveKey.of(key), true);
+  }
+
+  /** The key does not exist. */
+  static VarveCondition absent(String key) {
+    return new Exists(VarveKey.of(key), false);
+  }
+
+  /** The key exists, and the revision that wrote it satisfies the comparison. */
+  static VarveCondition revision(String key, VarveComparison comparison, long revision) {
+    return new OfRevision(VarveKey.of(key), comparison, revision);
+  }
+
+  /** The key exists, and its value satisfies the comparison with the UTF-8 form of {@code text}. */
+  static VarveCondition value(String key, VarveComparison comparison, String text) {
+    return new OfValue(VarveKey.of(key), comparison, VarveValue.text(text));
+  }
+
+  /** The entry has not changed since it was read. */
+  static VarveCondition unchanged(VarveEntry entry) {
+    return new OfRevision(entry.key(), VarveComparison.EQ, entry.revision());
+  }
+
+  /** The number of keys in a range satisfies the comparison. */
+  static VarveCondition count(Scan range, VarveComparison comparison, long keys) {
+    return new OfCount(range, comparison, keys);
+  }
+
+  /** No key of a range was put or deleted after a revision. */
+  static VarveCondition unchangedSince(Scan range, long revision) {
+    return new Unchanged(range, revision);
+  }
+
+  /** Whether the key exists. */
+  record Exists(VarveKey key, boolean exists) implements VarveCondition {}
+
+  /** Compares the revision that wrote the key. */
+  record OfRevision(VarveKey key, VarveComparison comparison, long revision)
+      implements VarveCondition {}
+
+  /** Compares the bytes of the value; the content type does not matter. */
+  record OfValue(VarveKey key, VarveComparison comparison, VarveValue value)
+      implements VarveCondition {}
+
+  /** Compares the number of keys in a range. */
+  record OfCount(Scan range, VarveComparison comparison, long keys) implements VarveCondition {}
+
+  /** Whether the keys of a range are unchanged since a revision. */
+  record Unchanged(Scan range, long revision) implements VarveCondition {}
+}
