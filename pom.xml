@@ -484,6 +484,10 @@
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode ${error-prone.concurrency} ${error-prone.correctness} ${error-prone.portability} ${error-prone.tidiness} ${error-prone.off} ${nullaway.options}</arg>
+            <!-- javac ends before the second JIT compiler has paid for itself. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+            <arg>-J-XX:+UseParallelGC</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
