@@ -171,7 +171,14 @@ public final class SegmentedCommitLog implements CommitLog {
     if (upTo <= writer.durable() && writer.failure() == null) {
       return writer.durable();
     }
-    return onWriter(writer::sync, "sync the log");
+    while (true) {
+      // A sync may go before groups that wait, and the revision may be in one of them.
+      boolean mayOvertake = writing().queue.bytes() > 0;
+      long durable = onWriter(writer::sync, "sync the log");
+      if (durable >= upTo || !mayOvertake) {
+        return durable;
+      }
+    }
   }
 
   private interface Task {

@@ -1,6 +1,7 @@
 package io.varve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +126,32 @@ class SegmentedCommitLogTest extends CommitLogContract {
 
       assertThat(log.bounds().durable()).isEqualTo(200);
       assertThat(TestLog.read(log, 0)).isEqualTo(commits);
+    }
+  }
+
+  @Test
+  void sync_waitsForAGroupThatItHasOvertaken() throws Exception {
+    try (CommitLog log = SegmentedCommitLog.create(disk("overtaken"), settings(true), 0, 0)) {
+      FutureTask<Long> synced = new FutureTask<>(() -> log.sync(2));
+      // Runs on the thread of the log, so the sync gets in line before the second group does.
+      Completion appendsAndSyncs =
+          new Completion() {
+            @Override
+            public void done(long durable) {
+              log.append(TestLog.commits(2, 2), new TestLog.Outcome());
+              Thread syncer = Thread.ofPlatform().start(synced);
+              await().until(() -> syncer.getState() == Thread.State.WAITING);
+            }
+
+            @Override
+            public void failed(Throwable cause) {
+              synced.cancel(false);
+            }
+          };
+
+      log.append(TestLog.commits(1, 1), appendsAndSyncs);
+
+      assertThat(synced.get()).isEqualTo(2);
     }
   }
 
