@@ -93,7 +93,7 @@ final class Formation {
     } catch (IOException e) {
       throw StoreErrors.io("begin the group", String.valueOf(e.getMessage()), e);
     }
-    store.beginGroup();
+    store.position().beginGroup();
     node.found();
     log.info("This node has begun the group {}", settings.group());
   }
@@ -132,7 +132,7 @@ final class Formation {
       }
     }
     node.endPriority();
-    var _ = store.noteApplied(); // from now on the store is known to be that of a group
+    var _ = store.position().noteApplied(); // from now on the store is known to be that of a group
     try {
       Files.delete(unfinished);
     } catch (IOException e) {
@@ -165,7 +165,7 @@ final class Formation {
     if (members.removeIf(peer -> Member.idOf(peer.getId()).equals(member.id()))) {
       node.change(members);
     }
-    var _ = store.noteApplied();
+    var _ = store.position().noteApplied();
     try {
       others.awaitGroup(member);
     } catch (IOException e) {

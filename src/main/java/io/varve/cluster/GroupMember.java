@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -178,7 +179,7 @@ public final class GroupMember implements AutoCloseable {
         log.warn("This node could not go on in its group, and joins it again: see the lines above");
       }
       rejoinedNanos = System.nanoTime();
-      store.rewind();
+      store.position().rewind();
       node.restart();
     }
   }
@@ -192,12 +193,12 @@ public final class GroupMember implements AutoCloseable {
     isIdle = !isIdle; // at first the store may be about to lead
   }
 
-  private void lead(long term) {
+  private void lead(long term, BooleanSupplier isElected) {
     if (running != null && running().checks.isClockWrong()) {
       return; // it hands over before long
     }
     try {
-      store.lead(new RaftCommitLog.Leadership(term, this::propose));
+      store.lead(new RaftCommitLog.Leadership(term, this::propose), isElected);
     } catch (StoreException e) {
       log.warn("The store here cannot lead the group", e); // it hands over before long
       isBehind = e.code() == ErrorCode.STORAGE_CORRUPTED; // or gets the entries again

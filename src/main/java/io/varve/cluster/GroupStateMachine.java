@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -32,14 +32,18 @@ final class GroupStateMachine extends BaseStateMachine {
 
   private final ReplicatedStore store;
 
-  /** Called with the term in which this node leads, once all earlier entries are applied. */
-  private final LongConsumer onLeading;
+  private final OnLeading onLeading;
 
   /** Called when the log of the group cannot be written here: Ratis itself goes on regardless. */
   private final Runnable onLogFailure;
 
   /** Whether the group begins on this node, whose store then becomes that of the group. */
   private final BooleanSupplier isFirst;
+
+  /** Called once all entries before a term of this node are applied. The term may be over. */
+  interface OnLeading {
+    void lead(long term, BooleanSupplier isElected);
+  }
 
   /** Thrown if the disk of this node does not fit the group; the message says what to do. */
   static final class Refusal extends IOException {
@@ -56,15 +60,12 @@ final class GroupStateMachine extends BaseStateMachine {
   private long startedTerm;
 
   GroupStateMachine(
-      ReplicatedStore store,
-      LongConsumer onLeading,
-      Runnable onLogFailure,
-      BooleanSupplier isFirst) {
+      ReplicatedStore store, OnLeading onLeading, Runnable onLogFailure, BooleanSupplier isFirst) {
     this.store = store;
     this.onLeading = onLeading;
     this.onLogFailure = onLogFailure;
     this.isFirst = isFirst;
-    setLastAppliedTermIndex(store.flushed().entry());
+    setLastAppliedTermIndex(store.position().flushed().entry());
   }
 
   /**
@@ -75,13 +76,15 @@ final class GroupStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     super.initialize(server, group, storage);
-    if (store.isOfNoGroup() && !isFirst.getAsBoolean()) {
+    if (store.position().isOfNoGroup() && !isFirst.getAsBoolean()) {
       throw new Refusal(
           "This node has a store of its own, which a copy of the group's would replace. Start it"
               + " with an empty data directory, or begin a group with it.");
     }
     List<LogSegmentPath> segments = LogSegmentPath.getLogSegmentPaths(storage);
-    if (store.flushed().equals(Position.START) && !isFirst.getAsBoolean() && !segments.isEmpty()) {
+    if (store.position().flushed().equals(Position.START)
+        && !isFirst.getAsBoolean()
+        && !segments.isEmpty()) {
       throw new Refusal(
           "The store of this node is gone, and its log of the group is not enough without it."
               + " Remove that too (varve.cluster.dir), and add the node to the group again.");
@@ -97,7 +100,7 @@ final class GroupStateMachine extends BaseStateMachine {
    */
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    Position flushed = store.flushed();
+    Position flushed = store.position().flushed();
     return flushed.entry().getIndex() < 0 ? null : store.copies().at(flushed);
   }
 
@@ -122,7 +125,7 @@ final class GroupStateMachine extends BaseStateMachine {
   @Override
   public void reinitialize() {
     store.takeCopy();
-    setLastAppliedTermIndex(store.flushed().entry());
+    setLastAppliedTermIndex(store.position().flushed().entry());
     isPaused = false;
   }
 
@@ -135,10 +138,10 @@ final class GroupStateMachine extends BaseStateMachine {
       return RaftLog.INVALID_LOG_INDEX;
     }
     try {
-      return store.noteFlushed().entry().getIndex();
+      return store.position().noteFlushed().entry().getIndex();
     } catch (StoreException e) {
       log.debug("The store is not open at the moment", e);
-      return store.flushed().entry().getIndex();
+      return store.position().flushed().entry().getIndex();
     }
   }
 
@@ -159,7 +162,7 @@ final class GroupStateMachine extends BaseStateMachine {
         transaction.getStateMachineContext() instanceof Proposal proposal ? proposal : null;
     try {
       if (own == null && GroupEntry.isBarrier(entry.getStateMachineLogEntry().getLogData())) {
-        store.pass(place);
+        store.position().pass(place);
       } else {
         store.apply(place, own == null ? decode(entry) : own.entry(), own);
       }
@@ -175,7 +178,7 @@ final class GroupStateMachine extends BaseStateMachine {
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     TermIndex place = TermIndex.valueOf(term, index);
-    store.pass(place);
+    store.position().pass(place);
     updateLastAppliedTermIndex(place);
   }
 
@@ -186,7 +189,18 @@ final class GroupStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderReady() {
-    onLeading.accept(startedTerm);
+    long term = startedTerm;
+    onLeading.lead(term, () -> isElectedIn(term));
+  }
+
+  /** Takes no lock of Ratis, which holds some while it waits for this thread to end. */
+  private boolean isElectedIn(long term) {
+    try {
+      DivisionInfo node = getServer().join().getDivision(getGroupId()).getInfo();
+      return node.isLeader() && node.getCurrentTerm() == term;
+    } catch (IOException _) {
+      return false; // the node has left its group
+    }
   }
 
   @Override

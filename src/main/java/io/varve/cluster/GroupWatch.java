@@ -54,7 +54,7 @@ final class GroupWatch {
       return;
     }
     Decided now = decided(division);
-    long applied = store.applied().entry().getIndex();
+    long applied = store.position().applied().entry().getIndex();
     if (applied >= now.index) {
       here = now;
       next = now;

@@ -5,7 +5,6 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import io.varve.log.LogReplication;
 import io.varve.model.ErrorCode;
-import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
@@ -17,8 +16,10 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private final ReentrantLock applying = new ReentrantLock();
 
   private final Condition roleChanged = applying.newCondition();
+  private final StorePosition position = new StorePosition(applying, this::sessions);
 
   /** Set once, before anything is applied. */
   private @Nullable StoreSessions sessions;
@@ -68,20 +70,10 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Used by one thread. */
   private long floorRaisedNanos = System.nanoTime();
 
-  /** Whether the store stops leading, and is opened again. */
-  private volatile boolean steppingDown;
+  /** Step-downs that were asked for, and are not done. Each may open the store again. */
+  private final AtomicInteger stepDowns = new AtomicInteger();
 
   private volatile boolean closed;
-
-  /** The last entry that was applied. */
-  private volatile Position applied = Position.START;
-
-  /** A position that the store will have flushed before long. */
-  @GuardedBy("applying")
-  private Position next = Position.START;
-
-  /** The last position that is known to be flushed, and was noted. */
-  private volatile Position noted = Position.START;
 
   /**
    * Creates the replication of a store that is not open yet.
@@ -97,28 +89,19 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return copies;
   }
 
+  StorePosition position() {
+    return position;
+  }
+
   private static ExecutorService thread(String name) {
     return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
   }
 
   /** Copies the store with everything applied so far; returns the position of the copy. */
   private Position copyTo(Path target) {
-    Position place = noteApplied();
+    Position place = position.noteApplied();
     var _ = sessions().store().checkpoint(target);
     return place;
-  }
-
-  /** Flushes and notes what is applied by now, so that a new member can get a copy. */
-  Position noteApplied() {
-    Position place = applied;
-    var _ = sessions().store().flush();
-    note(place);
-    return place;
-  }
-
-  /** Returns to the position that was noted, from which entries will come again. */
-  void rewind() {
-    beginAt(Position.of(sessions().store().replica()));
   }
 
   /** Replaces the store with the copy that came from another member. */
@@ -130,7 +113,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
               copies.take();
               return true;
             });
-    beginAt(Position.of(sessions().store().replica()));
+    position.rewind();
   }
 
   /** Takes over a copy from another member that had arrived when the process was killed. */
@@ -149,18 +132,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** To be called once, when the store is open and before the node joins its group. */
   void start(StoreSessions store) {
     sessions = store;
-    beginAt(Position.of(store.store().replica()));
-  }
-
-  private void beginAt(Position place) {
-    applying.lock();
-    try {
-      noted = place;
-      applied = place;
-      next = place;
-    } finally {
-      applying.unlock();
-    }
+    position.rewind();
   }
 
   private StoreSessions sessions() {
@@ -170,30 +142,9 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return sessions;
   }
 
-  /** Forgets where the store was in the log of another group, to begin a new one with it. */
-  void beginGroup() {
-    sessions().store().replica().notePosition(Position.START.toRow());
-    beginAt(Position.START);
-  }
-
-  /** Whether the store has data that did not come from a group. */
-  boolean isOfNoGroup() {
-    Replica replica = sessions().store().replica();
-    return replica.position() == null && !replica.applied().equals(Revision.ZERO);
-  }
-
-  Position applied() {
-    return applied;
-  }
-
-  /** The last entry whose effects are in sorted files, or one before it. */
-  Position flushed() {
-    return noted;
-  }
-
   /** Whether the store takes writes. */
   boolean isLeading() {
-    return !steppingDown && sessions().state() == StoreState.OPEN;
+    return stepDowns.get() == 0 && sessions().state() == StoreState.OPEN;
   }
 
   /**
@@ -210,7 +161,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
       }
       if (entry.term() != place.getTerm()) {
         log.info("An entry of a leader of term {} came too late, and is void", entry.term());
-        noteApplied(place, applied.revision());
+        position.pass(place);
         return;
       }
       RaftCommitLog leader = leading;
@@ -218,30 +169,15 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
         ceaseToLead(); // whatever it has ordered since is not what the group has
         follow(entry.records());
       }
-      noteApplied(place, entry.records().getLast().revision());
+      position.advance(place, entry.records().getLast().revision());
     } finally {
       applying.unlock();
     }
-  }
-
-  /** Notes an entry that changes nothing in the store. */
-  void pass(TermIndex place) {
-    applying.lock();
-    try {
-      noteApplied(place, applied.revision());
-    } finally {
-      applying.unlock();
-    }
-  }
-
-  @GuardedBy("applying")
-  private void noteApplied(TermIndex place, long revision) {
-    applied = new Position(place, Math.max(revision, applied.revision()));
   }
 
   @GuardedBy("applying")
   private void awaitRole() {
-    while (steppingDown) {
+    while (stepDowns.get() > 0) {
       roleChanged.awaitUninterruptibly();
     }
   }
@@ -307,19 +243,26 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    * Lets the store lead. Called when it has applied all that was decided before this term. Throws
    * {@code STORAGE_CORRUPTED} if it lacks some of that, since its own log has failed meanwhile, and
    * {@code STORE_UNAVAILABLE} if it cannot take writes.
+   *
+   * @param isElected whether the term still lasts; it must turn false before {@link #stepDown} is
+   *     called for that term
    */
-  void lead(RaftCommitLog.Leadership right) {
+  void lead(RaftCommitLog.Leadership right, BooleanSupplier isElected) {
     applying.lock();
     try {
       awaitRole();
-      // The step-down from an earlier term may have overtaken the call for that term. Leading twice
-      // would reset the revisions beneath commits that are already ordered.
-      ceaseToLead();
+      // A step-down can overtake this call, and no second one would come. An ended store has
+      // skipped entries.
+      if (closed || !isElected.getAsBoolean()) {
+        return;
+      }
+      ceaseToLead(); // leading twice would reset the revisions beneath ordered commits
       Replica replica = sessions().store().replica();
-      if (replica.applied().value() < applied.revision()) {
+      long decided = position.applied().revision();
+      if (replica.applied().value() < decided) {
         throw StoreErrors.corrupted(
             "the store ends at revision %s, and the group has decided on %s."
-                .formatted(replica.applied(), applied.revision()),
+                .formatted(replica.applied(), decided),
             null);
       }
       RaftCommitLog writing = log();
@@ -364,7 +307,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Lets the store follow. Returns at once; nothing is applied until the store is ready. */
   void stepDown() {
     if (!closed) {
-      steppingDown = true;
+      stepDowns.incrementAndGet();
       changes.execute(this::follow);
     }
   }
@@ -390,7 +333,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     try {
       ceaseToLead();
     } finally {
-      steppingDown = false;
+      stepDowns.decrementAndGet();
       roleChanged.signalAll();
       applying.unlock();
     }
@@ -407,36 +350,6 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
       if (ended == current) { // else it was opened again already, after an error
         sessions().renew(NOT_LEADING);
       }
-    }
-  }
-
-  /**
-   * Notes how far the store has flushed the decisions of the group, and returns that position.
-   * Entries up to it are no longer needed. Called by the thread that applies them.
-   */
-  Position noteFlushed() {
-    applying.lock();
-    try {
-      if (next.revision() <= sessions().store().replica().flushed().value()) {
-        note(next);
-        next = applied;
-      }
-      return noted;
-    } finally {
-      applying.unlock();
-    }
-  }
-
-  /** Notes a position up to which everything is flushed. */
-  private void note(Position place) {
-    applying.lock();
-    try {
-      if (place.entry().compareTo(noted.entry()) > 0) {
-        sessions().store().replica().notePosition(place.toRow());
-        noted = place;
-      }
-    } finally {
-      applying.unlock();
     }
   }
 

@@ -3,6 +3,7 @@ package io.varve.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,8 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReplicatedStoreTest {
   private final ReplicatedStore store;
   private final StoreSessions sessions;
-  private final AtomicLong index = new AtomicLong();
-  private volatile long groupTerm;
+
+  @GuardedBy("this")
+  private long index;
+
+  @GuardedBy("this")
+  private long groupTerm;
 
   ReplicatedStoreTest(@TempDir Path home) {
     store = new ReplicatedStore(home);
@@ -52,15 +56,22 @@ final class ReplicatedStoreTest {
     sessions.close();
   }
 
-  /** Lets the store lead a group that accepts each proposal. */
-  private void lead(long term) {
+  /**
+   * Lets the store lead a group that accepts each proposal. Ratis applies entries and announces a
+   * leader on one thread, so no entry of an earlier term comes after this. Here the lock does that:
+   * a new leader proposes its retention in the background, which can outlast its term.
+   */
+  private synchronized void lead(long term) {
+    begin(term);
+    store.lead(new RaftCommitLog.Leadership(term, this::accept), () -> true);
+  }
+
+  private synchronized void begin(long term) {
     groupTerm = term;
-    store.lead(
-        new RaftCommitLog.Leadership(
-            term,
-            own ->
-                store.apply(
-                    TermIndex.valueOf(groupTerm, index.incrementAndGet()), own.entry(), own)));
+  }
+
+  private synchronized void accept(Proposal own) {
+    store.apply(TermIndex.valueOf(groupTerm, ++index), own.entry(), own);
   }
 
   private Revision put(String key) {
@@ -79,7 +90,7 @@ final class ReplicatedStoreTest {
   @Test
   void lead_whileItStillLeads_dropsWhatWasNotDecided() throws Exception {
     BlockingQueue<Proposal> undecided = new LinkedBlockingQueue<>();
-    store.lead(new RaftCommitLog.Leadership(1, undecided::add));
+    store.lead(new RaftCommitLog.Leadership(1, undecided::add), () -> true);
     CompletableFuture<Revision> old =
         CompletableFuture.supplyAsync(() -> put("old"), Thread.ofPlatform()::start);
     assertThat(undecided.take().entry().term()).isEqualTo(1);
@@ -92,12 +103,40 @@ final class ReplicatedStoreTest {
     assertThat(store.isLeading()).isTrue();
   }
 
+  /** Nothing would end that lead while the group is idle. */
+  @Test
+  void lead_afterTheStepDownFromItsTerm_doesNothing() {
+    store.stepDown();
+    store.lead(new RaftCommitLog.Leadership(1, _ -> {}), () -> false);
+    assertThat(store.isLeading()).isFalse();
+  }
+
+  /** An ended store skips entries, so its records would not follow those of the group. */
+  @Test
+  void lead_afterTheEnd_doesNothing() {
+    store.end();
+    lead(1);
+    assertThat(store.isLeading()).isFalse();
+  }
+
+  /** A refused proposal and the notice of Ratis each ask for a step-down. */
+  @Test
+  void lead_afterSeveralStepDowns_waitsForAllOfThem() {
+    for (long term = 1; term <= 3; term++) {
+      lead(term);
+      assertThat(put("key")).isGreaterThan(Revision.ZERO);
+      for (int i = 0; i < 10_000; i++) {
+        store.stepDown();
+      }
+    }
+  }
+
   /** The alert VarveBackgroundError takes each counted reopening for a failure of the disk. */
   @Test
   void stepDown_isNotCountedAsAnError() {
     lead(1);
     Revision first = put("first");
-    groupTerm = 2;
+    begin(2);
     store.stepDown();
     lead(3);
     assertThat(put("second")).isGreaterThan(first);

@@ -137,6 +137,11 @@ final class ReplicationTest {
   void copyIsMade_whileWritesGoOn() throws Exception {
     try (TestGroup group = TestGroup.start(directory, 1)) {
       TestGroup.Node only = group.leader();
+      ReplicatedStore store = only.replicated();
+      // An entry each, and too few for a flush: Ratis then asks after every further entry.
+      IntStream.range(0, 1_500).forEach(_ -> put(only, "before", "x"));
+      assertThat(index(store.position().applied()) - index(store.position().flushed()))
+          .isGreaterThanOrEqualTo(1_500);
       AtomicBoolean isOver = new AtomicBoolean();
       AtomicInteger written = new AtomicInteger();
       List<Thread> writers = new ArrayList<>();
@@ -152,11 +157,8 @@ final class ReplicationTest {
         writers.add(Thread.ofPlatform().start(write));
       }
       try {
-        ReplicatedStore store = only.replicated();
-        await()
-            .atMost(TestGroup.PATIENCE.multipliedBy(6)) // 1,500 syncs, on any machine
-            .until(() -> index(store.applied()) > index(store.flushed()) + 1_500);
-        assertThat(store.copies().at(store.flushed()).getFiles()).isNotEmpty();
+        await().atMost(TestGroup.PATIENCE).until(() -> written.get() > 0);
+        assertThat(store.copies().at(store.position().flushed()).getFiles()).isNotEmpty();
         int before = written.get();
         await().atMost(TestGroup.PATIENCE).until(() -> written.get() > before + 100);
       } finally {

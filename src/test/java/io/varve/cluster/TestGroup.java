@@ -54,13 +54,13 @@ final class TestGroup implements AutoCloseable {
   private final Path directory;
   private final List<Node> nodes = new ArrayList<>();
 
-  /** A node whose disk outlives it. */
+  /** A node whose disk outlives it. One thread starts and stops it; others may use it meanwhile. */
   static final class Node {
     private final ClusterSettings settings;
     private final MvccSettings mvcc;
-    private @Nullable StoreSessions sessions;
-    private @Nullable GroupMember member;
-    private @Nullable ReplicatedStore replicated;
+    private volatile @Nullable StoreSessions sessions;
+    private volatile @Nullable GroupMember member;
+    private volatile @Nullable ReplicatedStore replicated;
     private volatile boolean isKilled;
 
     /** How much its clock is ahead. */
@@ -178,8 +178,9 @@ final class TestGroup implements AutoCloseable {
           mvcc);
     }
 
-    boolean isRunning() {
-      return member != null;
+    private boolean isLeader() {
+      GroupMember running = member;
+      return running != null && running.isLeader();
     }
 
     StoreSessions sessions() {
@@ -190,8 +191,13 @@ final class TestGroup implements AutoCloseable {
       return Objects.requireNonNull(replicated);
     }
 
+    /** Throws {@link IllegalStateException} while the node is stopped. */
     GroupMember member() {
-      return Objects.requireNonNull(member);
+      GroupMember running = member;
+      if (running == null) {
+        throw new IllegalStateException("The node is stopped.");
+      }
+      return running;
     }
 
     void stop() {
@@ -320,7 +326,7 @@ final class TestGroup implements AutoCloseable {
   Node leader() {
     while (true) {
       for (Node node : nodes) {
-        if (node.isRunning() && node.member().isLeader()) {
+        if (node.isLeader()) {
           return node;
         }
       }
@@ -329,7 +335,7 @@ final class TestGroup implements AutoCloseable {
   }
 
   private boolean isLed() {
-    return nodes.stream().anyMatch(node -> node.isRunning() && node.member().isLeader());
+    return nodes.stream().anyMatch(Node::isLeader);
   }
 
   @Override

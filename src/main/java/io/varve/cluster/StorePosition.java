@@ -1,0 +1,126 @@
+package io.varve.cluster;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.Revision;
+import io.varve.mvcc.Replica;
+import io.varve.session.StoreSessions;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/** How far a store has applied the log of its group, and how far it has flushed. Thread-safe. */
+final class StorePosition {
+  /** The lock of the {@link ReplicatedStore}, so that nothing is noted while it is opened again. */
+  private final ReentrantLock applying;
+
+  private final Supplier<StoreSessions> sessions;
+
+  /** The last entry that was applied. */
+  private volatile Position applied = Position.START;
+
+  /** A position that the store will have flushed before long. */
+  @GuardedBy("applying")
+  private Position next = Position.START;
+
+  /** The last position that is known to be flushed, and was noted. */
+  private volatile Position noted = Position.START;
+
+  StorePosition(ReentrantLock applying, Supplier<StoreSessions> sessions) {
+    this.applying = applying;
+    this.sessions = sessions;
+  }
+
+  Position applied() {
+    return applied;
+  }
+
+  /** The last entry whose effects are in sorted files, or one before it. */
+  Position flushed() {
+    return noted;
+  }
+
+  /** Whether the store has data that did not come from a group. */
+  boolean isOfNoGroup() {
+    Replica replica = replica();
+    return replica.position() == null && !replica.applied().equals(Revision.ZERO);
+  }
+
+  /** Returns to the position that the store has noted, from which entries will come again. */
+  void rewind() {
+    beginAt(Position.of(replica()));
+  }
+
+  /** Forgets where the store was in the log of another group, to begin a new one with it. */
+  void beginGroup() {
+    replica().notePosition(Position.START.toRow());
+    beginAt(Position.START);
+  }
+
+  private void beginAt(Position place) {
+    applying.lock();
+    try {
+      noted = place;
+      applied = place;
+      next = place;
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Moves past an entry that changes nothing in the store. */
+  void pass(TermIndex place) {
+    advance(place, 0);
+  }
+
+  /** Moves past an entry whose newest record has this revision. */
+  void advance(TermIndex place, long revision) {
+    applying.lock();
+    try {
+      applied = new Position(place, Math.max(revision, applied.revision()));
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Flushes and notes what is applied by now, so that a new member can get a copy. */
+  Position noteApplied() {
+    Position place = applied;
+    var _ = sessions.get().store().flush();
+    note(place);
+    return place;
+  }
+
+  /**
+   * Notes how far the store has flushed the decisions of the group, and returns that position.
+   * Entries up to it are no longer needed. Called by the thread that applies them.
+   */
+  Position noteFlushed() {
+    applying.lock();
+    try {
+      if (next.revision() <= replica().flushed().value()) {
+        note(next);
+        next = applied;
+      }
+      return noted;
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Notes a position up to which everything is flushed. */
+  private void note(Position place) {
+    applying.lock();
+    try {
+      if (place.entry().compareTo(noted.entry()) > 0) {
+        replica().notePosition(place.toRow());
+        noted = place;
+      }
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  private Replica replica() {
+    return sessions.get().store().replica();
+  }
+}
