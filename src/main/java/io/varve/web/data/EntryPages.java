@@ -149,5 +149,10 @@ public final class EntryPages {
               description = "The token for the next page; omitted on the last page.",
               example = "AgCpYwVWpLS56w")
           @Nullable String nextPageToken)
-      implements PooledAnswer {}
+      implements PooledAnswer {
+    @Override
+    public int itemCount() {
+      return entries.size();
+    }
+  }
 }

@@ -129,7 +129,12 @@ final class HistoryController {
                       + " omitted.",
               example = "true")
           @Nullable Boolean more)
-      implements PooledAnswer {}
+      implements PooledAnswer {
+    @Override
+    public int itemCount() {
+      return versions.size();
+    }
+  }
 
   @Schema(description = "A version of a key.")
   record Version(
@@ -194,6 +199,8 @@ final class HistoryController {
     Supplier<CommitRecord> read =
         () -> sessions.store().commit(asked, readable, limits.pageEntries());
     CommitRecord commit = admission.read(() -> pools.work(read::get));
+    ByteBudget.of(request)
+        .add(commit.writes().stream().mapToLong(write -> write.key().length()).sum());
     headers.set(response, asked);
     return new RevisionAnswer(
         asked.value(),
@@ -231,7 +238,12 @@ final class HistoryController {
                       + " omitted.",
               example = "true")
           @Nullable Boolean more)
-      implements PooledAnswer {}
+      implements PooledAnswer {
+    @Override
+    public int itemCount() {
+      return operations.size();
+    }
+  }
 
   @Schema(
       name = "CommittedWrite",

@@ -1,6 +1,7 @@
 package io.varve.web.http;
 
 import io.varve.web.limits.WorkPools;
+import jakarta.servlet.ServletRequest;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,8 @@ import org.springframework.http.HttpOutputMessage;
 import org.springframework.http.MediaType;
 import org.springframework.http.converter.json.JacksonJsonHttpMessageConverter;
 import org.springframework.stereotype.Component;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -50,12 +53,20 @@ final class PooledJson extends JacksonJsonHttpMessageConverter {
       HttpOutputMessage message,
       @Nullable Map<String, Object> hints)
       throws IOException {
-    if (answer instanceof PooledAnswer) {
-      byte[] body = pools.next(() -> getMapper().writeValueAsBytes(answer));
+    if (answer instanceof PooledAnswer pooled) {
+      byte[] body =
+          WorkPools.isLarge(currentRequest(), pooled.itemCount())
+              ? pools.next(() -> getMapper().writeValueAsBytes(answer))
+              : getMapper().writeValueAsBytes(answer);
       message.getHeaders().setContentLength(body.length);
       message.getBody().write(body);
     } else {
       super.writeInternal(answer, type, message, hints);
     }
+  }
+
+  private static ServletRequest currentRequest() {
+    return ((ServletRequestAttributes) RequestContextHolder.currentRequestAttributes())
+        .getRequest();
   }
 }

@@ -22,7 +22,7 @@ public final class WorkPools implements AutoCloseable {
   /** A body or an answer of more bytes is parsed, written and hashed on a pool. */
   public static final int LARGE_BYTES = 64 << 10;
 
-  /** Operations from which a transaction is large. */
+  /** Operations from which a transaction is large, and items from which an answer is. */
   static final int LARGE_OPERATIONS = 256;
 
   private final WorkPool work;
@@ -93,16 +93,12 @@ public final class WorkPools implements AutoCloseable {
    * keys, or {@code request} holds many bytes for them.
    */
   public static boolean isLarge(ServletRequest request, List<Operation> operations) {
-    return operations.size() >= LARGE_OPERATIONS
-        || ByteBudget.of(request).bytes() > LARGE_BYTES
-        || operations.stream().anyMatch(WorkPools::isLong);
+    return isLarge(request, operations.size()) || operations.stream().anyMatch(WorkPools::isLong);
   }
 
-  private static boolean isLong(Operation operation) {
-    return operation instanceof Operation.Scan
-        || operation instanceof Operation.Count
-        || operation instanceof Operation.DeleteRange
-        || (operation instanceof Operation.Pop pop && pop.limit() >= LARGE_OPERATIONS);
+  /** Whether an answer has many items, or {@code request} holds many bytes for them. */
+  public static boolean isLarge(ServletRequest request, int itemCount) {
+    return itemCount >= LARGE_OPERATIONS || ByteBudget.of(request).bytes() > LARGE_BYTES;
   }
 
   /** Whether one of these conditions may look through many keys. */
@@ -114,6 +110,13 @@ public final class WorkPools implements AutoCloseable {
       }
     }
     return false;
+  }
+
+  private static boolean isLong(Operation operation) {
+    return operation instanceof Operation.Scan
+        || operation instanceof Operation.Count
+        || operation instanceof Operation.DeleteRange
+        || (operation instanceof Operation.Pop pop && pop.limit() >= LARGE_OPERATIONS);
   }
 
   @Override

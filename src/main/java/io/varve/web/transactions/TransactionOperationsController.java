@@ -143,5 +143,10 @@ final class TransactionOperationsController {
   @Schema(description = "The results of operations in a transaction.")
   record OperationsAnswer(
       @Schema(description = "The results, one per operation.") List<ResultJson> results)
-      implements PooledAnswer {}
+      implements PooledAnswer {
+    @Override
+    public int itemCount() {
+      return results.size();
+    }
+  }
 }

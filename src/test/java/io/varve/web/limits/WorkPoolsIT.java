@@ -1,5 +1,6 @@
 package io.varve.web.limits;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,10 +21,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -92,6 +95,66 @@ final class WorkPoolsIT {
     for (String probe : List.of("/livez", "/readyz", "/startupz")) {
       assertThat(api.get(probe).status()).as(probe).isEqualTo(200);
     }
+  }
+
+  @Test
+  void answerInATransaction_waitsForAThreadOnlyIfItIsLarge() throws Exception {
+    api.put("/v1/kv/answers/small", "v");
+    api.put("/v1/kv/answers/large", "v".repeat(LARGE));
+    String path = api.post("/v1/transactions", "{}").header("Location") + "/operations";
+    String get = "{\"operations\":[{\"get\":{\"key\":\"answers/%s\"}}]}";
+    holdAll();
+    Future<Answer> small = callers.submit(() -> api.post(path, get.formatted("small")));
+    WorkPool work = Objects.requireNonNull(pools.pools().get("work"));
+    await().atMost(PATIENCE).until(() -> small.isDone() || work.waiting() == 1);
+    assertThat(work.waiting()).isZero();
+    assertThat(small.get().status()).isEqualTo(200);
+
+    Future<Answer> large = callers.submit(() -> api.post(path, get.formatted("large")));
+    await().atMost(PATIENCE).until(() -> large.isDone() || work.waiting() == 1);
+    assertThat(large).isNotDone();
+    letGo.countDown();
+    assertThat(large.get().status()).isEqualTo(200);
+  }
+
+  /**
+   * A task that is queued behind the scan takes the thread, so a second turn would have to wait.
+   */
+  @ParameterizedTest
+  @CsvSource({"100, 0", "256, 1"})
+  void page_takesASecondTurnOnlyIfItIsLarge(int entries, int moreTurns) throws Exception {
+    String puts =
+        IntStream.range(0, entries)
+            .mapToObj("{\"put\":{\"key\":\"turns/%d\",\"value\":\"v\"}}"::formatted)
+            .collect(joining(",", "{\"operations\":[", "]}"));
+    assertThat(api.post("/v1/batch", puts).status()).isEqualTo(200);
+    WorkPool work = Objects.requireNonNull(pools.pools().get("work"));
+    CountDownLatch scan = new CountDownLatch(1);
+    await().atMost(PATIENCE).until(() -> work.running() == 0);
+    var _ =
+        callers.submit(() -> pools.next(() -> scan.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)));
+    await().atMost(PATIENCE).until(() -> work.running() == 1 && work.waiting() == 0);
+    Future<Answer> page =
+        callers.submit(() -> api.get("/v1/entries?prefix=turns/&limit=" + entries));
+    await().atMost(PATIENCE).until(() -> work.waiting() == 1);
+    CountDownLatch scanned = new CountDownLatch(1);
+    var _ =
+        callers.submit(
+            () ->
+                pools.next(
+                    () -> {
+                      scanned.countDown();
+                      return awaitLetGo();
+                    }));
+    await().atMost(PATIENCE).until(() -> work.waiting() == 2);
+
+    scan.countDown();
+    assertThat(scanned.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+
+    await().atMost(PATIENCE).until(() -> page.isDone() || work.waiting() == 1);
+    assertThat(work.waiting()).isEqualTo(moreTurns);
+    letGo.countDown();
+    assertThat(page.get().json().get("entries")).hasSize(entries);
   }
 
   @ParameterizedTest
