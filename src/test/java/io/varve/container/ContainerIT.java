@@ -17,13 +17,17 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.testcontainers.DockerClientFactory;
@@ -36,6 +40,7 @@ final class ContainerIT {
   private static final long MAX_COMPRESSED_BYTES = 250_000_000;
   private static final String TOKEN = "0f5e3c7a9b1d2e4f6a8c";
   private static final String SMOKE_TEST = "smoke-test http://127.0.0.1:8080 2>&1";
+  private static final String GENERATED = "Starting AOT-processed";
   private static final Path ALERTS = Path.of("docs", "alerts", "varve-alerts.yml");
 
   private final DataVolume volume = DataVolume.create();
@@ -111,6 +116,66 @@ final class ContainerIT {
           .contains("\"CycloneDX\"", "pkg:maven/org.rocksdb/rocksdbjni@");
       assertThat(varve.log()).doesNotContain("WARNING", " ERROR ");
     }
+  }
+
+  @Test
+  void generatedBeans_serveWhatTheConfigurationDoes() {
+    List<String> generated;
+    try (HardenedContainer varve = HardenedContainer.start(volume)) {
+      assertThat(varve.log()).contains(GENERATED);
+      generated = served(varve.api());
+    }
+    // The default in another spelling. A variable with dots must reach the JVM too.
+    try (HardenedContainer varve =
+        HardenedContainer.launch(
+            VarveImage.name(),
+            volume,
+            container -> container.withEnv("server.shutdown", "GRACEFUL"))) {
+      varve.awaitReady();
+      assertThat(varve.log()).doesNotContain(GENERATED);
+      assertThat(served(varve.api())).isEqualTo(generated);
+    }
+  }
+
+  /** A JVM does not start if its least heap is above its largest. */
+  @ParameterizedTest
+  @CsvSource({"'', true", "-Xmx300m, false"})
+  void heap_hasAMinimumUnlessItsMaximumIsSet(String options, boolean hasMinimum) throws Exception {
+    long memory = 1L << 30;
+    try (HardenedContainer varve =
+        HardenedContainer.launch(
+            VarveImage.name(),
+            volume,
+            container ->
+                container
+                    .withEnv("VARVE_JAVA_OPTIONS", options)
+                    .withCreateContainerCmdModifier(
+                        command ->
+                            Objects.requireNonNull(command.getHostConfig())
+                                .withMemory(memory)
+                                .withMemorySwap(memory)))) {
+      varve.awaitReady();
+      assertThat(varve.api().get("/actuator/prometheus").body()).contains("G1 Old Gen");
+      assertThat(varve.run("cat", "/proc/1/cmdline").contains("-Xms")).isEqualTo(hasMinimum);
+    }
+  }
+
+  /** Returns what depends on the set of beans: the calls, pages, endpoints, checks and meters. */
+  private static List<String> served(Api api) {
+    JsonNode document = api.get("/v3/api-docs").json();
+    List<String> served = new ArrayList<>();
+    document.get("paths").forEachEntry((path, calls) -> served.add(path + " " + calls));
+    document.at("/components/schemas").forEachEntry((name, type) -> served.add(name + " " + type));
+    served.add(api.get("/swagger-ui/swagger-initializer.js").body());
+    served.add(api.get("/console/").body());
+    served.addAll(api.get("/actuator").json().get("_links").propertyNames());
+    served.addAll(api.get("/actuator/health").json().get("components").propertyNames());
+    for (JsonNode meter : api.get("/actuator/metrics").json().get("names")) {
+      if (!meter.asString().startsWith("jvm.gc.")) { // some come with the first collection
+        served.add(meter.asString());
+      }
+    }
+    return served.stream().sorted().toList();
   }
 
   @Test
@@ -208,7 +273,7 @@ final class ContainerIT {
       assertThat(varve.run("sh", "-c", SMOKE_TEST + " || true")).contains("401");
       assertThat(varve.run("sh", "-c", "VARVE_TOKEN=" + TOKEN + " " + SMOKE_TEST))
           .endsWith("All is right.\n");
-      assertThat(varve.log()).doesNotContain(TOKEN);
+      assertThat(varve.log()).contains(GENERATED).doesNotContain(TOKEN);
     }
   }
 

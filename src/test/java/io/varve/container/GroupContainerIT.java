@@ -1,6 +1,7 @@
 package io.varve.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
@@ -106,18 +107,22 @@ final class GroupContainerIT {
   private void assertAllHave(Map<String, String> written) {
     Map<String, String> expected = new HashMap<>(written);
     expected.putAll(PersistentWriters.counters(written.keySet()));
-    long revision = group.node(group.awaitLeader()).api().get("/v1/status").revision();
+    long atLeast = revision(group.awaitLeader());
+    // Without a writer the revision still rises: the leader logs how far its group may prune.
+    await()
+        .atMost(HardenedContainer.PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(group.ids().stream().map(this::revision).distinct())
+                    .singleElement(LONG)
+                    .isGreaterThanOrEqualTo(atLeast));
     for (String id : group.ids()) {
-      Api api = group.node(id).api();
-      await()
-          .atMost(HardenedContainer.PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(api.get("/v1/status").json().get("revision").asLong())
-                      .as(id)
-                      .isEqualTo(revision));
-      assertThat(entries(api)).as(id).isEqualTo(new TreeMap<>(expected));
+      assertThat(entries(group.node(id).api())).as(id).isEqualTo(new TreeMap<>(expected));
     }
+  }
+
+  private long revision(String id) {
+    return group.node(id).api().get("/v1/status").json().get("revision").asLong();
   }
 
   /** All that this node has. */
