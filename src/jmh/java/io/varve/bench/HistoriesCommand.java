@@ -20,12 +20,17 @@ import picocli.CommandLine.Option;
     name = "histories",
     sortOptions = false,
     showDefaultValues = true,
+    mixinStandardHelpOptions = true,
     description = {
       "Records transactions through the HTTP API in the history format of Jepsen, while faults"
           + " happen, and checks their order and their revisions. See docs/correctness.md."
     },
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:PASS: all histories are valid", "1:FAIL, or the run did not complete"})
+    exitCodeList = {
+      "0:PASS: all histories are valid",
+      "1:FAIL, or the run did not complete",
+      "2:wrong arguments, or a file that is no history"
+    })
 final class HistoriesCommand implements Callable<Integer> {
   private enum Isolation {
     SERIALIZABLE,
@@ -57,6 +62,8 @@ final class HistoriesCommand implements Callable<Integer> {
       return Workload.valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
   }
+
+  @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
 
   @CommandLine.ArgGroup(multiplicity = "1")
   private Source source;
@@ -133,9 +140,10 @@ final class HistoriesCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    checkArguments();
     boolean isValid = true;
     for (Path file : source.files == null ? record() : source.files) {
-      Verdict verdict = Verdict.of(file);
+      Verdict verdict = verdictOf(file);
       System.out.println(file.getFileName() + ": " + verdict.summary());
       isValid &= verdict.isValid(expected == Isolation.SNAPSHOT);
     }
@@ -143,19 +151,61 @@ final class HistoriesCommand implements Callable<Integer> {
     return isValid ? 0 : 1;
   }
 
+  private void checkArguments() {
+    if (rounds < 0 || transactions < 1 || holdSeconds < 1 || clients < 1 || pace < 1) {
+      throw refuse("--rounds must be at least 0, and the other numbers at least 1.");
+    }
+    if (source.jar != null && !Files.isRegularFile(source.jar)) {
+      throw refuse("There is no jar " + source.jar + ".");
+    }
+    if (source.urls == null) {
+      return;
+    }
+    if (!source.urls.stream().allMatch(url -> url.toString().matches("https?://.+"))) {
+      throw refuse("--url must begin with http:// or https://.");
+    }
+    try {
+      HistoryRun.requireAccess(new Target.Running(source.urls), token());
+    } catch (IllegalArgumentException e) {
+      throw refuse(e.getMessage());
+    }
+  }
+
+  private Verdict verdictOf(Path file) {
+    try {
+      return Verdict.of(file);
+    } catch (IOException _) {
+      throw refuse(file + " cannot be read.");
+    } catch (IllegalArgumentException e) {
+      throw refuse(file + " is no history. " + e.getMessage());
+    }
+  }
+
+  private CommandLine.ParameterException refuse(String why) {
+    return new CommandLine.ParameterException(spec.commandLine(), why);
+  }
+
+  private String token() {
+    return source.urls == null ? "" : System.getenv().getOrDefault("VARVE_TOKEN", "");
+  }
+
   private List<Path> record() throws IOException {
     try (Target target = target()) {
+      List<String> possible = HistoryRun.faults(target);
+      if (faults != null && !possible.containsAll(faults)) {
+        throw refuse("The faults of this target are " + possible + ".");
+      }
       HistoryRun.Plan plan =
           new HistoryRun.Plan(
               workloads.stream().distinct().toList(),
-              faults == null ? HistoryRun.faults(target) : faults,
+              faults == null ? possible : faults,
               rounds,
               transactions,
               Duration.ofSeconds(holdSeconds),
               clients,
               pace,
               isolation.name(),
-              source.urls == null ? "" : System.getenv().getOrDefault("VARVE_TOKEN", ""),
+              token(),
               seed);
       return HistoryRun.record(plan, target, out, System.out::println);
     }

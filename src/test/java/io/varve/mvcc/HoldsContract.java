@@ -12,6 +12,7 @@ import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Hold;
 import io.varve.model.HoldLimits;
+import io.varve.model.Key;
 import io.varve.model.KeyRanges;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
@@ -155,6 +156,27 @@ abstract class HoldsContract extends CrashFixture {
     assertThat(versions()).containsExactly("a@11", "a@7", "a@3");
     assertThat(store().status().snapshots().oldest()).isEqualTo(rev(3));
     assertThat(store().status().snapshots().holds()).isEqualTo(2);
+  }
+
+  /** The past of a deleted key goes whatever keep-versions says, except for what a hold reads. */
+  @Test
+  void hold_leavesAHoleInTheHistoryOfADeletedKey() {
+    open(settings(Durability.SYNC_ON_COMMIT).with(new Retention(10, Duration.ZERO)));
+    commit(put("a", "first"));
+    commit(delete("a"));
+    hold(model.newest(), HOUR);
+    commit(put("a", "second"));
+    commit(delete("a"));
+    store().flush();
+
+    prune();
+    commit(put("a", "third"));
+
+    try (Snapshot newest = store().snapshot()) {
+      assertThat(newest.history(Key.of("a"), 10))
+          .extracting(version -> version.revision().value())
+          .containsExactly(6L, 5L, 2L);
+    }
   }
 
   @Test

@@ -53,7 +53,8 @@ public final class SoakCommand implements Callable<Integer> {
       paramLabel = "URL",
       description =
           "A running service, for instance http://localhost:8080. What is written there stays,"
-              + " below a prefix that the report names. Default: a store in this process.")
+              + " below a prefix that the report names. A token in VARVE_TOKEN needs the roles"
+              + " reader, writer and admin. Default: a store in this process.")
   private @Nullable URI url;
 
   @CommandLine.Option(
@@ -66,6 +67,23 @@ public final class SoakCommand implements Callable<Integer> {
       paramLabel = "URL",
       description = "A service that follows the prefix soak- of that one; it is checked too.")
   private List<URI> followers = List.of();
+
+  @CommandLine.Option(
+      names = "--keep-versions",
+      paramLabel = "N",
+      description =
+          "The varve.prune.keep-versions of that service: a history that lacks one of these is"
+              + " wrong. Default: 1.")
+  private int keepVersions = 1;
+
+  @CommandLine.Option(
+      names = "--keep-age",
+      converter = DurationConverter.class,
+      paramLabel = "TIME",
+      description =
+          "Its varve.prune.keep-age, or less: what was current so long ago must be readable."
+              + " Default: none.")
+  private Duration keepAge = Duration.ZERO;
 
   @CommandLine.Option(
       names = "--directory",
@@ -237,6 +255,10 @@ public final class SoakCommand implements Callable<Integer> {
         !resume || durability == Durability.SYNC_ON_COMMIT,
         "--resume needs sync-on-commit: otherwise a kill may lose commits.");
     require(followers.isEmpty() || url != null, "--follower needs --url.");
+    require(
+        (keepVersions == 1 && keepAge.isZero()) || url != null,
+        "--keep-versions and --keep-age need --url.");
+    require(keepVersions > 0, "--keep-versions must be at least 1.");
     require(pace >= 1, "--pace must be at least 1.");
     require(threads > 0, "--threads must be at least 1.");
     require(keys > 0, "--keys must be at least 1.");
@@ -258,9 +280,11 @@ public final class SoakCommand implements Callable<Integer> {
   private SoakTarget open(SoakPlan plan) throws IOException {
     if (url != null) {
       try {
-        return HttpTarget.connect(url, !noFeed, followers);
+        String token = System.getenv().getOrDefault("VARVE_TOKEN", "");
+        return HttpTarget.connect(
+            url, token, !noFeed, followers, new Promise(keepVersions, keepAge));
       } catch (IllegalArgumentException | ServiceCalls.RefusedException e) {
-        throw refuse("--url does not name a service that answers: " + e.getMessage());
+        throw refuse("The service at --url cannot be used: " + e.getMessage());
       }
     }
     Path store =

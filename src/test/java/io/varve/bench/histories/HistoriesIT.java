@@ -64,6 +64,7 @@ final class HistoriesIT {
   void snapshotIsolation_showsItsAnomaliesAndNoOthers() throws IOException {
     Set<String> missing = new HashSet<>(Set.of("G2-item", "write-skew", "phantom"));
     for (int i = 0; i < MOST_RUNS && !missing.isEmpty(); i++) {
+      HistoryRun.requireAccess(new Target.Running(node.uris()), "");
       for (Verdict verdict : run(new Target.Running(node.uris()), List.of(), "SNAPSHOT")) {
         assertThat(verdict.isValid(true)).as(verdict.summary()).isTrue();
         verdict.anomalies().forEach(anomaly -> missing.remove(anomaly.name()));

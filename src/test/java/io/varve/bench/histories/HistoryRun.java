@@ -79,7 +79,20 @@ public final class HistoryRun {
     return faults;
   }
 
-  /** Records histories into a directory, and returns their files. */
+  /** Throws {@link IllegalArgumentException} unless a running service lets the token read. */
+  public static void requireAccess(Target target, String token) {
+    try (Servers servers = new Servers(target, token)) {
+      servers.nodes().getFirst().withTimeout(Duration.ofMinutes(1)).get("/v1/kv/histories/none");
+    } catch (Api.Failure e) {
+      throw new IllegalArgumentException(
+          "The service at " + target.uris().getFirst() + " cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Records histories into a directory, and returns their files. Throws {@link
+   * IllegalArgumentException} if the plan has a fault that the target lacks.
+   */
   public static List<Path> record(
       Plan plan, Target target, Path directory, Consumer<String> progress) throws IOException {
     if (!faults(target).containsAll(plan.faults)) {

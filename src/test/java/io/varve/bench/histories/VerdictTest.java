@@ -130,16 +130,12 @@ final class VerdictTest {
   @Test
   void bank_findsHalfATransferAndAServerError() {
     History history =
-        numbered(
-            List.of(
-                ":type :invoke :process :setup :f :open :value {0 5, 1 5}",
-                ":type :ok :process :setup :f :open :value {0 5, 1 5} :via :initial :revision 1",
-                ":type :invoke :process 1 :f :transfer :value {:from 0 :to 1 :amount 2}",
-                ":type :info :process 1 :f :transfer :value {:from 0 :to 1 :amount 2}"
-                    + " :error :INTERNAL_ERROR",
-                ":type :invoke :process 2 :f :read :value nil",
-                ":type :ok :process 2 :f :read :value {0 3, 1 5} :revision 2",
-                ":type :info :process :nemesis :f :commits :value {2 2}"));
+        afterATransferBegan(
+            ":type :info :process 1 :f :transfer :value {:from 0 :to 1 :amount 2}"
+                + " :error :INTERNAL_ERROR",
+            ":type :invoke :process 2 :f :read :value nil",
+            ":type :ok :process 2 :f :read :value {0 3, 1 5} :revision 2",
+            ":type :info :process :nemesis :f :commits :value {2 2}");
     assertThat(new Verdict(history).summary())
         .isEqualTo(
             """
@@ -148,6 +144,31 @@ final class VerdictTest {
               1 wrong-read: T4 [:r 1 5], but revision 2 gives 7
               1 wrong-total: T4 found 8 of 10\
             """);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, true", "5, false", "6, true"})
+  void bank_findsMoneyThatCameOrWent(int balance, boolean isWrong) {
+    History history =
+        afterATransferBegan(
+            ":type :fail :process 1 :f :transfer :value {:from 0 :to 1 :amount 2}",
+            ":type :invoke :process 2 :f :read :value nil",
+            ":type :ok :process 2 :f :read :value {0 5, 1 " + balance + "} :revision 1");
+    assertThat(new Verdict(history).summary().contains("wrong-total")).isEqualTo(isWrong);
+  }
+
+  /** The check of order takes both for write skew, or misses them. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          long fork | ok [:w 1 1] @1; ok [:w 2 1] @2; ok [:r 1 1] [:r 2 nil] @1; \
+            ok [:r 1 nil] [:r 2 1] @2
+          changing read | ok [:w 1 1] @1; ok [:w 1 2] @2; ok [:r 1 1] [:r 1 2] @2
+          """)
+  void snapshotIsolation_allowsNeither(String anomaly, String script) {
+    assertThat(new Verdict(history(script)).isValid(true)).as(anomaly).isFalse();
   }
 
   @Test
@@ -172,6 +193,16 @@ final class VerdictTest {
 
   private static History history(String script) {
     return numbered(entries(script));
+  }
+
+  /** Two accounts hold 5 each, process 1 begins to move 2, and then {@code rest} happens. */
+  private static History afterATransferBegan(String... rest) {
+    List<String> entries = new ArrayList<>();
+    entries.add(":type :invoke :process :setup :f :open :value {0 5, 1 5}");
+    entries.add(":type :ok :process :setup :f :open :value {0 5, 1 5} :via :initial :revision 1");
+    entries.add(":type :invoke :process 1 :f :transfer :value {:from 0 :to 1 :amount 2}");
+    entries.addAll(List.of(rest));
+    return numbered(entries);
   }
 
   private static History numbered(List<String> entries) {

@@ -23,26 +23,35 @@ final class HttpTarget implements SoakTarget {
   private final ServiceCalls calls;
   private final boolean hasCheckpoints;
   private final boolean watches;
+  private final Promise promise;
   private final List<VarveClient> followers;
   private final List<Mirror> mirrors = new CopyOnWriteArrayList<>();
 
   /** What upkeep had done when the run began. */
   private final UpkeepCounts upkeepBefore;
 
-  private HttpTarget(URI url, boolean watches, List<URI> followers) {
-    this.followers = followers.stream().map(VarveClient::connect).toList();
+  private HttpTarget(URI url, String token, boolean watches, List<URI> followers, Promise promise) {
+    this.followers = followers.stream().map(follower -> client(follower, token)).toList();
     this.url = url;
     this.watches = watches;
-    this.client = VarveClient.connect(url);
+    this.promise = promise;
+    this.client = client(url, token);
     this.store = new HttpStore(client);
-    this.calls = new ServiceCalls(url);
+    this.calls = new ServiceCalls(url, token);
     this.hasCheckpoints = calls.hasCheckpoints();
     this.upkeepBefore = calls.upkeep();
   }
 
-  /** Connects; throws if nothing answers there. */
-  static HttpTarget connect(URI url, boolean watches, List<URI> followers) {
-    return new HttpTarget(url, watches, followers);
+  /** Connects with a bearer token, which may be empty; throws if the service does not serve. */
+  static HttpTarget connect(
+      URI url, String token, boolean watches, List<URI> followers, Promise promise) {
+    return new HttpTarget(url, token, watches, followers, promise);
+  }
+
+  private static VarveClient client(URI url, String token) {
+    return token.isEmpty()
+        ? VarveClient.connect(url)
+        : VarveClient.builder(url).token(token).build();
   }
 
   @Override
@@ -65,10 +74,10 @@ final class HttpTarget implements SoakTarget {
     };
   }
 
-  /** It has settings of its own, which it does not tell. */
+  /** As the command line says: the service does not tell its settings. */
   @Override
   public Promise promise() {
-    return Promise.NONE;
+    return promise;
   }
 
   @Override

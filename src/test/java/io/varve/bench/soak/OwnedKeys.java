@@ -1,7 +1,6 @@
 package io.varve.bench.soak;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedCollection;
 import java.util.SequencedMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +79,11 @@ final class OwnedKeys {
   /** These writes are acknowledged, as one commit. */
   void acknowledged(List<Change> changes, long revision, long nanos) {
     for (Change change : changes) {
-      line(change.key()).add(new Known(revision, valueOf(change), nanos));
+      Line line = line(change.key());
+      if (line.doubt != null) {
+        line.versions.clear(); // nobody will know whether a version lies between
+      }
+      line.add(new Known(revision, valueOf(change), nanos));
     }
   }
 
@@ -153,35 +157,34 @@ final class OwnedKeys {
   }
 
   /**
-   * The history of the key was read, as far back as it is known here. Versions may be gone, but not
-   * in between, and not so many as the store has promised to keep.
+   * The history of the key was read. As far back as it is known here, it must hold nothing else,
+   * and lack only what prune may remove. That can leave a hole: a snapshot keeps the version that
+   * it reads, and not those above it.
+   *
+   * @param isRecent whether what was acknowledged at that time is younger than keep-age
    */
-  void checkHistory(String key, List<Version> found, int promisedVersions) {
-    List<Known> known = new ArrayList<>(line(key).versions);
+  void checkHistory(String key, List<Version> found, int promisedVersions, LongPredicate isRecent) {
     if (line(key).doubt != null) {
       return;
     }
-    for (int i = 0; i < found.size() && i < known.size(); i++) {
+    List<Known> known = past(key);
+    Deque<Version> rest = new ArrayDeque<>(found);
+    boolean isBuried = false;
+    for (int i = 0; i < known.size(); i++) {
       Known expected = known.get(i);
-      Version version = found.get(i);
-      if (version.revision() != expected.revision()
-          || !Objects.equals(version.value(), expected.value())) {
-        wrong.add("history", key + " was " + text(expected) + " at " + i + ", not " + version);
+      Version next = rest.peekFirst();
+      boolean isOldTombstone = expected.value() == null && !isRecent.test(expected.ackedNanos());
+      boolean isSurplus = i >= promisedVersions && !isRecent.test(known.get(i - 1).ackedNanos());
+      // A tombstone goes only with all that is under it, or else that would be back.
+      boolean mayBeGone = isBuried || isSurplus || (isOldTombstone && next == null);
+      if (new Version(expected.revision(), expected.value()).equals(next)) {
+        rest.removeFirst();
+      } else if (!mayBeGone || (next != null && next.revision() >= expected.revision())) {
+        wrong.add("history", key + " was " + text(expected) + " at " + i + " of " + found);
         return;
       }
+      isBuried |= isOldTombstone;
     }
-    if (found.size() < Math.min(promisedVersions, untilDelete(known))) {
-      wrong.add("history too short", key + " has " + found.size() + " versions of " + known.size());
-    }
-  }
-
-  /** A deleted key may go with all its past once that is old enough. */
-  private static int untilDelete(List<Known> known) {
-    int count = 0;
-    while (count < known.size() && known.get(count).value() != null) {
-      count++;
-    }
-    return count;
   }
 
   /** A known version was read at its own revision. */

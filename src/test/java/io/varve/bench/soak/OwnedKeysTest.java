@@ -3,12 +3,13 @@ package io.varve.bench.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Scanner;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a worker knows of its own keys, and what proves a store wrong about them. */
 final class OwnedKeysTest {
-  private static final int ALL = 8;
-
   private final WrongAnswers wrong = new WrongAnswers();
   private final OwnedKeys keys = new OwnedKeys(List.of("a", "b"), wrong);
 
@@ -113,37 +114,54 @@ final class OwnedKeysTest {
     assertThat(wrong.first()).isEmpty();
   }
 
-  @Test
-  void history_isWhatWasWritten_orItsNewestPart() {
-    put("a", "1", 3);
-    put("a", "2", 5);
-    keys.checkHistory("a", List.of(new Version(5, "2"), new Version(3, "1")), ALL);
-    keys.checkHistory("a", List.of(new Version(5, "2")), 1);
-    assertThat(wrong.first()).isEmpty();
+  /**
+   * The key is written at revisions 1 to 6, and deleted at 2 and 4. A version is shown by its
+   * revision, and by a question mark too if it has another value.
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    // case, keep-versions, the last revision that is older than keep-age, history, is it right
+    "all, 8, 6, 6 5 4 3 2 1, true",
+    "the newest, 1, 6, 6, true",
+    "nothing, 1, 6, '', false",
+    "fewer than keep-versions, 2, 6, 6, false",
+    "superseded within keep-age, 1, 5, 6, false",
+    "an old tombstone went with its past, 8, 4, 6 5, true",
+    "a recent tombstone went with its past, 8, 3, 6 5, false",
+    "a tombstone went without its past, 8, 4, 6 5 3, false",
+    "a hole under an old tombstone, 8, 4, 6 5 4 2, true",
+    "a hole under a recent tombstone, 8, 3, 6 5 4 2, false",
+    "a hole below keep-versions, 1, 6, 6 3, true",
+    "a hole within keep-versions, 2, 6, 6 4, false",
+    "a hole within keep-age, 1, 5, 6 4, false",
+    "another value, 1, 6, 6 3?, false",
+    "another order, 1, 6, 6 3 5, false",
+    "a version twice, 1, 6, 6 5 5, false",
+    "a version that nobody wrote, 1, 6, 7 6, false"
+  })
+  void history_lacksOnlyWhatPruneMayRemove(
+      String name, int keepVersions, long cutoff, String history, boolean isRight) {
+    for (long revision = 1; revision <= 6; revision++) {
+      String value = version(Long.toString(revision)).value();
+      Change change = value == null ? new Change.Delete("a") : new Change.Put("a", value);
+      keys.acknowledged(List.of(change), revision, revision);
+    }
+    List<Version> found = new Scanner(history).tokens().map(OwnedKeysTest::version).toList();
+    keys.checkHistory("a", found, keepVersions, nanos -> nanos > cutoff);
+    assertThat(wrong.first()).hasSize(isRight ? 0 : 1);
+  }
+
+  private static Version version(String text) {
+    long revision = Long.parseLong(text.substring(0, 1));
+    return new Version(revision, revision == 2 || revision == 4 ? null : text);
   }
 
   @Test
-  void history_withAHole() {
+  void history_mayHoldAWriteInDoubt_thatWasOverwrittenUnread() {
     put("a", "1", 3);
-    put("a", "2", 5);
+    keys.inDoubt(List.of(new Change.Put("a", "2")));
     put("a", "3", 7);
-    keys.checkHistory("a", List.of(new Version(7, "3"), new Version(3, "1")), 1);
-    assertThat(wrong.first()).singleElement().asString().startsWith("history:");
-  }
-
-  @Test
-  void history_shorterThanPromised() {
-    put("a", "1", 3);
-    put("a", "2", 5);
-    keys.checkHistory("a", List.of(new Version(5, "2")), ALL);
-    assertThat(wrong.first()).singleElement().asString().startsWith("history too short");
-  }
-
-  @Test
-  void history_ofADeletedKey_mayBeGone() {
-    put("a", "1", 3);
-    delete("a", 4);
-    keys.checkHistory("a", List.of(), ALL);
+    keys.checkHistory("a", List.of(new Version(7, "3"), new Version(5, "2")), 8, _ -> true);
     assertThat(wrong.first()).isEmpty();
   }
 

@@ -129,7 +129,7 @@ final class OwnedWork {
     int known = keys.past(key).size();
     if (known > 0) {
       List<Version> found = target.store().history(key, known);
-      keys.checkHistory(key, found, target.promise().versions());
+      keys.checkHistory(key, found, target.promise().versions(), this::isPromised);
     }
   }
 

@@ -8,7 +8,4 @@ import java.time.Duration;
  * @param versions of each key at least
  * @param age every revision that was the newest so long ago at most
  */
-record Promise(int versions, Duration age) {
-  /** Nothing but the newest. */
-  static final Promise NONE = new Promise(1, Duration.ZERO);
-}
+record Promise(int versions, Duration age) {}

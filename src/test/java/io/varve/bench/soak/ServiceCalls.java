@@ -21,11 +21,13 @@ final class ServiceCalls implements SoakCheckpoints, AutoCloseable {
   private static final int NOT_FOUND = 404;
 
   private final String base;
+  private final String token;
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final JsonMapper json = JsonMapper.builder().build();
 
-  ServiceCalls(URI url) {
+  ServiceCalls(URI url, String token) {
+    this.token = token;
     String text = url.toString();
     this.base = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
   }
@@ -47,13 +49,15 @@ final class ServiceCalls implements SoakCheckpoints, AutoCloseable {
   }
 
   private HttpResponse<String> send(String method, String target) {
-    HttpRequest request =
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(base + target))
             .timeout(TIMEOUT)
-            .method(method, HttpRequest.BodyPublishers.noBody())
-            .build();
+            .method(method, HttpRequest.BodyPublishers.noBody());
+    if (!token.isEmpty()) {
+      request.header("Authorization", "Bearer " + token);
+    }
     try {
-      return http.send(request, HttpResponse.BodyHandlers.ofString());
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     } catch (IOException e) {
       throw new RefusedException("NO_ANSWER", method + " " + target + ": " + e);
     } catch (InterruptedException _) {

@@ -35,7 +35,9 @@ final class ServiceCallsTest {
   @BeforeEach
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    calls = new ServiceCalls(URI.create("http://localhost:" + server.getAddress().getPort() + "/"));
+    calls =
+        new ServiceCalls(
+            URI.create("http://localhost:" + server.getAddress().getPort() + "/"), "secret");
     server.start();
   }
 
@@ -49,6 +51,10 @@ final class ServiceCallsTest {
     server.createContext(
         path,
         exchange -> {
+          if (!"Bearer secret".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+            exchange.sendResponseHeaders(401, -1);
+            return;
+          }
           requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
           byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
