@@ -324,7 +324,9 @@ node() {
   start --varve.cluster.{enabled=true,node-id="n$1"} --varve.cluster.members="${2:-n1=127.0.0.1:9601/8021,n2=127.0.0.1:9602/8022,n3=127.0.0.1:9603/8023}"
 }
 
-leader() { until curl -s -m 2 http://127.0.0.1:802{1,2,3}/v1/cluster | grep -oP '"leader":"\Kn.' | sed -n 1p | grep .; do sleep 1; done; }
+leader() {
+  until { curl -s -m 2 http://127.0.0.1:802{1,2,3}/v1/cluster || true; } | grep -oP '"leader":"\Kn.' | sed -n 1p | grep .; do sleep 1; done
+}
 
 group() {
   local job=varve-group first
