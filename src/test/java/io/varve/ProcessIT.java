@@ -101,7 +101,7 @@ final class ProcessIT {
       out.write("def".getBytes(StandardCharsets.US_ASCII));
       out.flush();
       String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(answer).startsWith("HTTP/1.1 201").contains("\"created\":true");
+      assertThat(answer).as(server.log()).startsWith("HTTP/1.1 201").contains("\"created\":true");
     }
     assertThat(server.awaitExit()).isZero();
     assertThat(start("second").api().get("/v1/kv/slow").body()).isEqualTo("abcdef");

@@ -48,6 +48,8 @@ final class TomcatSetup implements WebServerFactoryCustomizer<TomcatServletWebSe
           // Outside of the valve for problems, since an error is an answer too.
           host.getParent().getPipeline().addValve(new ProbeClose());
           host.getParent().getPipeline().addValve(new UnreadBody(edge.bodyTimeout()));
+          // Inside of UnreadBody, which needs the answer sent, and which a stop does not wait for.
+          host.getParent().getPipeline().addValve(new SentAnswer(context));
         });
   }
 

@@ -35,7 +35,6 @@ final class UnreadBody extends ValveBase {
     if (request.isAsync() || received.isFinished()) {
       return;
     }
-    response.finishResponse();
     // A read that has failed once was given its time: the client is silent or gone.
     if (received.isExceptionPresent() || !readAway(received, maxBytes(request))) {
       received.action(ActionCode.DISABLE_SWALLOW_INPUT, null);
