@@ -15,8 +15,13 @@ import org.springframework.test.context.ContextConfiguration;
 @Retention(RetentionPolicy.RUNTIME)
 @SpringBootTest(
     webEnvironment = WebEnvironment.RANDOM_PORT,
-    // It would say of every raw value that there is nothing to validate.
-    properties = "logging.level.com.atlassian.oai.validator=warn")
+    properties = {
+      // It would say of every raw value that there is nothing to validate.
+      "logging.level.com.atlassian.oai.validator=warn",
+      // A flush or prune of a test would get JOB_RUNNING if it met a scheduled one.
+      "varve.flush.interval=1d",
+      "varve.prune.interval=1d"
+    })
 @ContextConfiguration(initializers = EmptyStore.class)
 @Import(TestFaults.class)
 public @interface VarveServer {}
