@@ -28,6 +28,7 @@ final class DroppingProxy implements AutoCloseable {
   private final AtomicInteger answers = new AtomicInteger();
   private final AtomicInteger dropped = new AtomicInteger();
   private final AtomicInteger replayed = new AtomicInteger();
+  private final AtomicInteger conflicts = new AtomicInteger();
 
   /** Listens on a free port of this machine. */
   DroppingProxy(int serverPort, int oneIn, long seed) throws IOException {
@@ -55,6 +56,11 @@ final class DroppingProxy implements AutoCloseable {
   /** Those that the server had given before. */
   int replayed() {
     return replayed.get();
+  }
+
+  /** Those that told of a conflict. */
+  int conflicts() {
+    return conflicts.get();
   }
 
   private void accept() {
@@ -100,6 +106,9 @@ final class DroppingProxy implements AutoCloseable {
     answers.incrementAndGet();
     if (answer.header("Idempotency-Replayed").equals("true")) {
       replayed.incrementAndGet();
+    }
+    if (answer.code().equals("TRANSACTION_CONFLICT")) {
+      conflicts.incrementAndGet();
     }
     if (random.nextInt(oneIn) == 0) {
       dropped.incrementAndGet();

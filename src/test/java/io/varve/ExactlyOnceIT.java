@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
@@ -36,6 +37,11 @@ final class ExactlyOnceIT {
   private static final int INTERACTIVE_ONE_IN = 12;
   private static final int KILLS = 3;
   private static final Duration PATIENCE = Duration.ofSeconds(100);
+
+  /** With shorter pauses, the transactions spend most of the test making each other fail. */
+  private static final RetryPolicy RETRY =
+      new RetryPolicy(Integer.MAX_VALUE, Duration.ofMillis(5), Duration.ofSeconds(1), PATIENCE);
+
   private static final String COUNTER = "counter";
   private static final String ADD =
       "{\"success\":[{\"add\":{\"key\":\"" + COUNTER + "\",\"delta\":1}}]}";
@@ -74,7 +80,7 @@ final class ExactlyOnceIT {
         await()
             .atMost(PATIENCE)
             .pollInterval(Duration.ofMillis(1))
-            .until(() -> values.size() >= when || clients.stream().anyMatch(Future::isDone));
+            .until(() -> values.size() >= when || isAnyFailed(clients));
         server.kill();
         assertThat(server.log()).doesNotContain(" ERROR ");
         server = start("server-" + kill, port);
@@ -84,6 +90,7 @@ final class ExactlyOnceIT {
       }
       assertThat(proxy.dropped()).isGreaterThan(proxy.answers() / ONE_IN / 2);
       assertThat(proxy.replayed()).isPositive();
+      assertThat(proxy.conflicts()).isPositive();
       assertThat(server.api().get("/v1/kv/" + COUNTER).body()).isEqualTo("" + INCREMENTS);
       assertThat(values)
           .as("what each came to")
@@ -93,6 +100,10 @@ final class ExactlyOnceIT {
     } finally {
       server.close();
     }
+  }
+
+  private static boolean isAnyFailed(List<Future<?>> clients) {
+    return clients.stream().anyMatch(client -> client.state() == Future.State.FAILED);
   }
 
   private static Void increment(
@@ -124,12 +135,7 @@ final class ExactlyOnceIT {
     private final VarveClient client;
 
     WithClient(int port) {
-      client =
-          VarveClient.builder(URI.create("http://127.0.0.1:" + port))
-              .retry(
-                  new RetryPolicy(
-                      Integer.MAX_VALUE, Duration.ofMillis(5), Duration.ofMillis(100), PATIENCE))
-              .build();
+      client = VarveClient.builder(URI.create("http://127.0.0.1:" + port)).retry(RETRY).build();
     }
 
     @Override
@@ -205,6 +211,7 @@ final class ExactlyOnceIT {
     /** Without a key: a commit can be repeated as it is. */
     @Override
     public long inTransaction(String name) throws Exception {
+      long pauseMs = RETRY.firstPause().toMillis();
       while (true) {
         RawMessage begun = client.send("POST", "/v1/transactions", "");
         assertThat(begun.status()).as("%s", begun).isEqualTo(201);
@@ -218,6 +225,8 @@ final class ExactlyOnceIT {
             return next;
           }
         }
+        Thread.sleep(ThreadLocalRandom.current().nextLong(pauseMs / 2, pauseMs));
+        pauseMs = Math.min(2 * pauseMs, RETRY.longestPause().toMillis());
       }
     }
 
