@@ -27,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class GroupContainerIT {
   private static final Logger log = LoggerFactory.getLogger(GroupContainerIT.class);
 
+  private final String nextImage = VarveImage.ofNextVersion();
   private final ContainerGroup group = new ContainerGroup();
 
   @BeforeEach
@@ -93,9 +94,8 @@ final class GroupContainerIT {
 
   /** As {@code docs/cluster.md} has it: one node after the other. */
   private void upgrade(PersistentWriters writers) {
-    String next = VarveImage.ofNextVersion();
     for (String id : group.ids()) {
-      group.replace(id, next);
+      group.replace(id, nextImage);
       group.node(id).awaitReady();
       assertThat(group.node(id).version()).isEqualTo(VarveImage.NEXT_VERSION);
       writers.awaitSome();
