@@ -32,7 +32,7 @@ final class Group implements AutoCloseable {
       int http = ports.get(i - 1);
       int raft = ports.get(SIZE + i - 1);
       nodes.add(new Node(i, http, raft, directory.resolve("n" + i), server));
-      Link link = new Link(i, raft, this::nodeOfPort);
+      Link link = new Link(i, raft, this::nodeOfConnection);
       links.add(link);
       told.append(i == 1 ? "" : ",").append("n" + i + "=127.0.0.1:" + link.port() + "/" + http);
     }
@@ -42,9 +42,10 @@ final class Group implements AutoCloseable {
     }
   }
 
-  private int nodeOfPort(int port) {
+  private int nodeOfConnection(int fromPort, int toPort) {
+    String socket = Sockets.name(fromPort, toPort);
     for (Node node : nodes) {
-      if (node.isAlive() && Sockets.has(node.pid(), port)) {
+      if (socket != null && node.isAlive() && Sockets.has(node.pid(), socket)) {
         return node.number();
       }
     }

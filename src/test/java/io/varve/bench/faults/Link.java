@@ -8,7 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntUnaryOperator;
+import java.util.function.IntBinaryOperator;
 
 /**
  * The network before one node: others reach it here. What is cut stands still, as packets that are
@@ -21,7 +21,7 @@ final class Link implements AutoCloseable {
   private final int node;
   private final int port;
   private final ServerSocket listener;
-  private final IntUnaryOperator nodeOfPort;
+  private final IntBinaryOperator nodeOfConnection;
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
   /** Nodes from which nothing arrives here, and to which nothing goes. */
@@ -34,12 +34,12 @@ final class Link implements AutoCloseable {
    *
    * @param node its number
    * @param port where it really listens
-   * @param nodeOfPort finds the node whose process has a port of this machine
+   * @param nodeOfConnection finds the node that has connected from one port to another; 0 if none
    */
-  Link(int node, int port, IntUnaryOperator nodeOfPort) throws IOException {
+  Link(int node, int port, IntBinaryOperator nodeOfConnection) throws IOException {
     this.node = node;
     this.port = port;
-    this.nodeOfPort = nodeOfPort;
+    this.nodeOfConnection = nodeOfConnection;
     this.listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
     Thread.ofVirtual().name("link-" + node).start(this::accept);
   }
@@ -78,7 +78,11 @@ final class Link implements AutoCloseable {
   }
 
   private void connect(Socket caller) {
-    int from = nodeOfPort.applyAsInt(caller.getPort());
+    int from = nodeOfConnection.applyAsInt(caller.getPort(), port());
+    if (from == 0) {
+      close(caller); // it would survive each cut; a node connects again
+      return;
+    }
     awaitMended(deafTo, from);
     try {
       Socket called = new Socket(InetAddress.getLoopbackAddress(), port);

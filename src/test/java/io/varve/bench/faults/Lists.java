@@ -125,6 +125,10 @@ final class Lists {
       String path = path(id);
       if (!found.containsKey(path)) {
         HttpResponse<String> answer = client.get(path);
+        if (answer.statusCode() != OK && answer.statusCode() != NOT_FOUND) {
+          client.wrong(path + " cannot be read, so the lists are not checked: " + answer.body());
+          return;
+        }
         found.put(path, answer.statusCode() == OK ? ids(answer.body()) : List.of());
       }
     }

@@ -1,53 +1,63 @@
 package io.varve.bench.faults;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Finds out which process has a port. Works on Linux. */
 final class Sockets {
   private static final List<String> TABLES = List.of("/proc/net/tcp", "/proc/net/tcp6");
   private static final int LOCAL_ADDRESS = 1;
+  private static final int REMOTE_ADDRESS = 2;
   private static final int INODE = 9;
-  private static final int HEX = 16;
 
   private Sockets() {}
 
-  /** Whether the process has a connection from this port. */
-  static boolean has(long pid, int port) {
-    String inode = inode(port);
-    if (inode == null) {
-      return false;
-    }
+  /** Whether the process has the socket of that {@link #name}. */
+  static boolean has(long pid, String socket) {
     try (DirectoryStream<Path> files =
         Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "fd"))) {
       for (Path file : files) {
-        if (Files.isSymbolicLink(file)
-            && Files.readSymbolicLink(file).toString().equals("socket:[" + inode + "]")) {
+        if (target(file).equals(socket)) {
           return true;
         }
       }
-    } catch (IOException _) {
-      // The process or the file is gone.
+    } catch (IOException | DirectoryIteratorException _) {
+      // The process is gone.
     }
     return false;
   }
 
-  private static @org.jspecify.annotations.Nullable String inode(int port) {
+  private static String target(Path file) {
+    try {
+      return Files.readSymbolicLink(file).toString();
+    } catch (IOException _) {
+      return ""; // it was closed meanwhile
+    }
+  }
+
+  /**
+   * The socket that is connected from one port to another; null if none was found. It takes both
+   * ports: Linux gives one local port to many connections.
+   */
+  static @Nullable String name(int fromPort, int toPort) {
+    String from = String.format(Locale.ROOT, ":%04X", fromPort);
+    String to = String.format(Locale.ROOT, ":%04X", toPort);
     for (String table : TABLES) {
       try {
         for (String line : Files.readAllLines(Path.of(table))) {
           String[] fields = line.trim().split("\\s+", -1);
-          String address = fields[LOCAL_ADDRESS];
-          int colon = address.lastIndexOf(':');
-          if (colon > 0 && Integer.parseInt(address.substring(colon + 1), HEX) == port) {
-            return fields[INODE];
+          if (fields[LOCAL_ADDRESS].endsWith(from) && fields[REMOTE_ADDRESS].endsWith(to)) {
+            return "socket:[" + fields[INODE] + "]";
           }
         }
-      } catch (IOException | NumberFormatException _) {
-        // The first line is a heading.
+      } catch (IOException _) {
+        // The system has no such table.
       }
     }
     return null;
