@@ -24,7 +24,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,12 +56,6 @@ final class ExactlyOnceIT {
 
     @Override
     void close();
-  }
-
-  /** The first test that starts a server makes their {@link ServerCache}, and this can be it. */
-  @BeforeAll
-  static void prepareServers() {
-    var _ = ServerProcess.command();
   }
 
   @ParameterizedTest(name = "seed={0}")

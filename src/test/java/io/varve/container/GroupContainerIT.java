@@ -27,7 +27,6 @@ import tools.jackson.databind.json.JsonMapper;
 final class GroupContainerIT {
   private static final Logger log = LoggerFactory.getLogger(GroupContainerIT.class);
 
-  private final String nextImage = VarveImage.ofNextVersion();
   private final ContainerGroup group = new ContainerGroup();
 
   @BeforeEach
@@ -94,8 +93,9 @@ final class GroupContainerIT {
 
   /** As {@code docs/cluster.md} has it: one node after the other. */
   private void upgrade(PersistentWriters writers) {
+    String next = VarveImage.ofNextVersion();
     for (String id : group.ids()) {
-      group.replace(id, nextImage);
+      group.replace(id, next);
       group.node(id).awaitReady();
       assertThat(group.node(id).version()).isEqualTo(VarveImage.NEXT_VERSION);
       writers.awaitSome();
