@@ -1,23 +1,33 @@
-# Builds everything and runs every test. What is checked is decided in .ci/run, not here.
+# Runs the tiers of tests as parallel jobs, and the lab each night. What a tier checks is decided in .ci/run.
 name: verify
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
   workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: verify-${{ github.ref }}
+  group: verify-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   verify:
+    name: ${{ matrix.tier }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: >-
+          ${{ fromJSON(github.event_name == 'schedule' && '["lab"]'
+          || github.event_name == 'workflow_dispatch' && '["default", "system", "lab"]'
+          || '["default", "system"]') }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -25,28 +35,39 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: "25"
+          # The last one becomes JAVA_HOME; the Java client is tried on the first.
+          java-version: |
+            17
+            25
           cache: maven
       - name: Cache the Maven that mvnw fetches
         uses: actions/cache@v4
         with:
           path: ~/.m2/wrapper
           key: maven-wrapper-${{ hashFiles('.mvn/wrapper/maven-wrapper.properties') }}
-      # .ci/run installs what is missing, and so needs root; the tests keep the user that CI has.
-      - name: Install what the tests need
-        run: |
-          sudo apt-get update -q
-          sudo apt-get install -q -y --no-install-recommends curl prometheus shellcheck mmdebstrap \
-            python3-pydantic python3-urllib3 python3-dateutil python3-typing-extensions
-          sudo systemctl disable --now prometheus
-      - name: Verify
-        run: bash .ci/run
+      - name: Install micromamba, which fetches actionlint
+        if: matrix.tier == 'system'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run the tier
+        if: matrix.tier != 'lab'
+        run: JAVA17_HOME=$JAVA_HOME_17_X64 .ci/run ${{ matrix.tier }}
+      - name: Run the lab as root
+        if: matrix.tier == 'lab'
+        run: sudo --preserve-env=JAVA_HOME .ci/run lab
+      - name: Keep the times by class
+        if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-times-${{ matrix.tier }}
+          path: target/test-times.csv
       - name: Keep the reports of a failed build
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.tier }}
           path: |
-            target/surefire-reports
-            target/failsafe-reports
+            **/target/surefire-reports
+            **/target/failsafe-reports
           retention-days: 14

@@ -90,6 +90,12 @@
         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <version>${archunit.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- A real browser opens the console, and checks its accessibility. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

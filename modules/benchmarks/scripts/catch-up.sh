@@ -2,7 +2,7 @@
 # Measures how much slower the writes of a group are while an empty node gets a copy of the store.
 #
 #   ./mvnw -Pbench -DskipTests package
-#   docs/benchmarks/catch-up.sh
+#   modules/benchmarks/scripts/catch-up.sh
 #
 # Three nodes and an idle fourth one run on this machine. The fourth takes the place of the third while
 # clients write. Prints the throughput and latency of each period.
@@ -13,7 +13,7 @@ set -euo pipefail
 entries=${ENTRIES:-2000000}
 connections=${CONNECTIONS:-32}
 seconds=${SECONDS_EACH:-10}
-# shellcheck source=docs/benchmarks/servers.sh
+# shellcheck source=modules/benchmarks/scripts/servers.sh
 source "$(dirname "$0")/servers.sh"
 
 declare -a raft=() http=()

@@ -3,7 +3,7 @@
 # installed; beside them one Varve that is alone.
 #
 #   ./mvnw -Pbench -DskipTests package
-#   docs/benchmarks/group.sh [file.csv]
+#   modules/benchmarks/scripts/group.sh [file.csv]
 #
 # All nodes run on this machine, on loopback, with an fsync on most of them before each answer, and
 # with new data in a temporary directory. The leader of each group is asked. Rounds go in turn; while
@@ -20,7 +20,7 @@ warmup=${WARMUP:-5}
 connections=${CONNECTIONS:-1,32,128}
 keys=${KEYS:-100000}
 read -r -a groups <<< "${GROUPS_MEASURED:-varve3 etcd3 varve}"
-# shellcheck source=docs/benchmarks/servers.sh
+# shellcheck source=modules/benchmarks/scripts/servers.sh
 source "$(dirname "$0")/servers.sh"
 csv=${1:-$work/results.csv}
 

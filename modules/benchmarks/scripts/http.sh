@@ -3,7 +3,7 @@
 # it is installed.
 #
 #   ./mvnw -Pbench -DskipTests package
-#   docs/benchmarks/http.sh [file.csv]
+#   modules/benchmarks/scripts/http.sh [file.csv]
 #
 # All run on this machine, on loopback, one node, with an fsync before each answer, and with new
 # data in a temporary directory. Rounds go in turn; while one server is measured the others are
@@ -20,7 +20,7 @@ connections=${CONNECTIONS:-1,32,128}
 keys=${KEYS:-100000}
 workload=${WORKLOAD:-get-put}
 read -r -a servers <<< "${SERVERS:-varve varve-token etcd}"
-# shellcheck source=docs/benchmarks/servers.sh
+# shellcheck source=modules/benchmarks/scripts/servers.sh
 source "$(dirname "$0")/servers.sh"
 csv=${1:-$work/results.csv}
 token=

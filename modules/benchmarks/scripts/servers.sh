@@ -7,7 +7,7 @@ etcd=${ETCD:-etcd}
 java=${JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}
 read -r -a varve_options <<< "${VARVE_JAVA_OPTIONS:-}"
 
-target=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)/target
+target=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)/target
 work=$(mktemp -d "${DATA:-${TMPDIR:-/tmp}}/varve-benchmark.XXXXXX")
 declare -A pids=() urls=()
 
@@ -105,7 +105,7 @@ let_run() {
 # Names the jar of the service that was built.
 find_jar() {
   local jars
-  mapfile -t jars < <(find "$target" -maxdepth 1 -name 'varve-*.jar' ! -name '*-client.jar')
+  mapfile -t jars < <(find "$target" -maxdepth 1 -name 'varve-*.jar')
   [[ ${#jars[@]} -eq 1 && -f $target/benchmarks.jar ]] \
     || fail "build first: ./mvnw -Pbench -DskipTests clean package"
   jar=${jars[0]}

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Times starts of the service in turns, from exec until /readyz answers, each on an empty store:
 #
-#   docs/benchmarks/start.sh ROUNDS COMMAND...
-#   docs/benchmarks/start.sh 9 'java -jar earlier.jar' 'java -jar varve.jar' image:varve
+#   modules/benchmarks/scripts/start.sh ROUNDS COMMAND...
+#   modules/benchmarks/scripts/start.sh 9 'java -jar earlier.jar' 'java -jar varve.jar' image:varve
 #
 # An image runs with 1536 MiB, as in the chart; its time includes that of the container engine. A first round is not
 # counted. Prints medians with the least and the most, and their ratios to those of the first command. Needs Linux.

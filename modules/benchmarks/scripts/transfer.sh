@@ -2,7 +2,7 @@
 # Measures export and import beside POST /v1/bulk, and checks that entries come back byte for byte.
 #
 #   ./mvnw -Pbench -DskipTests package
-#   docs/benchmarks/transfer.sh
+#   modules/benchmarks/scripts/transfer.sh
 #
 # Loads the same entries in both ways in turn, each into a server of its own. Then exports them, kills an import half-way,
 # lets it go on, and compares the two stores. A third of the keys and values are bytes that are no text.
@@ -13,7 +13,7 @@ set -euo pipefail
 
 entries=${ENTRIES:-1000000}
 rounds=${ROUNDS:-3}
-# shellcheck source=docs/benchmarks/servers.sh
+# shellcheck source=modules/benchmarks/scripts/servers.sh
 source "$(dirname "$0")/servers.sh"
 
 # Runs a command against the server $1, in the process of this shell.

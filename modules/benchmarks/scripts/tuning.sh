@@ -2,7 +2,7 @@
 # Makes the tables of docs/tuning.md. Arguments choose some of: caches updates large disk. "disk" needs strace.
 set -euo pipefail
 
-jar=${BENCHMARKS_JAR:-$(dirname "$0")/../../target/benchmarks.jar}
+jar=${BENCHMARKS_JAR:-$(dirname "$0")/../../../target/benchmarks.jar}
 tuning=(java -Xms3g -Xmx3g -XX:+UseCompactObjectHeaders -jar "$jar" tuning --rounds 3)
 
 caches() {

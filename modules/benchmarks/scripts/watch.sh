@@ -2,7 +2,7 @@
 # Compares how commits reach those who watch: Varve and the JSON gateway of etcd, where it is installed.
 #
 #   ./mvnw -Pbench -DskipTests package
-#   docs/benchmarks/watch.sh
+#   modules/benchmarks/scripts/watch.sh
 #
 # One writer. First it writes as fast as it can, which shows how many events a second come through;
 # then at a fixed rate, which shows how long they take. Then 10 000 watchers of keys that are not
@@ -17,7 +17,7 @@ times=(--seconds "${SECONDS_EACH:-10}" --warmup "${WARMUP:-5}")
 many=${MANY:-10000}
 read -r -a watchers <<< "${WATCHERS:-1 100 1000}"
 read -r -a servers <<< "${SERVERS:-varve etcd}"
-# shellcheck source=docs/benchmarks/servers.sh
+# shellcheck source=modules/benchmarks/scripts/servers.sh
 source "$(dirname "$0")/servers.sh"
 
 # Measures one server; further arguments are options.

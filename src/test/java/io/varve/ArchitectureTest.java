@@ -192,20 +192,25 @@ final class ArchitectureTest {
               "evm",
               Set.of("model", "log", "txn", "evm.crypto", "evm.model", "evm.machine", "evm.trie")),
           Map.entry("client", Set.of()),
-          Map.entry("cli", Set.of("client", "security.access")),
+          Map.entry("cli", Set.of("client")),
           Map.entry("process", Set.of()));
 
   /** Wires everything, so it may use everything; nothing may use it. */
   private static final String CONFIG = "config";
 
+  static final ArchRule RANDOMNESS_HAS_A_SEED =
+      noClasses()
+          .should()
+          .accessTargetWhere(isPlain(Random.class, CONSTRUCTOR_NAME))
+          .orShould()
+          .accessTargetWhere(isPlain(Math.class, "random"))
+          .because("a seed must reproduce every run");
+
+  /** The service with the modules that it contains, as directories or as jars. */
   private static final JavaClasses MAIN =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-          .importPackages(ROOT);
-
-  private static final JavaClasses TESTS =
-      new ClassFileImporter()
-          .withImportOption(ImportOption.Predefined.ONLY_INCLUDE_TESTS)
+          .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages(ROOT);
 
   @Test
@@ -377,15 +382,7 @@ final class ArchitectureTest {
 
   @Test
   void randomness_hasASeed() {
-    ArchRule rule =
-        noClasses()
-            .should()
-            .accessTargetWhere(isPlain(Random.class, CONSTRUCTOR_NAME))
-            .orShould()
-            .accessTargetWhere(isPlain(Math.class, "random"))
-            .because("a seed must reproduce every run");
-    check(rule);
-    checkTests(rule);
+    check(RANDOMNESS_HAS_A_SEED);
   }
 
   @Test
@@ -420,37 +417,8 @@ final class ArchitectureTest {
             .because("there is one logging interface, SLF4J"));
   }
 
-  @Test
-  void disabledTests_giveAReason() {
-    checkTests(
-        classes()
-            .that()
-            .areAnnotatedWith(Disabled.class)
-            .should(giveAReason())
-            .because("nobody may wonder why a test is off"));
-    checkTests(
-        methods()
-            .that()
-            .areAnnotatedWith(Disabled.class)
-            .should(giveAReason())
-            .because("nobody may wonder why a test is off"));
-  }
-
-  @Test
-  void testClasses_haveANameThatIsRun() {
-    checkTests(
-        methods()
-            .that(are(metaAnnotatedAsTests()))
-            .should(beDeclaredInAClassThatIsRun())
-            .because("the build runs *Test and *IT, and a test that never runs proves nothing"));
-  }
-
   private static void check(ArchRule rule) {
     rule.allowEmptyShould(true).check(MAIN);
-  }
-
-  private static void checkTests(ArchRule rule) {
-    rule.allowEmptyShould(true).check(TESTS);
   }
 
   private static String qualified(String name) {
@@ -477,45 +445,5 @@ final class ArchitectureTest {
                 && target.getOwner().isEquivalentTo(owner)
                 && target.getName().equals(name)
                 && target.getRawParameterTypes().isEmpty());
-  }
-
-  private static DescribedPredicate<JavaMethod> metaAnnotatedAsTests() {
-    return DescribedPredicate.describe(
-        "test methods",
-        method ->
-            method.isMetaAnnotatedWith(Testable.class) || method.isAnnotatedWith(Testable.class));
-  }
-
-  private static ArchCondition<JavaMethod> beDeclaredInAClassThatIsRun() {
-    return new ArchCondition<>("be in a class named *Test or *IT, or in an abstract *Contract") {
-      @Override
-      public void check(JavaMethod method, ConditionEvents events) {
-        JavaClass outermost = method.getOwner();
-        while (outermost.getEnclosingClass().isPresent()) {
-          outermost = outermost.getEnclosingClass().get();
-        }
-        String name = outermost.getSimpleName();
-        boolean run =
-            outermost.getModifiers().contains(JavaModifier.ABSTRACT)
-                ? name.endsWith("Contract")
-                : name.endsWith("Test") || name.endsWith("IT");
-        events.add(new SimpleConditionEvent(method, run, method.getFullName()));
-      }
-    };
-  }
-
-  private static <T extends CanBeAnnotated & HasName.AndFullName> ArchCondition<T> giveAReason() {
-    return new ArchCondition<>("give a reason") {
-      @Override
-      public void check(T item, ConditionEvents events) {
-        boolean hasReason = false;
-        if (item instanceof JavaClass type) {
-          hasReason = !type.getAnnotationOfType(Disabled.class).value().isBlank();
-        } else if (item instanceof JavaMethod method) {
-          hasReason = !method.getAnnotationOfType(Disabled.class).value().isBlank();
-        }
-        events.add(new SimpleConditionEvent(item, hasReason, item.getFullName()));
-      }
-    };
   }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that is really full: a file system of 64 MiB. Skipped where none can be mounted. */
 @Timeout(300)
+@Tag("lab")
 final class DiskFullIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,10 +115,32 @@ final class FullOfHistoryIT {
     }
   }
 
-  /** Nobody does anything: the log alone was too much. */
-  @ParameterizedTest
-  @EnumSource
-  void firstAlarm_endsByItself(Room room) throws Exception {
+  @Test
+  @Tag("system")
+  void firstAlarmOfTheQuota_endsByItself() throws Exception {
+    firstAlarmEndsByItself(Room.QUOTA);
+  }
+
+  @Test
+  @Tag("lab")
+  void firstAlarmOfTheDisk_endsByItself() throws Exception {
+    firstAlarmEndsByItself(Room.DISK);
+  }
+
+  @Test
+  @Tag("system")
+  void quotaAlarmThatStays_endsOnceKeysAreDeletedAndPruned() throws Exception {
+    alarmThatStaysEndsAfterPrune(Room.QUOTA);
+  }
+
+  @Test
+  @Tag("lab")
+  void diskAlarmThatStays_endsOnceKeysAreDeletedAndPruned() throws Exception {
+    alarmThatStaysEndsAfterPrune(Room.DISK);
+  }
+
+  /** No operator is needed: the log alone was too much. */
+  private void firstAlarmEndsByItself(Room room) throws Exception {
     start(room);
     overwriteUntilFull(room);
     awaitWritable();
@@ -124,9 +148,7 @@ final class FullOfHistoryIT {
   }
 
   /** Every version is younger than prune's keep-age: only who asks for it has them removed. */
-  @ParameterizedTest
-  @EnumSource
-  void alarmThatStays_endsOnceKeysAreDeletedAndPruned(Room room) throws Exception {
+  private void alarmThatStaysEndsAfterPrune(Room room) throws Exception {
     start(room);
     overwriteUntilTheAlarmStays(room);
     deleteAll();

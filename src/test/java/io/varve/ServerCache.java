@@ -1,5 +1,6 @@
 package io.varve;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
@@ -16,8 +17,30 @@ import org.springframework.util.FileSystemUtils;
  */
 final class ServerCache {
   private static final Path FILE = Path.of("target", "server.aot").toAbsolutePath();
+  private static final Path EXTRACTED = Path.of("target", "server").toAbsolutePath();
 
   private ServerCache() {}
+
+  /** Extracts the executable jar, as the image does, and returns the jar that names the others. */
+  static Path extract(String jar) {
+    OncePerBuild.run(
+        "server-jars",
+        () -> {
+          FileSystemUtils.deleteRecursively(EXTRACTED.toFile());
+          String java = ServerProcess.javaTool("java");
+          ProcessBuilder command =
+              new ProcessBuilder(
+                  java, "-Djarmode=tools", "-jar", jar, "extract", "--destination", "" + EXTRACTED);
+          try {
+            Process process = command.redirectErrorStream(true).start();
+            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+            assertThat(process.onExit().join().exitValue()).as(output).isZero();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+    return EXTRACTED.resolve(Path.of(jar).getFileName());
+  }
 
   /** The options of a JVM that uses the cache. If it cannot, it only starts more slowly. */
   static List<String> options() {

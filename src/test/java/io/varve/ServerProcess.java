@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The server as a process of its own, for tests that stop, kill or measure it. */
 public final class ServerProcess implements AutoCloseable {
@@ -25,17 +26,13 @@ public final class ServerProcess implements AutoCloseable {
 
   private static final String PORT_SETTING = "--server.port=";
 
-  /** Names the jar of the server where Maven has made one; else its classes are used. */
-  private static final String JAR = "varve.server.jar";
+  /** The executable jar of this build; null without Maven, and then the classes are used. */
+  private static final @Nullable String JAR = System.getProperty("varve.server.jar");
 
   private static final Pattern PORT = Pattern.compile("Tomcat started on ports? (\\d+)");
 
   /** What it logs last before it can be told to stop. */
   private static final String STARTED = "Started VarveApplication";
-
-  /** Libraries of web3j that the server does not ship, and whose presence Spring reacts to. */
-  private static final Pattern DETECTED_BY_SPRING =
-      Pattern.compile("kotlin-stdlib|reactive-streams");
 
   private final Process process;
   private final Path logFile;
@@ -92,7 +89,7 @@ public final class ServerProcess implements AutoCloseable {
   public static List<String> command(String... jvmArguments) {
     List<String> all = new ArrayList<>(List.of(jvmArguments));
     all.add("-XX:+UseSerialGC"); // starts sooner, too
-    if (System.getProperty(JAR) != null) { // the JVM keeps classes of jars alone
+    if (JAR != null) { // the JVM keeps classes of jars alone
       all.addAll(ServerCache.options());
     }
     return commandWithoutCache(all);
@@ -134,14 +131,13 @@ public final class ServerProcess implements AutoCloseable {
     return Path.of(System.getProperty("java.home"), "bin", name).toString();
   }
 
-  /** Without the tests, whose helpers the server would pick up. */
+  /** Returns the libraries that are shipped; the server would pick up those of the tests. */
   static String classPath() {
-    String all =
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    return Stream.of(all.split(File.pathSeparator, -1))
+    if (JAR != null) {
+      return ServerCache.extract(JAR).toString();
+    }
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(entry -> !Path.of(entry).endsWith("test-classes"))
-        .filter(entry -> !DETECTED_BY_SPRING.matcher(entry).find())
-        .map(entry -> Path.of(entry).endsWith("classes") ? System.getProperty(JAR, entry) : entry)
         .collect(joining(File.pathSeparator));
   }
 

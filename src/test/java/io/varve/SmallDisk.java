@@ -8,9 +8,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
-/** A file system of a few megabytes, in memory. Tests are skipped where none can be mounted. */
+/** A file system of a few megabytes, in memory. Mounting it needs root. */
 final class SmallDisk {
   private final Path path;
 
@@ -22,10 +21,9 @@ final class SmallDisk {
   static SmallDisk mount(Path path, int megabytes) throws IOException, InterruptedException {
     Files.createDirectory(path);
     String size = "size=" + megabytes + "m";
-    Assumptions.assumeTrue(
-        run("mount", "-t", "tmpfs", "-o", size, "tmpfs", path.toString()) == 0,
-        "No file system can be mounted here: a test of a full disk needs root, as in a container"
-            + " with CAP_SYS_ADMIN.");
+    assertThat(run("mount", "-t", "tmpfs", "-o", size, "tmpfs", path.toString()))
+        .as("exit status of mount; the lab needs root, or CAP_SYS_ADMIN in a container")
+        .isZero();
     return new SmallDisk(path);
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * everything: {@code -Dvarve.simulation.seed=N} runs one again, and {@code
  * -Dvarve.simulation.seeds=N} says how many there are.
  */
-@Tag("simulation")
+@Tag("seeded")
 final class LogSimulationTest {
   static LongStream seeds() {
     Long one = Long.getLong("varve.simulation.seed");

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seed decides everything: {@code -Dvarve.simulation.seed=N} runs one again, and {@code
  * -Dvarve.simulation.seeds=N} says how many there are.
  */
-@Tag("simulation")
+@Tag("seeded")
 @ExtendWith(NoLeaks.class)
 final class SimulationTest {
   private static final int STEPS = 250;

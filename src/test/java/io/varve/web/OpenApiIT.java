@@ -83,8 +83,7 @@ final class OpenApiIT {
     }
     assertThat(Contract.document())
         .as(
-            "docs/openapi.json; write it anew with ./mvnw verify -Dtest=none"
-                + " -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=OpenApiIT"
+            "docs/openapi.json; write it anew with ./mvnw verify -Dit.test=OpenApiIT"
                 + " -Dvarve.openapi.write=true")
         .isEqualTo(served);
   }

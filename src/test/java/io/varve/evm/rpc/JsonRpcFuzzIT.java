@@ -18,7 +18,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /**
  * Random requests get an answer in time, and never one that reports a fault of the service. Send
- * more with {@code -Dvarve.fuzz.requests=100000 -Dvarve.fuzz.seed=7}.
+ * more with {@code -Dvarve.evm.fuzz.requests=100000 -Dvarve.fuzz.seed=7}.
  */
 @VarveServer
 @ActiveProfiles("evm-dev")
@@ -32,7 +32,7 @@ import org.springframework.test.context.TestPropertySource;
 @DirtiesContext
 final class JsonRpcFuzzIT {
   private static final String PATH = "/v1/evm/dev";
-  private static final int REQUESTS = Integer.getInteger("varve.fuzz.requests", 1000);
+  private static final int REQUESTS = Integer.getInteger("varve.evm.fuzz.requests", 1000);
   private static final long SEED = Long.getLong("varve.fuzz.seed", 1);
 
   private final Random random = new Random(SEED);

@@ -31,6 +31,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -56,6 +57,7 @@ import tools.jackson.databind.JsonNode;
       "varve.limits.request-bytes=64KB"
     })
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("seeded")
 final class FuzzIT {
   private static final int REQUESTS = Integer.getInteger("varve.fuzz.requests", 20_000);
   private static final int CLIENTS = 8;

@@ -61,7 +61,7 @@ final class CompareCommand implements Callable<Integer> {
       paramLabel = "JAR",
       description =
           "Measure Varve in this benchmarks.jar of an earlier commit as well, as varve-earlier."
-              + " docs/benchmarks/build-earlier builds one.")
+              + " modules/benchmarks/scripts/build-earlier builds one.")
   private @Nullable Path earlier;
 
   @CommandLine.Option(

@@ -88,10 +88,8 @@ final class VarveImage {
 
   private static void requireJar() throws IOException {
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of("target"), "varve-*.jar")) {
-      for (Path jar : jars) {
-        if (!jar.toString().endsWith("-client.jar")) {
-          return;
-        }
+      if (jars.iterator().hasNext()) {
+        return;
       }
     }
     throw new ImageUnavailableException("There is no jar to make the image of: ./mvnw package");

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 /** A development chain in a process of its own, which ends when this JVM exits. */
 record ChainServer(String name, URI url, Process process) {
   /** The npm project with the other chains. */
-  static final Path RIVALS = Path.of("docs", "benchmarks", "evm");
+  static final Path RIVALS = Path.of("modules/benchmarks/scripts/evm");
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -1,0 +1,158 @@
+package io.varve;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaConstructor.CONSTRUCTOR_NAME;
+import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.toCollection;
+import static org.assertj.core.api.Assertions.assertThat;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.properties.CanBeAnnotated;
+import com.tngtech.archunit.core.domain.properties.HasName;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.annotation.Testable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.platform.commons.support.AnnotationSupport;
+
+/** The rules for the tests of all modules. This module is built last, so it sees them all. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class TestRulesTest {
+  private static final Set<String> TAGS = Set.of("system", "lab", "seeded");
+
+  private final JavaClasses tests;
+
+  TestRulesTest() throws IOException {
+    List<Path> directories = new ArrayList<>();
+    directories.add(Path.of("target/test-classes"));
+    // The soak test and the checker of histories are tests, too.
+    directories.add(Path.of("modules/benchmarks/target/classes"));
+    try (Stream<Path> modules = Files.list(Path.of("modules"))) {
+      modules.forEach(module -> directories.add(module.resolve("target/test-classes")));
+    }
+    assertThat(directories).allSatisfy(directory -> assertThat(directory).isDirectory());
+    tests = new ClassFileImporter().importPaths(directories);
+  }
+
+  @Test
+  void randomness_hasASeed() {
+    checkTests(ArchitectureTest.RANDOMNESS_HAS_A_SEED);
+  }
+
+  @Test
+  void tags_nameATier() {
+    assertThat(
+            tests.stream()
+                .flatMap(
+                    type ->
+                        Stream.concat(
+                            type.tryGetAnnotationOfType(Tag.class).stream(),
+                            type.getMethods().stream()
+                                .flatMap(test -> test.tryGetAnnotationOfType(Tag.class).stream())))
+                .map(Tag::value))
+        .as("a misspelled tag would put its test into the default tier")
+        .hasSameElementsAs(TAGS);
+  }
+
+  @Test
+  void disabledTests_giveAReason() {
+    checkTests(
+        classes()
+            .that()
+            .areAnnotatedWith(Disabled.class)
+            .should(giveAReason())
+            .because("nobody may wonder why a test is off"));
+    checkTests(
+        methods()
+            .that()
+            .areAnnotatedWith(Disabled.class)
+            .should(giveAReason())
+            .because("nobody may wonder why a test is off"));
+  }
+
+  @Test
+  void testClasses_haveANameThatIsRun() {
+    checkTests(
+        methods()
+            .that(are(metaAnnotatedAsTests()))
+            .should(beDeclaredInAClassThatIsRun())
+            .because("the build runs *Test and *IT, and a test that never runs proves nothing"));
+  }
+
+  private void checkTests(ArchRule rule) {
+    rule.allowEmptyShould(true).check(tests);
+  }
+
+  private static DescribedPredicate<JavaMethod> metaAnnotatedAsTests() {
+    return DescribedPredicate.describe(
+        "test methods",
+        method ->
+            method.isMetaAnnotatedWith(Testable.class) || method.isAnnotatedWith(Testable.class));
+  }
+
+  private static ArchCondition<JavaMethod> beDeclaredInAClassThatIsRun() {
+    return new ArchCondition<>("be in a class named *Test or *IT, or in an abstract *Contract") {
+      @Override
+      public void check(JavaMethod method, ConditionEvents events) {
+        JavaClass outermost = method.getOwner();
+        while (outermost.getEnclosingClass().isPresent()) {
+          outermost = outermost.getEnclosingClass().get();
+        }
+        String name = outermost.getSimpleName();
+        boolean run =
+            outermost.getModifiers().contains(JavaModifier.ABSTRACT)
+                ? name.endsWith("Contract")
+                : name.endsWith("Test") || name.endsWith("IT");
+        events.add(new SimpleConditionEvent(method, run, method.getFullName()));
+      }
+    };
+  }
+
+  private static <T extends CanBeAnnotated & HasName.AndFullName> ArchCondition<T> giveAReason() {
+    return new ArchCondition<>("give a reason") {
+      @Override
+      public void check(T item, ConditionEvents events) {
+        boolean hasReason = false;
+        if (item instanceof JavaClass type) {
+          hasReason = !type.getAnnotationOfType(Disabled.class).value().isBlank();
+        } else if (item instanceof JavaMethod method) {
+          hasReason = !method.getAnnotationOfType(Disabled.class).value().isBlank();
+        }
+        events.add(new SimpleConditionEvent(item, hasReason, item.getFullName()));
+      }
+    };
+  }
+}
