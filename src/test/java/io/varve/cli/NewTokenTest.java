@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.security.SecurityProperties;
 import io.varve.security.TokenSettings;
+import io.varve.security.access.Role;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -63,6 +65,11 @@ final class NewTokenTest {
     return HexFormat.of()
         .formatHex(
             MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Test
+  void roles_areThoseOfTheServer() {
+    assertThat(NewToken.ROLES).isEqualTo(Arrays.stream(Role.values()).map(Role::text).toList());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.varve.cli;
 
-import io.varve.security.access.Role;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewToken {
   static final String COMMAND = "new-token";
+
+  /** The roles that the server knows. */
+  static final List<String> ROLES = List.of("reader", "writer", "operator", "admin", "metrics");
 
   private static final String ROLES_OPTION = "--roles=";
   private static final String USAGE =
@@ -40,9 +41,9 @@ final class NewToken {
   private static final Set<String> YAML_WORDS = Set.of("true", "false", "null");
 
   private final String name;
-  private final List<Role> roles;
+  private final List<String> roles;
 
-  private NewToken(String name, List<Role> roles) {
+  private NewToken(String name, List<String> roles) {
     this.name = name;
     this.roles = roles;
   }
@@ -65,7 +66,7 @@ final class NewToken {
   /** Parses the arguments, or returns null if they do not match the usage. */
   private static @Nullable NewToken parse(List<String> arguments) {
     String name = null;
-    List<Role> roles = null;
+    List<String> roles = null;
     for (String argument : arguments) {
       if (argument.startsWith(ROLES_OPTION) && roles == null) {
         roles = roles(argument.substring(ROLES_OPTION.length()));
@@ -79,14 +80,13 @@ final class NewToken {
       }
     }
     return new NewToken(
-        name == null ? "client" : name, roles == null ? List.of(Role.READER) : roles);
+        name == null ? "client" : name, roles == null ? List.of("reader") : roles);
   }
 
-  private static @Nullable List<Role> roles(String names) {
-    List<Role> roles = new ArrayList<>();
-    for (String name : names.split(",", -1)) {
-      Role role = Role.of(name);
-      if (role == null || roles.contains(role)) {
+  private static @Nullable List<String> roles(String names) {
+    List<String> roles = new ArrayList<>();
+    for (String role : names.split(",", -1)) {
+      if (!ROLES.contains(role) || roles.contains(role)) {
         return null;
       }
       roles.add(role);
@@ -96,7 +96,7 @@ final class NewToken {
 
   private String describe(String token) {
     String hash = sha256(token);
-    String roleNames = roles.stream().map(Role::text).collect(Collectors.joining(","));
+    String roleNames = String.join(",", roles);
     String settings =
         """
         The token, for the client alone. It is not shown again:

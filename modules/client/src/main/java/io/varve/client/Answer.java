@@ -60,7 +60,7 @@ final class Answer {
   <T> T read(Function<JsonNode, T> reader) {
     try {
       return reader.apply(Json.parse(body));
-    } catch (JacksonException | IllegalArgumentException _) {
+    } catch (JacksonException | IllegalArgumentException e) {
       // Their messages may quote the body.
       VarveException unexpected = VarveException.unexpected(status(), call.name());
       throw call.kind() == Call.Kind.KEYED
@@ -78,7 +78,7 @@ final class Answer {
     }
     try {
       return Json.problem(status(), Json.parse(body));
-    } catch (JacksonException | IllegalArgumentException _) {
+    } catch (JacksonException | IllegalArgumentException e) {
       return unknownProblem();
     }
   }
@@ -95,7 +95,7 @@ final class Answer {
           .map(Long::parseLong)
           .map(Duration::ofSeconds)
           .orElse(Duration.ZERO);
-    } catch (NumberFormatException _) {
+    } catch (NumberFormatException e) {
       return Duration.ZERO;
     }
   }

@@ -40,7 +40,7 @@ final class Backoff {
     try {
       surroundings.sleeper().sleep(pause);
       return true;
-    } catch (InterruptedException _) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
     }

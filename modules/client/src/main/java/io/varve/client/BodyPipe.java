@@ -95,7 +95,7 @@ final class BodyPipe extends InputStream {
         throw new IOException("The request was given up.");
       }
       return next;
-    } catch (InterruptedException _) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("The request was given up.");
     }

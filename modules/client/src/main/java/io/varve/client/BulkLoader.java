@@ -98,7 +98,7 @@ final class BulkLoader {
     CompletableFuture<HttpResponse<byte[]>> answer = null;
     try (var pipe = new BodyPipe(MAX_BLOCKS)) {
       answer = begin(pipe);
-      var _ = answer.whenComplete((_, _) -> pipe.abandon());
+      var unused = answer.whenComplete((response, failure) -> pipe.abandon());
       Filled filled = fill(pipe, source);
       pipe.end();
       HttpResponse<byte[]> response = HttpCalls.await(CALL.name(), answer, timeout);
@@ -137,7 +137,7 @@ final class BulkLoader {
                     return pipe;
                   }));
       try {
-        var _ = HttpCalls.await(CALL.name(), CompletableFuture.anyOf(asked, answer), timeout);
+        HttpCalls.await(CALL.name(), CompletableFuture.anyOf(asked, answer), timeout);
       } catch (VarveException e) {
         answer.cancel(true);
         throw e;
@@ -145,7 +145,7 @@ final class BulkLoader {
       if (asked.isDone()) {
         return answer;
       }
-      var refusal = new Answer(CALL, answer.resultNow(), answer.resultNow().body());
+      var refusal = new Answer(CALL, answer.join(), answer.join().body());
       if (refusal.status() != TOO_MANY_REQUESTS || !backoff.pause(refusal.retryAfter())) {
         return answer;
       }
@@ -184,7 +184,7 @@ final class BulkLoader {
       failure = e;
     }
     if (isRead && wholeBytes > 0) {
-      var _ = pipe.put(Arrays.copyOf(lines.toByteArray(), wholeBytes), timeout);
+      pipe.put(Arrays.copyOf(lines.toByteArray(), wholeBytes), timeout);
     }
     return new Filled(operations, failure);
   }
@@ -219,7 +219,7 @@ final class BulkLoader {
         return true;
       }
       chunk = Json.chunk(node, committed);
-    } catch (JacksonException | IllegalArgumentException _) {
+    } catch (JacksonException | IllegalArgumentException e) {
       throw failed(VarveException.unexpected(0, CALL.name()));
     }
     committed = new BulkResult(chunk.operationsSoFar(), chunk.chunk(), chunk.revision());

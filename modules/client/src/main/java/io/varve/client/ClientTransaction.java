@@ -104,17 +104,17 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
   /** Discards what was written since a savepoint. The savepoint stays; later ones are removed. */
   public void rollbackTo(int savepoint) {
-    var _ = observed(buffered("POST", path + "/savepoints/" + savepoint + "/rollback"));
+    observed(buffered("POST", path + "/savepoints/" + savepoint + "/rollback"));
   }
 
   @Override
   public void put(VarveKey key, VarveValue value) {
-    var _ = observed(buffered("PUT", Targets.key(path, key)).body(value));
+    observed(buffered("PUT", Targets.key(path, key)).body(value));
   }
 
   @Override
   public void delete(VarveKey key) {
-    var _ = observed(buffered("DELETE", Targets.key(path, key)));
+    observed(buffered("DELETE", Targets.key(path, key)));
   }
 
   @Override
@@ -253,7 +253,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private void rollback(Call.Kind kind) {
     if (!isOver) {
       Call call = Call.of("POST", path + "/rollback", kind).expecting(ENDED.toArray(String[]::new));
-      var _ = calls.send(call);
+      calls.send(call);
       isOver = true;
     }
   }
@@ -273,7 +273,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     }
     try {
       rollback(Call.Kind.ONCE);
-    } catch (VarveException _) {
+    } catch (VarveException e) {
       // The server rolls it back when it expires.
     }
   }

@@ -17,10 +17,7 @@ public sealed interface Conditional<T> {
 
   /** The result of the write; empty if the condition did not hold. */
   default Optional<T> toOptional() {
-    return switch (this) {
-      case Applied<T>(T result) -> Optional.of(result);
-      case Refused<T> _ -> Optional.empty();
-    };
+    return this instanceof Applied<T> applied ? Optional.of(applied.result()) : Optional.empty();
   }
 
   /**

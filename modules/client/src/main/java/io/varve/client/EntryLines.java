@@ -30,7 +30,7 @@ final class EntryLines {
       if (problem == null) {
         return Json.entry(node, storeId);
       }
-    } catch (JacksonException | IllegalArgumentException _) {
+    } catch (JacksonException | IllegalArgumentException e) {
       throw VarveException.unexpected(status, "GET /v1/entries");
     }
     throw new VarveException(problem, Fate.of(problem), null);

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ final class HttpCalls {
   private static final int NOT_FOUND = 404;
 
   private final HttpClient http;
+  private final HttpShutdown shutdown;
 
   /** Sends the calls of the application. It may be a wrapper that does not support closing. */
   private final HttpClient sender;
@@ -48,6 +50,7 @@ final class HttpCalls {
 
   HttpCalls(HttpClient http, ClientSettings settings, Surroundings surroundings) {
     this.http = http;
+    this.shutdown = new HttpShutdown(http);
     this.sender = settings.instrumentation().apply(http);
     this.settings = settings;
     this.surroundings = surroundings;
@@ -80,7 +83,7 @@ final class HttpCalls {
 
   /** Sends a request, and returns its answer as a stream that the caller closes. */
   HttpResponse<TimedBody> open(Call call) {
-    return open(call, _ -> TimedBody.finite(call.name(), settings.idleTimeout()));
+    return open(call, head -> TimedBody.finite(call.name(), settings.idleTimeout()));
   }
 
   /**
@@ -104,6 +107,7 @@ final class HttpCalls {
         node -> {
           HttpResponse<TimedBody> response =
               await(call.name(), start(call, request(call, node), body), settings.requestTimeout());
+          shutdown.register(response.body().ended(), response.body()::close);
           if (Answer.isSuccess(response.statusCode())) {
             return response;
           }
@@ -124,9 +128,9 @@ final class HttpCalls {
     HttpRequest request = builder(call, node).expectContinue(true).POST(body).build();
     CompletableFuture<HttpResponse<byte[]>> answer =
         start(call, request, BodyHandlers.ofByteArray());
-    var _ =
+    var unused =
         answer.whenComplete(
-            (_, failure) -> {
+            (response, failure) -> {
               if (failure != null) {
                 nodes.failed(node, lost(call.name(), failure));
               }
@@ -137,8 +141,17 @@ final class HttpCalls {
   /** Sends a request. If it is due, also asks the nodes for the leader in the background. */
   private <T> CompletableFuture<HttpResponse<T>> start(
       Call call, HttpRequest request, BodyHandler<T> body) {
+    if (isClosed()) {
+      String detail = call.name() + " was not sent: the client is closed.";
+      throw new VarveException(Problem.of(0, Problem.NO_ANSWER, detail, false), Fate.REFUSED, null);
+    }
     nodes.refresh(node -> group(node, call, request));
-    return sender.sendAsync(request, body);
+    return abortable(sender.sendAsync(request, body));
+  }
+
+  private <T> CompletableFuture<T> abortable(CompletableFuture<T> response) {
+    shutdown.register(response, () -> response.cancel(true));
+    return response;
   }
 
   /**
@@ -151,7 +164,7 @@ final class HttpCalls {
       HttpRequest question =
           HttpRequest.newBuilder(
                   request,
-                  (name, _) ->
+                  (name, value) ->
                       !call.headers().contains(name) && !name.equalsIgnoreCase("traceparent"))
               .uri(URI.create(node + GROUP.target()))
               .expectContinue(false)
@@ -160,14 +173,14 @@ final class HttpCalls {
       HttpResponse<byte[]> response =
           await(
               GROUP.name(),
-              http.sendAsync(question, BodyHandlers.ofByteArray()),
+              abortable(http.sendAsync(question, BodyHandlers.ofByteArray())),
               http.connectTimeout().orElseThrow());
       if (response.statusCode() == NOT_FOUND) {
         return GroupView.ALONE; // older servers know no groups
       }
       Answer answer = new Answer(GROUP, response, response.body());
       return answer.isSuccess() ? answer.read(Json::group) : null;
-    } catch (VarveException | IllegalArgumentException _) {
+    } catch (VarveException | IllegalArgumentException e) {
       return null;
     }
   }
@@ -193,7 +206,12 @@ final class HttpCalls {
 
   /** Whether the client has been closed, so that no call can succeed any more. */
   boolean isClosed() {
-    return http.isTerminated();
+    return shutdown.hasBegun();
+  }
+
+  /** Aborts the running calls and closes all connections. */
+  void close() {
+    shutdown.run();
   }
 
   private <T> T repeat(Call call, Function<String, T> attempt) {
@@ -206,7 +224,7 @@ final class HttpCalls {
       } catch (VarveException e) {
         nodes.failed(node, e);
         mayBeDone |= call.kind() == Call.Kind.KEYED && e.fate() == Fate.UNKNOWN;
-        if (!mayRepeat(call, e.fate()) || !backoff.pause(e.retryAfter())) {
+        if (isClosed() || !mayRepeat(call, e.fate()) || !backoff.pause(e.retryAfter())) {
           boolean isJudged = e.code().equals(Problem.TRANSACTION_CONFLICT);
           throw mayBeDone && !isJudged ? new UnknownOutcomeException(call.name(), e) : e;
         }
@@ -252,7 +270,7 @@ final class HttpCalls {
     }
     try {
       headers.forEach(builder::setHeader);
-    } catch (RuntimeException _) { // its message may quote a header
+    } catch (RuntimeException e) { // its message may quote a header
       throw noHeaders("HTTP does not allow the additional headers.", null);
     }
   }
@@ -277,6 +295,8 @@ final class HttpCalls {
       answer.cancel(true);
       Thread.currentThread().interrupt();
       throw interrupted(what, e);
+    } catch (CancellationException e) {
+      throw lost(what, e);
     } catch (ExecutionException e) {
       throw lost(what, e.getCause() == null ? e : e.getCause());
     }

@@ -61,7 +61,7 @@ public final class Mirror implements AutoCloseable {
   /** Follows a stream that starts with a snapshot, and closes it in the end. */
   Mirror(WatchStream events) {
     this.events = events;
-    Thread.ofVirtual().name("varve-mirror").start(this::follow);
+    BackgroundThreads.start("varve-mirror", this::follow);
   }
 
   /**
@@ -183,16 +183,20 @@ public final class Mirror implements AutoCloseable {
     try (this) {
       NavigableMap<VarveKey, Optional<VarveEntry>> snapshot = new TreeMap<>();
       while (events.hasNext()) {
-        switch (events.next()) {
-          case WatchEvent.SnapshotStart _ -> snapshot = new TreeMap<>();
-          case WatchEvent.SnapshotEntry(var entry) -> snapshot.put(entry.key(), Optional.of(entry));
-          case WatchEvent.SnapshotEnd end -> {
-            apply(end.revision(), differences(snapshot));
-            snapshot = new TreeMap<>();
-          }
-          case WatchEvent.Commit commit -> apply(commit.revision(), changes(commit));
-          case WatchEvent.Progress progress ->
-              apply(progress.revision(), Collections.emptyNavigableMap());
+        WatchEvent event = events.next();
+        if (event instanceof WatchEvent.SnapshotStart) {
+          snapshot = new TreeMap<>();
+        } else if (event instanceof WatchEvent.SnapshotEntry next) {
+          snapshot.put(next.entry().key(), Optional.of(next.entry()));
+        } else if (event instanceof WatchEvent.SnapshotEnd end) {
+          apply(end.revision(), differences(snapshot));
+          snapshot = new TreeMap<>();
+        } else if (event instanceof WatchEvent.Commit commit) {
+          apply(commit.revision(), changes(commit));
+        } else if (event instanceof WatchEvent.Progress progress) {
+          apply(progress.revision(), Collections.emptyNavigableMap());
+        } else {
+          throw new UnhandledCaseError(event);
         }
       }
     }

@@ -50,7 +50,7 @@ final class Nodes {
 
   Nodes(List<String> given, Surroundings surroundings) {
     this.given = given;
-    this.scheme = given.getFirst().substring(0, given.getFirst().indexOf("://") + 3);
+    this.scheme = given.get(0).substring(0, given.get(0).indexOf("://") + 3);
     this.surroundings = surroundings;
     this.known = given;
     this.usable = given;
@@ -139,7 +139,7 @@ final class Nodes {
     String first = leader == null ? null : members.get(leader);
     if (first != null) {
       nodes.remove(first);
-      nodes.addFirst(first);
+      nodes.add(0, first);
     }
     return nodes;
   }

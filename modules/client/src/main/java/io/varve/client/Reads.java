@@ -47,7 +47,7 @@ final class Reads implements EntryReader {
 
   @Override
   public Stream<VarveKey> keys(Scan scan) {
-    return pages(scan, true, null, (node, _) -> Json.key(node));
+    return pages(scan, true, null, (node, storeId) -> Json.key(node));
   }
 
   @Override
@@ -58,7 +58,7 @@ final class Reads implements EntryReader {
 
   /** The keys of a range that were put or deleted after {@code revision}, page by page. */
   Stream<ChangedEntry> changedSince(Scan scan, long revision) {
-    return pages(scan, false, "changedSince=" + revision, (node, _) -> Json.changed(node));
+    return pages(scan, false, "changedSince=" + revision, (node, storeId) -> Json.changed(node));
   }
 
   /** Converts an item of an answer to an entry or a key. */

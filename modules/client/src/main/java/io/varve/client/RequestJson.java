@@ -1,7 +1,6 @@
 package io.varve.client;
 
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,14 +50,14 @@ final class RequestJson {
 
   /** Writes an operation as a line, with its line end. A put needs no tree: imports have many. */
   static void line(VarveOperation.Write operation, JsonGenerator lines) {
-    if (operation instanceof VarveOperation.Put(VarveKey key, VarveValue value)
-        && !value.isDescribed()
-        && value.ttl() == null
-        && value.expiresAt().isEmpty()) {
+    if (operation instanceof VarveOperation.Put put
+        && !put.value().isDescribed()
+        && put.value().ttl() == null
+        && put.value().expiresAt().isEmpty()) {
       lines.writeStartObject();
       lines.writeObjectPropertyStart("put");
-      write("key", key.array(), lines);
-      write("value", value.array(), lines);
+      write("key", put.key().array(), lines);
+      write("value", put.value().array(), lines);
       lines.writeEndObject();
       lines.writeEndObject();
     } else {
@@ -92,41 +91,49 @@ final class RequestJson {
   }
 
   private static ObjectNode condition(VarveCondition condition) {
-    return switch (condition) {
-      case VarveCondition.Exists(VarveKey key, boolean exists) -> keyed(key).put("exists", exists);
-      case VarveCondition.OfRevision(VarveKey key, VarveComparison comparison, long revision) ->
-          keyed(key).set("revision", object().put(comparison.jsonName(), revision));
-      case VarveCondition.OfValue(VarveKey key, VarveComparison comparison, VarveValue value) ->
-          keyed(key).set("value", object().set(comparison.jsonName(), text(value.array())));
-      case VarveCondition.OfCount(Scan range, VarveComparison comparison, long keys) ->
-          object()
-              .set("range", keys(range))
-              .set("count", object().put(comparison.jsonName(), keys));
-      case VarveCondition.Unchanged(Scan range, long revision) ->
-          object().set("range", keys(range)).put("unchangedSince", revision);
-    };
+    if (condition instanceof VarveCondition.Exists exists) {
+      return keyed(exists.key()).put("exists", exists.exists());
+    } else if (condition instanceof VarveCondition.OfRevision of) {
+      return keyed(of.key())
+          .set("revision", object().put(of.comparison().jsonName(), of.revision()));
+    } else if (condition instanceof VarveCondition.OfValue of) {
+      return keyed(of.key())
+          .set("value", object().set(of.comparison().jsonName(), text(of.value().array())));
+    } else if (condition instanceof VarveCondition.OfCount of) {
+      return object()
+          .set("range", keys(of.range()))
+          .set("count", object().put(of.comparison().jsonName(), of.keys()));
+    } else if (condition instanceof VarveCondition.Unchanged since) {
+      return object().set("range", keys(since.range())).put("unchangedSince", since.revision());
+    }
+    throw new UnhandledCaseError(condition);
   }
 
   private static ObjectNode operation(VarveOperation operation) {
-    return switch (operation) {
-      case VarveOperation.Get(VarveKey key) -> step("get", keyed(key));
-      case VarveOperation.Delete(VarveKey key) -> step("delete", keyed(key));
-      case VarveOperation.Put(VarveKey key, VarveValue value) ->
-          step("put", withValue(keyed(key), value));
-      case VarveOperation.Append(String prefix, VarveValue value) -> {
-        ObjectNode key = object().put("prefix", prefix).put("revision", true);
-        yield step("put", withValue(object().set("key", key), value));
-      }
-      case VarveOperation.Touch(VarveKey key, Duration ttl) ->
-          step("touch", withText(keyed(key), "ttl", ttl));
-      case VarveOperation.Add(VarveKey key, long delta) ->
-          step("add", keyed(key).put("delta", delta));
-      case VarveOperation.ReadRange(Scan scan) -> step("scan", range(scan));
-      case VarveOperation.Count(Scan range) -> step("count", keys(range));
-      case VarveOperation.DeleteRange(Scan range) ->
-          step("deleteRange", range == null ? object().put("all", true) : keys(range));
-      case VarveOperation.Pop(Scan range) -> step("pop", range(range));
-    };
+    if (operation instanceof VarveOperation.Get get) {
+      return step("get", keyed(get.key()));
+    } else if (operation instanceof VarveOperation.Delete delete) {
+      return step("delete", keyed(delete.key()));
+    } else if (operation instanceof VarveOperation.Put put) {
+      return step("put", withValue(keyed(put.key()), put.value()));
+    } else if (operation instanceof VarveOperation.Append append) {
+      ObjectNode key = object().put("prefix", append.prefix()).put("revision", true);
+      return step("put", withValue(object().set("key", key), append.value()));
+    } else if (operation instanceof VarveOperation.Touch touch) {
+      return step("touch", withText(keyed(touch.key()), "ttl", touch.ttl()));
+    } else if (operation instanceof VarveOperation.Add add) {
+      return step("add", keyed(add.key()).put("delta", add.delta()));
+    } else if (operation instanceof VarveOperation.ReadRange read) {
+      return step("scan", range(read.scan()));
+    } else if (operation instanceof VarveOperation.Count count) {
+      return step("count", keys(count.range()));
+    } else if (operation instanceof VarveOperation.DeleteRange delete) {
+      Scan range = delete.range();
+      return step("deleteRange", range == null ? object().put("all", true) : keys(range));
+    } else if (operation instanceof VarveOperation.Pop pop) {
+      return step("pop", range(pop.range()));
+    }
+    throw new UnhandledCaseError(operation);
   }
 
   private static ObjectNode step(String name, ObjectNode content) {

@@ -28,10 +28,10 @@ record Surroundings(
 
   static Surroundings real() {
     return new Surroundings(
-        Thread::sleep,
+        pause -> Thread.sleep(pause.toMillis(), pause.toNanosPart() % 1_000_000),
         System::nanoTime,
         () -> ThreadLocalRandom.current().nextDouble(),
         () -> UUID.randomUUID().toString(),
-        Thread::startVirtualThread);
+        task -> BackgroundThreads.start("varve-nodes", task));
   }
 }

@@ -34,6 +34,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
   private final Duration silence;
   private final boolean isEndless;
   private final CompletableFuture<TimedBody> body = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
   private final BlockingQueue<List<ByteBuffer>> received = new LinkedBlockingQueue<>();
   private volatile Flow.@Nullable Subscription connection;
 
@@ -69,6 +70,11 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
     return new TimedBody(name, silence, true);
   }
 
+  /** Completes when the body no longer needs its connection. */
+  CompletionStage<?> ended() {
+    return ended;
+  }
+
   @Override
   public CompletionStage<TimedBody> getBody() {
     return body;
@@ -94,7 +100,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
   public void onError(Throwable reason) {
     connection = null;
     failure = reason;
-    received.add(END);
+    end();
     body.completeExceptionally(reason);
   }
 
@@ -102,7 +108,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
   public void onComplete() {
     connection = null; // it may serve another request by now, so it must not be cancelled
     isWhole = !isEndless;
-    received.add(END);
+    end();
   }
 
   private void requestMore() {
@@ -186,6 +192,11 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
     if (source != null) {
       source.cancel();
     }
+    end();
+  }
+
+  private void end() {
     received.add(END);
+    ended.complete(null);
   }
 }

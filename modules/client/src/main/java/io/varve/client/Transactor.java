@@ -46,11 +46,15 @@ final class Transactor {
     if (transaction.broken() != null) {
       return transaction.broken();
     }
-    return switch (transaction.commit(key)) {
-      case CommitOutcome.Committed _ -> null;
-      case CommitOutcome.Conflicted(var _, Problem problem) -> failed(problem);
-      case CommitOutcome.RolledBack(Problem problem) -> failed(problem);
-    };
+    CommitOutcome outcome = transaction.commit(key);
+    if (outcome instanceof CommitOutcome.Committed) {
+      return null;
+    } else if (outcome instanceof CommitOutcome.Conflicted conflicted) {
+      return failed(conflicted.problem());
+    } else if (outcome instanceof CommitOutcome.RolledBack rolledBack) {
+      return failed(rolledBack.problem());
+    }
+    throw new UnhandledCaseError(outcome);
   }
 
   private static VarveException failed(Problem problem) {

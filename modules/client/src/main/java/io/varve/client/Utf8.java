@@ -27,7 +27,7 @@ final class Utf8 {
   static @Nullable String decode(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException _) {
+    } catch (CharacterCodingException e) {
       return null;
     }
   }

@@ -40,12 +40,10 @@ import org.jspecify.annotations.Nullable;
 public final class VarveClient implements EntryReader, AutoCloseable {
   private static final String BASE = "/v1";
 
-  private final HttpClient http;
   private final HttpCalls calls;
   private final Reads newest;
 
   private VarveClient(HttpClient http, ClientSettings settings, Surroundings surroundings) {
-    this.http = http;
     this.calls = new HttpCalls(http, settings, surroundings);
     this.newest = new Reads(calls::send, BASE, null);
   }
@@ -254,7 +252,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Loads many writes; see {@link #bulkLoad(Stream, Consumer)}. */
   public BulkResult bulkLoad(Stream<? extends VarveOperation.Write> writes) {
-    return bulkLoad(writes, _ -> {});
+    return bulkLoad(writes, chunk -> {});
   }
 
   /**
@@ -292,10 +290,13 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return watch(range).mirror();
   }
 
-  /** Aborts the calls that are running, and closes all connections. */
+  /**
+   * Aborts the calls that are running, ends all watches and mirrors, and closes all connections.
+   * Later calls fail without being sent.
+   */
   @Override
   public void close() {
-    http.shutdownNow();
+    calls.close();
   }
 
   private Call write(String method, String target) {

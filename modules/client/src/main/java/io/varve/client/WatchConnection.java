@@ -80,7 +80,7 @@ final class WatchConnection implements AutoCloseable {
     while (event == null) {
       try {
         event = event(line());
-      } catch (JacksonException | IllegalArgumentException _) {
+      } catch (JacksonException | IllegalArgumentException e) {
         throw VarveException.unexpected(Answer.SUCCESS, name);
       }
     }

@@ -154,7 +154,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
 
   /** Waits until another attempt is due. Throws {@code reason} if none would help. */
   private void recover(VarveException reason, Backoff pauses) {
-    if (isClosed) {
+    if (isClosed || calls.isClosed()) {
       return;
     }
     failure = reason;

@@ -29,7 +29,7 @@ final class WatchSubscription implements Flow.Subscription {
   }
 
   void start() {
-    Thread.ofVirtual().name("varve-watch").start(this::run);
+    BackgroundThreads.start("varve-watch", this::run);
   }
 
   private void run() {

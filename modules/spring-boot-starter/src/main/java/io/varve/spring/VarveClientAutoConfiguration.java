@@ -37,7 +37,7 @@ public final class VarveClientAutoConfiguration {
       ObjectProvider<VarveClientCustomizer> customizers) {
     List<URI> urls = properties.url();
     VarveClient.Builder client =
-        VarveClient.builder(urls.getFirst(), urls.subList(1, urls.size()).toArray(URI[]::new))
+        VarveClient.builder(urls.get(0), urls.subList(1, urls.size()).toArray(URI[]::new))
             .connectTimeout(properties.connectTimeout())
             .requestTimeout(properties.requestTimeout());
     if (properties.token() != null) {

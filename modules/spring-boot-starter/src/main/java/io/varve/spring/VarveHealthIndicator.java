@@ -19,8 +19,8 @@ final class VarveHealthIndicator extends AbstractHealthIndicator {
   @Override
   protected void doHealthCheck(Health.Builder health) {
     try {
-      var _ = client.get(KEY);
-    } catch (ForbiddenException _) {
+      client.get(KEY);
+    } catch (ForbiddenException e) {
       // It has looked at the token, which is for other keys.
     }
     health.up();

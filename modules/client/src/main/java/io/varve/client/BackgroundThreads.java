@@ -1,0 +1,29 @@
+package io.varve.client;
+
+import java.util.concurrent.ThreadFactory;
+
+/** Starts the client's threads: virtual ones from Java 21 on. None of them keeps the JVM alive. */
+final class BackgroundThreads {
+  private static final ThreadFactory FACTORY =
+      Runtime.version().feature() >= 21 ? virtualThreads() : Thread::new;
+
+  private BackgroundThreads() {}
+
+  static void start(String name, Runnable task) {
+    Thread thread = FACTORY.newThread(task);
+    thread.setName(name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /** Returns {@code Thread.ofVirtual().factory()}, which code for Java 17 cannot name. */
+  private static ThreadFactory virtualThreads() {
+    try {
+      Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
+      return (ThreadFactory)
+          Class.forName("java.lang.Thread$Builder").getMethod("factory").invoke(builder);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Java 21 and newer have Thread.ofVirtual", e);
+    }
+  }
+}
