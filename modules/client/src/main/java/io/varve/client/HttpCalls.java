@@ -36,8 +36,6 @@ final class HttpCalls {
    */
   private static final Call GROUP = Call.read("/v1/cluster");
 
-  private static final int NOT_FOUND = 404;
-
   private final HttpClient http;
   private final HttpShutdown shutdown;
 
@@ -175,9 +173,6 @@ final class HttpCalls {
               GROUP.name(),
               abortable(http.sendAsync(question, BodyHandlers.ofByteArray())),
               http.connectTimeout().orElseThrow());
-      if (response.statusCode() == NOT_FOUND) {
-        return GroupView.ALONE; // older servers know no groups
-      }
       Answer answer = new Answer(GROUP, response, response.body());
       return answer.isSuccess() ? answer.read(Json::group) : null;
     } catch (VarveException | IllegalArgumentException e) {

@@ -22,7 +22,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A server that answers as it is told, in turn, and notes what it was asked. It plays a network and
@@ -36,7 +35,7 @@ final class ScriptedServer implements AutoCloseable {
   private final BlockingQueue<Step> script = new LinkedBlockingQueue<>();
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private final AtomicInteger groupQuestions = new AtomicInteger();
-  private volatile @Nullable String group;
+  private volatile String group = "{\"members\":[]}";
 
   /** What it does with a request whose body is not read yet. */
   interface Step {
@@ -103,8 +102,7 @@ final class ScriptedServer implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException {
     if (exchange.getRequestURI().getPath().equals("/v1/cluster")) {
       groupQuestions.incrementAndGet();
-      String told = group;
-      send(exchange, told == null ? 404 : 200, "application/json", told == null ? "{}" : told);
+      send(exchange, 200, "application/json", group);
       return;
     }
     Step step = script.poll();
@@ -222,8 +220,8 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /**
-   * From now on: what it tells of its group, with single quotes for double ones. Before, it does
-   * not know that question. The script and the noted requests are without it.
+   * From now on: what it tells of its group, with single quotes for double ones. Before, it is in
+   * no group. The script and the noted requests are without it.
    */
   void group(String json) {
     group = json.replace('\'', '"');
