@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,17 +16,23 @@ final class Answer {
   private static final String CONTENT_TYPE = "Content-Type";
 
   private final Call call;
-  private final HttpResponse<?> response;
+  private final int status;
+  private final HttpHeaders headers;
   private final byte[] body;
 
   Answer(Call call, HttpResponse<?> response, byte[] body) {
+    this(call, response.statusCode(), response.headers(), body);
+  }
+
+  Answer(Call call, int status, HttpHeaders headers, byte[] body) {
     this.call = call;
-    this.response = response;
+    this.status = status;
+    this.headers = headers;
     this.body = body;
   }
 
   int status() {
-    return response.statusCode();
+    return status;
   }
 
   boolean isSuccess() {
@@ -37,7 +44,7 @@ final class Answer {
   }
 
   Optional<String> header(String name) {
-    return response.headers().firstValue(name);
+    return headers.firstValue(name);
   }
 
   /** The id of the store that answered. */

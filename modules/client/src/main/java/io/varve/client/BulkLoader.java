@@ -5,6 +5,7 @@ import static java.net.HttpURLConnection.HTTP_CLIENT_TIMEOUT;
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -38,6 +39,12 @@ final class BulkLoader {
   private static final int TOO_MANY_REQUESTS = 429;
   private static final Call CALL =
       Call.of("POST", "/v1/bulk", Call.Kind.ONCE).header("Content-Type", "application/x-ndjson");
+
+  /**
+   * If the server refuses a request with {@code Expect: 100-continue}, the client of Java 17
+   * discards the body of the response, and then waits for it.
+   */
+  private static final boolean LOSES_EARLY_REFUSALS = Runtime.version().feature() < 21;
 
   /**
    * The size at which a request ends.
@@ -128,16 +135,10 @@ final class BulkLoader {
     Backoff backoff = calls.backoff();
     while (true) {
       var asked = new CompletableFuture<BodyPipe>();
-      CompletableFuture<HttpResponse<byte[]>> answer =
-          calls.begin(
-              CALL,
-              BodyPublishers.ofInputStream(
-                  () -> {
-                    asked.complete(pipe);
-                    return pipe;
-                  }));
+      var unreadable = new CompletableFuture<Answer>();
+      CompletableFuture<HttpResponse<byte[]>> answer = request(pipe, asked, unreadable);
       try {
-        HttpCalls.await(CALL.name(), CompletableFuture.anyOf(asked, answer), timeout);
+        HttpCalls.await(CALL.name(), CompletableFuture.anyOf(asked, unreadable, answer), timeout);
       } catch (VarveException e) {
         answer.cancel(true);
         throw e;
@@ -145,11 +146,45 @@ final class BulkLoader {
       if (asked.isDone()) {
         return answer;
       }
-      var refusal = new Answer(CALL, answer.join(), answer.join().body());
-      if (refusal.status() != TOO_MANY_REQUESTS || !backoff.pause(refusal.retryAfter())) {
+      if (unreadable.isDone()) {
+        answer.cancel(true);
+        if (!pauseAfter(unreadable.join(), backoff)) {
+          // An empty load writes nothing, and is refused with a problem that can be read.
+          calls.send(CALL);
+          throw VarveException.of(unreadable.join());
+        }
+      } else if (!pauseAfter(new Answer(CALL, answer.join(), answer.join().body()), backoff)) {
         return answer;
       }
     }
+  }
+
+  /**
+   * Sends the headers of a request.
+   *
+   * @param asked completes when the server asks for the body
+   * @param unreadable completes with the status and headers of a refusal whose body the JDK loses
+   */
+  private CompletableFuture<HttpResponse<byte[]>> request(
+      BodyPipe pipe, CompletableFuture<BodyPipe> asked, CompletableFuture<Answer> unreadable) {
+    return calls.begin(
+        CALL,
+        BodyPublishers.ofInputStream(
+            () -> {
+              asked.complete(pipe);
+              return pipe;
+            }),
+        head -> {
+          if (LOSES_EARLY_REFUSALS && !asked.isDone()) {
+            unreadable.complete(new Answer(CALL, head.statusCode(), head.headers(), new byte[0]));
+          }
+          return BodySubscribers.ofByteArray();
+        });
+  }
+
+  /** Waits if the refusal is a 429, and returns whether to send the request again. */
+  private static boolean pauseAfter(Answer refusal, Backoff backoff) {
+    return refusal.status() == TOO_MANY_REQUESTS && backoff.pause(refusal.retryAfter());
   }
 
   /**

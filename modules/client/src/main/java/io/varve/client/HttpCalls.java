@@ -121,11 +121,11 @@ final class HttpCalls {
    * Starts a request whose body is written while it is sent. Sending begins when the server asks
    * for the body.
    */
-  CompletableFuture<HttpResponse<byte[]>> begin(Call call, BodyPublisher body) {
+  CompletableFuture<HttpResponse<byte[]>> begin(
+      Call call, BodyPublisher body, BodyHandler<byte[]> handler) {
     String node = nodes.choose(call);
     HttpRequest request = builder(call, node).expectContinue(true).POST(body).build();
-    CompletableFuture<HttpResponse<byte[]>> answer =
-        start(call, request, BodyHandlers.ofByteArray());
+    CompletableFuture<HttpResponse<byte[]>> answer = start(call, request, handler);
     var unused =
         answer.whenComplete(
             (response, failure) -> {
