@@ -1,15 +1,21 @@
 package io.varve.cli;
 
+import io.varve.client.CheckpointInfo;
+import io.varve.client.ForbiddenException;
+import io.varve.client.HoldInfo;
+import io.varve.client.MirrorInfo;
+import io.varve.client.VarveAdmin;
+import io.varve.client.VerificationReport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,14 +23,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that operate a server, most of which need the role admin. */
 final class AdminCommands {
-  private static final String CHECKPOINTS = "/v1/admin/checkpoints";
-  private static final String HOLDS = "/v1/admin/holds";
-  private static final String FOLLOWERS = "/v1/admin/sync";
-  private static final String STORE_ID = "storeId";
+  private static final int HOT_KEYS = 5;
 
   /** Clears the terminal and moves the cursor to its upper left corner. */
   private static final byte[] CLEAR = "\033[H\033[2J".getBytes(StandardCharsets.US_ASCII);
@@ -79,7 +83,7 @@ final class AdminCommands {
 
   @Command(name = "status", description = "Shows how the store is.")
   static void status(@Mixin Session session) {
-    ObjectNode status = (ObjectNode) session.remote().get("/v1/status");
+    ObjectNode status = (ObjectNode) parse(session.admin().status().json());
     Printer printer = session.printer();
     if (printer.isText()) {
       status.remove("limits");
@@ -102,10 +106,10 @@ final class AdminCommands {
     Printer printer = session.printer();
     long views = times == null ? Long.MAX_VALUE : times;
     for (long view = 1; view <= views; view++) {
-      JsonNode status = session.remote().get("/v1/status");
+      JsonNode status = parse(session.admin().status().json());
       ObjectNode shown = Result.object();
       TOP.forEach(pointer -> shown.set(pointer.substring(1).replace('/', '.'), status.at(pointer)));
-      shown.set("conflicts", conflicts(session.remote()));
+      shown.set("conflicts", conflicts(session.admin()));
       if (printer.isText() && session.shell().showsProgress()) {
         printer.raw(CLEAR);
       }
@@ -119,13 +123,12 @@ final class AdminCommands {
   /**
    * Returns the keys with the most conflicts, or an empty object if the caller may not read keys.
    */
-  private static JsonNode conflicts(Remote remote) {
+  private static JsonNode conflicts(VarveAdmin admin) {
     try {
-      return remote.get("/v1/conflicts/top?limit=5").path("keys");
-    } catch (Failure e) {
-      if (e.exitCode() != ExitCode.REFUSED) {
-        throw e;
-      }
+      ArrayNode keys = Result.object().arrayNode();
+      admin.hotKeys(HOT_KEYS).forEach(key -> keys.add(parse(key.json())));
+      return keys;
+    } catch (ForbiddenException _) {
       return Result.object();
     }
   }
@@ -146,8 +149,8 @@ final class AdminCommands {
           @Nullable String key)
       throws IOException {
     byte[] json = file == null ? session.shell().in().readAllBytes() : Files.readAllBytes(file);
-    String[] headers = key == null ? new String[0] : new String[] {"Idempotency-Key", key};
-    JsonNode done = session.remote().post("/v1/txn", JsonMapper.shared().readTree(json), headers);
+    String transaction = JsonMapper.shared().readTree(json).toString();
+    JsonNode done = parse(session.client().runJson(transaction, key));
     session.printer().one(new Result(done, done.toPrettyString()));
     return done.path("succeeded").asBoolean() ? ExitCode.OK : ExitCode.CONFLICT;
   }
@@ -162,11 +165,11 @@ final class AdminCommands {
               description = "${COMPLETION-CANDIDATES}; ls if left out.")
           Action action,
       @Parameters(arity = "0..1", paramLabel = "ID", description = "For rm.") @Nullable String id) {
-    Remote remote = session.remote();
+    VarveAdmin admin = session.admin();
     switch (action) {
-      case LS -> list(session, remote.get(CHECKPOINTS).path("checkpoints"));
-      case NEW -> session.printer().one(Result.of(remote.run(CHECKPOINTS, null)));
-      case RM -> remote.delete(CHECKPOINTS + named(id));
+      case LS -> list(session, admin.checkpoints().stream().map(CheckpointInfo::json));
+      case NEW -> print(session, admin.createCheckpoint().json());
+      case RM -> admin.deleteCheckpoint(required(id));
     }
   }
 
@@ -174,9 +177,9 @@ final class AdminCommands {
       name = "verify",
       description = "Reads all of a checkpoint. Ends with 3 if it is damaged.")
   static ExitCode verify(@Mixin Session session, @Parameters(paramLabel = "ID") String id) {
-    JsonNode found = session.remote().run(CHECKPOINTS + named(id) + "/verify", null);
-    session.printer().one(Result.of(found));
-    return found.path("ok").asBoolean() ? ExitCode.OK : ExitCode.CONFLICT;
+    VerificationReport report = session.admin().verifyCheckpoint(required(id));
+    print(session, report.json());
+    return report.ok() ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   @Command(name = "restore", description = "Puts a checkpoint in the place of the store.")
@@ -191,22 +194,19 @@ final class AdminCommands {
       throws IOException {
     String replaced = storeId;
     if (replaced == null) {
-      String open = session.remote().storeId();
+      String open = session.admin().storeId();
       session
           .shell()
           .err()
           .printf("This replaces store %s and all it holds. Type its id to go on: ", open);
       session.shell().err().flush();
       var in = new InputStreamReader(session.shell().in(), StandardCharsets.UTF_8);
-      replaced = new BufferedReader(in).readLine();
-      if (!open.equals(replaced)) {
+      if (!open.equals(new BufferedReader(in).readLine())) {
         throw new Failure(ExitCode.USAGE, "Nothing was done: this is not the id.");
       }
+      replaced = open;
     }
-    ObjectNode body = Result.object().put(STORE_ID, replaced);
-    session
-        .printer()
-        .one(Result.of(session.remote().run(CHECKPOINTS + named(id) + "/restore", body)));
+    print(session, session.admin().restoreCheckpoint(required(id), replaced).json());
   }
 
   @Command(
@@ -231,20 +231,11 @@ final class AdminCommands {
           @Nullable Long revision,
       @Option(names = "--label", paramLabel = "TEXT", description = "Tells others what it is for.")
           @Nullable String label) {
-    Remote remote = session.remote();
+    VarveAdmin admin = session.admin();
     switch (action) {
-      case LS -> list(session, remote.get(HOLDS).path("holds"));
-      case NEW -> {
-        ObjectNode body = Result.object().put("ttl", ttl.toString());
-        if (revision != null) {
-          body.put("revision", revision);
-        }
-        if (label != null) {
-          body.put("label", label);
-        }
-        session.printer().one(Result.of(remote.post(HOLDS, body)));
-      }
-      case RM -> remote.delete(HOLDS + named(id));
+      case LS -> list(session, admin.holds().stream().map(HoldInfo::json));
+      case NEW -> print(session, admin.createHold(ttl, revision, label).json());
+      case RM -> admin.releaseHold(required(id));
     }
   }
 
@@ -261,22 +252,35 @@ final class AdminCommands {
           FollowerAction action,
       @Parameters(arity = "0..1", paramLabel = "NAME", description = "Of a follower.")
           @Nullable String name) {
-    Remote remote = session.remote();
-    if (action == FollowerAction.LS) {
-      list(session, remote.get(FOLLOWERS).path("followers"));
-    } else {
-      session.printer().one(Result.of(remote.post(FOLLOWERS + named(name) + '/' + action, null)));
+    VarveAdmin admin = session.admin();
+    switch (action) {
+      case LS -> list(session, admin.mirrors().stream().map(MirrorInfo::json));
+      case PAUSE -> admin.pauseMirror(required(name));
+      case RESUME -> admin.resumeMirror(required(name));
+      case RESYNC -> admin.resyncMirror(required(name));
+      case DETACH -> admin.detachMirror(required(name));
+    }
+    if (action != FollowerAction.LS) {
+      session.printer().one(Result.of(Result.object()));
     }
   }
 
-  private static void list(Session session, JsonNode elements) {
-    session.printer().all(elements.valueStream().map(Result::element));
+  private static void print(Session session, String json) {
+    session.printer().one(Result.of(parse(json)));
   }
 
-  private static String named(@Nullable String id) {
+  private static void list(Session session, Stream<String> elements) {
+    session.printer().all(elements.map(AdminCommands::parse).map(Result::element));
+  }
+
+  private static JsonNode parse(String json) {
+    return JsonMapper.shared().readTree(json);
+  }
+
+  private static String required(@Nullable String id) {
     if (id == null || id.isEmpty()) {
       throw new Failure(ExitCode.USAGE, "This action needs an id or a name.");
     }
-    return '/' + URLEncoder.encode(id, StandardCharsets.UTF_8);
+    return id;
   }
 }

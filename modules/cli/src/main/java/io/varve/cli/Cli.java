@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import java.io.Console;
 import java.io.FileDescriptor;
@@ -174,6 +175,10 @@ public final class Cli {
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof IOException && message.contains("Broken pipe")) {
       return ExitCode.OK.code; // the reader, such as head, has seen enough
+    }
+    if (cause instanceof VarveException refusal
+        && refusal.problem().members().get("field") instanceof String field) {
+      message += " (" + field + ')';
     }
     String kind = cause instanceof IOException ? cause.getClass().getSimpleName() + ": " : "";
     err.println(kind + message.replaceAll("\\p{Cntrl}+", " ")); // a terminal may obey them

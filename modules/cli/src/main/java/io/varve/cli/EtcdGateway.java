@@ -3,14 +3,24 @@ package io.varve.cli;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,7 +32,13 @@ final class EtcdGateway implements AutoCloseable {
   /** The size in characters up to which pages grow: values may be large, and keys many. */
   private static final int PAGE_CHARS = 1 << 20;
 
-  private final Remote remote;
+  private final String base;
+  private final Duration timeout;
+  private final HttpClient http =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(Duration.ofSeconds(5))
+          .build();
   private final Misfits misfits;
 
   /** The time that each lease had left when it was first seen, by its id. */
@@ -34,7 +50,13 @@ final class EtcdGateway implements AutoCloseable {
   private boolean isLast;
 
   EtcdGateway(URI url, Misfits misfits) {
-    this.remote = new Remote(new Connection(url, null));
+    this(url, misfits, Duration.ofMinutes(1));
+  }
+
+  /** Creates a gateway whose requests may each take {@code timeout}. */
+  EtcdGateway(URI url, Misfits misfits, Duration timeout) {
+    this.base = url.toString().replaceFirst("/$", "");
+    this.timeout = timeout;
     this.misfits = misfits;
   }
 
@@ -58,7 +80,7 @@ final class EtcdGateway implements AutoCloseable {
             .put("range_end", NO_END)
             .put("limit", limit)
             .put("revision", revision);
-    JsonNode answer = remote.post("/v3/kv/range", range);
+    JsonNode answer = post("/v3/kv/range", range);
     revision = revision == 0 ? answer.path("header").path("revision").asLong() : revision;
     isLast = !answer.path("more").asBoolean(false);
     limit = answer.toString().length() < PAGE_CHARS ? limit * 2 : Math.max(1, limit / 2);
@@ -81,12 +103,56 @@ final class EtcdGateway implements AutoCloseable {
   }
 
   private Duration left(String lease) {
-    JsonNode answer = remote.post("/v3/lease/timetolive", Result.object().put("ID", lease));
+    JsonNode answer = post("/v3/lease/timetolive", Result.object().put("ID", lease));
     return Duration.ofSeconds(Math.max(1, answer.path("TTL").asLong()));
+  }
+
+  /**
+   * Sends a request once, and returns the JSON of the response.
+   *
+   * @throws Failure if there is no response, or it is not a success
+   */
+  private JsonNode post(String path, JsonNode body) {
+    HttpResponse<String> response = send(path, body);
+    int status = response.statusCode();
+    JsonNode json;
+    try {
+      json = JsonMapper.shared().readTree(response.body());
+    } catch (JacksonException _) {
+      throw new Failure(
+          ExitCode.ofStatus(status), status + ": The response is not JSON. Is " + base + " etcd?");
+    }
+    if (status >= 300) {
+      throw new Failure(
+          ExitCode.ofStatus(status),
+          status + " " + json.path("code").asString("") + ": " + json.path("message").asString(""));
+    }
+    return json;
+  }
+
+  private HttpResponse<String> send(String path, JsonNode body) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(base + path))
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(body.toString()))
+            .build();
+    String unanswered = "POST " + path + " got no answer from " + base;
+    try {
+      // The timeout of a request ends with the headers; this one covers the whole response.
+      return http.sendAsync(request, BodyHandlers.ofString())
+          .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new Failure(ExitCode.UNAVAILABLE, "POST " + path + " was interrupted.");
+    } catch (ExecutionException _) {
+      throw new Failure(ExitCode.UNAVAILABLE, unanswered + '.');
+    } catch (TimeoutException _) {
+      throw new Failure(ExitCode.UNAVAILABLE, unanswered + " within " + timeout + '.');
+    }
   }
 
   @Override
   public void close() {
-    remote.close();
+    http.shutdownNow();
   }
 }

@@ -7,7 +7,6 @@ import java.io.PrintStream;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** Counts the entries of another store that an import leaves out or changes. */
 final class Misfits {
@@ -19,10 +18,9 @@ final class Misfits {
   private final Map<String, Group> groups = new TreeMap<>();
   private long leftOut;
 
-  /** Takes the limits from the answer to {@code GET /v1/limits}. */
-  Misfits(JsonNode limits) {
-    this.maxKeyBytes = limits.path("keyBytes").asLong();
-    this.maxValueBytes = limits.path("valueBytes").asLong();
+  Misfits(long maxKeyBytes, long maxValueBytes) {
+    this.maxKeyBytes = maxKeyBytes;
+    this.maxValueBytes = maxValueBytes;
   }
 
   void changed(String how, byte[] key) {

@@ -1,11 +1,12 @@
 package io.varve.cli;
 
+import io.varve.client.VarveAdmin;
 import io.varve.client.VarveClient;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that all commands have, and the clients and the printer that follow from them. */
+/** The options that all commands have, and the client and the printer that follow from them. */
 final class Session implements AutoCloseable {
   @Option(names = "--url", paramLabel = "URL", description = "The server; else VARVE_URL.")
   private @Nullable String url;
@@ -31,7 +32,6 @@ final class Session implements AutoCloseable {
   private final Shell shell;
   private @Nullable Connection connection;
   private @Nullable VarveClient client;
-  private @Nullable Remote remote;
 
   Session(Shell shell) {
     this.shell = shell;
@@ -54,11 +54,8 @@ final class Session implements AutoCloseable {
     return client;
   }
 
-  Remote remote() {
-    if (remote == null) {
-      remote = new Remote(connection());
-    }
-    return remote;
+  VarveAdmin admin() {
+    return client().admin();
   }
 
   private Connection connection() {
@@ -72,9 +69,6 @@ final class Session implements AutoCloseable {
   public void close() {
     if (client != null) {
       client.close();
-    }
-    if (remote != null) {
-      remote.close();
     }
   }
 }

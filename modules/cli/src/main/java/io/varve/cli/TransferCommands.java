@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.client.NodeLimits;
 import io.varve.client.BulkLoadException;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
@@ -118,10 +119,11 @@ final class TransferCommands {
     }
     Path file = source == null || isAddress ? null : Path.of(source);
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
-    var misfits = new Misfits(session.remote().get("/v1/limits"));
+    NodeLimits limits = session.admin().limits();
+    var misfits = new Misfits(limits.keyBytes(), limits.valueBytes());
     var position =
         new ImportPosition(
-            file, session.remote().storeId() + ' ' + format + ' ' + misfits.limits());
+            file, session.admin().storeId() + ' ' + format + ' ' + misfits.limits());
     long before = position.resume(session.client());
     long entries;
     if (isAddress) {

@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -11,13 +12,13 @@ import io.varve.client.VarveValue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Tests for {@link EtcdGateway}. */
 @Timeout(60)
@@ -31,6 +32,7 @@ final class EtcdGatewayTest {
   private static final String LAST = "{\"kvs\":[{\"key\":\"Yw==\"}]}";
 
   private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final Misfits misfits = new Misfits(100, 100);
 
   private void answer(HttpExchange exchange) throws IOException {
     String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
@@ -41,14 +43,25 @@ final class EtcdGatewayTest {
     exchange.close();
   }
 
+  /** The system accepts the connection, and nothing reads from it. */
+  @Test
+  void read_fromAServerThatIsSilent_fails() throws IOException {
+    try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      URI address = URI.create("http://127.0.0.1:" + silent.getLocalPort());
+      try (var etcd = new EtcdGateway(address, misfits, Duration.ofMillis(100))) {
+        assertThatThrownBy(() -> etcd.read().toList())
+            .isInstanceOf(Failure.class)
+            .hasMessage("POST /v3/kv/range got no answer from " + address + " within PT0.1S.");
+      }
+    }
+  }
+
   @Test
   void pages_areReadAtOneRevision() throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
     server.start();
-    var misfits =
-        new Misfits(JsonMapper.shared().readTree("{\"keyBytes\":100,\"valueBytes\":100}"));
     URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     try (var etcd = new EtcdGateway(address, misfits)) {
       assertThat(etcd.read())

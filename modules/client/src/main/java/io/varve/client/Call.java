@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A request to the server. Immutable.
@@ -27,6 +28,9 @@ record Call(
   static final String EXPIRES = "Varve-Expires";
 
   private static final VarveValue NOTHING = VarveValue.wrap(new byte[0], VarveValue.OCTET_STREAM);
+
+  private static final Pattern FOR_ONE_NODE =
+      Pattern.compile("/v1/(status|limits|admin/(flush|prune|compact|checkpoints.*))");
 
   /** Whether a request may be sent again. */
   enum Kind {
@@ -93,6 +97,11 @@ record Call(
   /** Whether any node of a group can answer the request, not only the leader. */
   boolean isForAnyNode() {
     return target.contains("?revision=") || target.startsWith("/v1/watch");
+  }
+
+  /** Whether the request is about one node and its files, so that no other can answer it. */
+  boolean isForOneNode() {
+    return FOR_ONE_NODE.matcher(target).matches();
   }
 
   /** Method and path, for messages. */

@@ -63,6 +63,24 @@ final class HttpCalls {
    * @throws VarveException if there was no such answer
    */
   Answer send(Call call) {
+    return send(call, settings.requestTimeout());
+  }
+
+  /**
+   * Sends a request as {@link #send(Call)} does. It changes something, and has no idempotency key.
+   *
+   * @param timeout how long one attempt may take
+   * @throws UnknownOutcomeException if it may have been done
+   */
+  Answer sendUnkeyed(Call call, Duration timeout) {
+    try {
+      return send(call, timeout);
+    } catch (VarveException e) {
+      throw e.fate() == Fate.UNKNOWN ? new UnknownOutcomeException(call.name(), e) : e;
+    }
+  }
+
+  private Answer send(Call call, Duration timeout) {
     return repeat(
         call,
         node -> {
@@ -70,7 +88,7 @@ final class HttpCalls {
               await(
                   call.name(),
                   start(call, request(call, node), BodyHandlers.ofByteArray()),
-                  settings.requestTimeout());
+                  timeout);
           Answer answer = new Answer(call, response, response.body());
           if (!answer.isSuccess() && !call.expected().contains(answer.problem().code())) {
             throw VarveException.of(answer);

@@ -60,11 +60,16 @@ final class Json {
     return object.required(name).longValue();
   }
 
+  static @Nullable Long numberOrNull(JsonNode object, String name) {
+    JsonNode member = optional(object, name);
+    return member == null ? null : member.longValue();
+  }
+
   static String text(JsonNode object, String name) {
     return object.required(name).stringValue();
   }
 
-  private static @Nullable String textOrNull(JsonNode object, String name) {
+  static @Nullable String textOrNull(JsonNode object, String name) {
     JsonNode member = optional(object, name);
     return member == null ? null : member.stringValue();
   }
@@ -80,7 +85,7 @@ final class Json {
   }
 
   /** Converts the elements of an array; none if it is missing or null. */
-  private static <T> List<T> list(JsonNode array, Function<JsonNode, T> item) {
+  static <T> List<T> list(JsonNode array, Function<JsonNode, T> item) {
     return array.valueStream().map(item).toList();
   }
 
@@ -286,11 +291,10 @@ final class Json {
   }
 
   static ClientTransactionStatus status(JsonNode answer) {
-    JsonNode revision = optional(answer, REVISION);
     return new ClientTransactionStatus(
         text(answer, "id"),
         ClientTransactionState.valueOf(text(answer, "state")),
-        revision == null ? null : revision.longValue());
+        numberOrNull(answer, REVISION));
   }
 
   /** Reads the conflicts of a transaction; empty if the problem names none. */

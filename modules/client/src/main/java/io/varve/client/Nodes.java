@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** The nodes that a request can be sent to, as base URIs. Thread-safe. */
 final class Nodes {
   /*
-   * Every node accepts every request, and forwards to the leader what only the leader can do. So
-   * the choice of a node affects how fast an answer comes, never what it is. No request waits for a
+   * Every node accepts every request, and forwards to the leader what only the leader can do. So,
+   * except for requests about a single node, the choice of a node affects how fast an answer comes,
+   * never what it is. No request waits for a
    * better choice: the nodes are asked in the background who leads. That happens at first, after a
    * node has failed, and at intervals in a group, whose leader can change without a failure. A
    * store that is in no group is not asked again. For the same reason nothing is locked: threads
@@ -56,8 +57,14 @@ final class Nodes {
     this.usable = given;
   }
 
-  /** Returns the node to send a request to: the leader, or each in turn if any node can answer. */
+  /**
+   * Returns the node to send a request to: the leader, each in turn if any node can answer, and the
+   * first given one if the request is about a single node.
+   */
   String choose(Call call) {
+    if (call.isForOneNode()) {
+      return given.get(0);
+    }
     List<String> nodes = usable;
     return nodes.get(call.isForAnyNode() ? Math.floorMod(turn.getAndIncrement(), nodes.size()) : 0);
   }

@@ -1,6 +1,7 @@
 package io.varve.client;
 
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,29 @@ final class RequestJson {
     body = withText(body, "timeout", options.timeout());
     body = withText(body, "label", options.label());
     return bytes(options.revision() == null ? body : body.put("revision", options.revision()));
+  }
+
+  static byte[] of(PruneOptions options) {
+    ObjectNode body = withText(object(), "keepAge", options.keepAge());
+    if (options.keepVersions() != null) {
+      body.put("keepVersions", options.keepVersions());
+    }
+    return bytes(body.put("dryRun", options.dryRun()));
+  }
+
+  static byte[] of(ClusterInfo.Member member) {
+    return bytes(
+        object().put("id", member.id()).put("address", member.address()).put("http", member.http()));
+  }
+
+  static byte[] hold(Duration ttl, @Nullable Long revision, @Nullable String label) {
+    ObjectNode body = withText(withText(object(), "ttl", ttl), "label", label);
+    return bytes(revision == null ? body : body.put("revision", revision));
+  }
+
+  /** Creates an object with one member, or with none if {@code value} is null. */
+  static byte[] member(String name, @Nullable Object value) {
+    return bytes(withText(object(), name, value));
   }
 
   /** Creates the generator for {@link #line}. */

@@ -1,6 +1,8 @@
 package io.varve.client;
 
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -35,6 +37,14 @@ final class Targets {
     boolean isPlain =
         text != null && PLAIN.matcher(text).matches() && !DOTS.matcher(text).matches();
     return isPlain ? base + "/kv/" + text : base + "/kv-b64/" + base64(key);
+  }
+
+  /** The path of the resource with this id below {@code collection}. */
+  static String element(String collection, String id) {
+    if (id.isEmpty() || id.equals(".") || id.equals("..")) {
+      throw new IllegalArgumentException("\"" + id + "\" is not an id in " + collection + '.');
+    }
+    return collection + '/' + URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   static String base64(VarveKey key) {

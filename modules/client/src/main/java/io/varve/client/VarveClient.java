@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A client of a Varve server, or of a group of them. Immutable; any number of threads may share
@@ -185,6 +186,25 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
+   * Runs a transaction that is already in the JSON of {@code POST /v1/txn}, and returns the JSON of
+   * the response.
+   *
+   * @param idempotencyKey the key under which the server runs it once; with null, the request is
+   *     repeated only if the server has certainly not run it
+   * @throws UnknownOutcomeException if it may have been committed
+   */
+  public String runJson(String transaction, @Nullable String idempotencyKey) {
+    byte[] body = Utf8.encode(transaction);
+    Answer answer =
+        idempotencyKey == null
+            ? calls.sendUnkeyed(
+                Call.of("POST", BASE + "/txn", Call.Kind.UNKEYED).json(body),
+                calls.requestTimeout())
+            : calls.send(Call.write("POST", BASE + "/txn", idempotencyKey).json(body));
+    return answer.read(JsonNode::toString);
+  }
+
+  /**
    * Reads and deletes the first entries of a range: at most {@link Scan#pageSize}, or one if that
    * is null. Each entry goes to one caller only.
    */
@@ -288,6 +308,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   /** Keeps a copy of a range in memory, and follows the server until it is closed. */
   public Mirror mirror(Scan range) {
     return watch(range).mirror();
+  }
+
+  /** Returns the calls that operate the server. They share the connections of this client. */
+  public VarveAdmin admin() {
+    return new VarveAdmin(calls);
   }
 
   /**

@@ -1,0 +1,110 @@
+package io.varve.client;
+
+import static io.varve.client.Json.list;
+import static io.varve.client.Json.number;
+import static io.varve.client.Json.numberOrNull;
+import static io.varve.client.Json.text;
+import static io.varve.client.Json.textOrNull;
+
+import java.time.Instant;
+import tools.jackson.databind.JsonNode;
+
+/** Reads the responses to the calls of {@link VarveAdmin}, by the rules of {@link Json}. */
+final class AdminJson {
+  private AdminJson() {}
+
+  static NodeStatus status(JsonNode json) {
+    return new NodeStatus(
+        text(json, "version"),
+        text(json, "storeId"),
+        text(json, "state"),
+        number(json, "revision"),
+        number(json, "durableRevision"),
+        number(json, "flushedRevision"),
+        number(json, "prunedToRevision"),
+        number(json, "keys"),
+        number(json, "diskFreeBytes"),
+        json.toString());
+  }
+
+  static NodeLimits limits(JsonNode json) {
+    return new NodeLimits(
+        number(json, "keyBytes"),
+        number(json, "valueBytes"),
+        number(json, "transactionOperations"),
+        number(json, "transactionBytes"),
+        json.toString());
+  }
+
+  static HotKey hotKey(JsonNode json) {
+    return new HotKey(Json.key(json), number(json, "conflicts"), json.toString());
+  }
+
+  static FlushReport flush(JsonNode json) {
+    return new FlushReport(
+        number(json, "versions"),
+        number(json, "bytes"),
+        number(json, "lastRevision"),
+        json.toString());
+  }
+
+  static PruneReport prune(JsonNode json) {
+    return new PruneReport(
+        json.required("dryRun").booleanValue(),
+        number(json, "versions"),
+        number(json, "bytes"),
+        number(json, "prunedToRevision"),
+        json.required("complete").booleanValue(),
+        json.toString());
+  }
+
+  static CheckpointInfo checkpoint(JsonNode json) {
+    String createdAt = textOrNull(json, "createdAt");
+    return new CheckpointInfo(
+        text(json, "id"),
+        numberOrNull(json, "revision"),
+        numberOrNull(json, "bytes"),
+        createdAt == null ? null : Instant.parse(createdAt),
+        json.toString());
+  }
+
+  static VerificationReport verification(JsonNode json) {
+    return new VerificationReport(
+        json.required("ok").booleanValue(),
+        list(json.required("problems"), JsonNode::asString),
+        json.toString());
+  }
+
+  static RestoreReport restore(JsonNode json) {
+    return new RestoreReport(text(json, "storeId"), number(json, "revision"), json.toString());
+  }
+
+  static HoldInfo hold(JsonNode json) {
+    return new HoldInfo(
+        text(json, "id"),
+        number(json, "revision"),
+        textOrNull(json, "label"),
+        Instant.parse(text(json, "expiresAt")),
+        json.toString());
+  }
+
+  static MirrorInfo mirror(JsonNode json) {
+    return new MirrorInfo(
+        text(json, "name"),
+        text(json, "state"),
+        textOrNull(json, "reason"),
+        numberOrNull(json, "revision"),
+        json.toString());
+  }
+
+  static ClusterInfo cluster(JsonNode json) {
+    return new ClusterInfo(
+        textOrNull(json, "leader"),
+        list(json.required("members"), AdminJson::member),
+        json.toString());
+  }
+
+  private static ClusterInfo.Member member(JsonNode json) {
+    return new ClusterInfo.Member(text(json, "id"), text(json, "address"), text(json, "http"));
+  }
+}

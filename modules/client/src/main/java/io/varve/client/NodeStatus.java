@@ -1,0 +1,18 @@
+package io.varve.client;
+
+/**
+ * The state of one node and its store.
+ *
+ * @param version the version of Varve
+ * @param storeId the id of the store, which changes with a restore
+ * @param state {@code OPEN}, {@code FOLLOWING}, {@code READ_ONLY}, {@code REOPENING}, {@code
+ *     RESTORING} or {@code CLOSED}
+ * @param revision the newest revision that can be read
+ * @param durableRevision the newest revision that survives a power failure
+ * @param flushedRevision the newest revision in the SST files
+ * @param prunedToRevision the oldest revision at which every read is exact
+ * @param keys the estimated number of keys
+ * @param diskFreeBytes the free space on the file system of the store
+ * @param json the server's whole response, with the members that have no component here
+ */
+public record NodeStatus(String version, String storeId, String state, long revision, long durableRevision, long flushedRevision, long prunedToRevision, long keys, long diskFreeBytes, String json) {}

@@ -1,0 +1,209 @@
+package io.varve.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The calls that operate a server; see {@link VarveClient#admin}. Thread-safe. Most of them need
+ * the role {@code operator}, and those that can lose data need {@code admin}.
+ *
+ * <p><b>Nodes.</b> Status, limits, flush, prune, compaction and checkpoints concern one node and
+ * its files. They always go to the first URI that the client was built with. Holds, mirrors and
+ * members concern the cluster, and go to another node if one fails.
+ *
+ * <p><b>Failures.</b> Every method throws a {@link VarveException} if it fails. Reads are retried
+ * according to the {@link RetryPolicy}. Other calls have no idempotency key, so they are repeated
+ * only if the server has certainly not run them; if it may have, they throw an {@link
+ * UnknownOutcomeException}. An id or a name that is empty is an {@link IllegalArgumentException}.
+ *
+ * <p><b>Timeouts.</b> Work that grows with the store has no request timeout: flush, prune,
+ * creating, verifying and restoring a checkpoint, and adding a member. Interrupt the thread to stop
+ * waiting; the server continues.
+ */
+public final class VarveAdmin {
+  private static final String CHECKPOINTS = "/v1/admin/checkpoints";
+  private static final String HOLDS = "/v1/admin/holds";
+  private static final String MIRRORS = "/v1/admin/sync";
+  private static final String MEMBERS = "/v1/admin/cluster/members";
+  private static final Call LIMITS = Call.read("/v1/limits");
+  private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
+
+  private final HttpCalls calls;
+
+  VarveAdmin(HttpCalls calls) {
+    this.calls = calls;
+  }
+
+  /** Returns the state of the node. */
+  public NodeStatus status() {
+    return calls.send(Call.read("/v1/status")).read(AdminJson::status);
+  }
+
+  /** Returns the limits of the node. Needs no particular role. */
+  public NodeLimits limits() {
+    return calls.send(LIMITS).read(AdminJson::limits);
+  }
+
+  /** Returns the id of the open store, which changes with a restore. Needs no particular role. */
+  public String storeId() {
+    return calls.send(LIMITS).storeId();
+  }
+
+  /**
+   * Returns the keys with the most conflicts in the last minutes, the most frequent first. Needs a
+   * role that reads keys, and lists only keys that the caller may read.
+   */
+  public List<HotKey> hotKeys(int limit) {
+    return list("/v1/conflicts/top?limit=" + limit, "keys", AdminJson::hotKey);
+  }
+
+  /** Writes the commits that are in memory to SST files, and waits for that. */
+  public FlushReport flush() {
+    return runJob(post("/v1/admin/flush")).read(AdminJson::flush);
+  }
+
+  /** Removes the versions that are neither retained nor held, and waits for that. */
+  public PruneReport prune(PruneOptions options) {
+    return runJob(post("/v1/admin/prune").json(RequestJson.of(options))).read(AdminJson::prune);
+  }
+
+  /** Starts to rewrite all SST files, which frees the space of pruned versions. Does not wait. */
+  public void startCompaction() {
+    change(post("/v1/admin/compact"));
+  }
+
+  /** Returns the checkpoints of the node, the newest first. */
+  public List<CheckpointInfo> checkpoints() {
+    return list(CHECKPOINTS, "checkpoints", AdminJson::checkpoint);
+  }
+
+  /** Copies the newest state of the store into a checkpoint. Reads and writes continue. */
+  public CheckpointInfo createCheckpoint() {
+    return runJob(post(CHECKPOINTS)).read(AdminJson::checkpoint);
+  }
+
+  /** Reads all of a checkpoint and compares its checksums. Damage is a result, not an exception. */
+  public VerificationReport verifyCheckpoint(String id) {
+    return runJob(post(Targets.element(CHECKPOINTS, id) + "/verify")).read(AdminJson::verification);
+  }
+
+  /**
+   * Replaces the store with a checkpoint. All writes since the checkpoint are lost.
+   *
+   * @param replacedStoreId the {@linkplain #storeId id of the store} that is to be replaced; the
+   *     call fails with status 412 if another store is open
+   */
+  public RestoreReport restoreCheckpoint(String id, String replacedStoreId) {
+    Call call = post(Targets.element(CHECKPOINTS, id) + "/restore");
+    return runJob(call.json(RequestJson.member("storeId", replacedStoreId)))
+        .read(AdminJson::restore);
+  }
+
+  /** Deletes a checkpoint. Fails with status 404 if it does not exist. */
+  public void deleteCheckpoint(String id) {
+    change(delete(CHECKPOINTS, id));
+  }
+
+  /** Returns the holds, in the order of their revisions. */
+  public List<HoldInfo> holds() {
+    return list(HOLDS, "holds", AdminJson::hold);
+  }
+
+  /** Keeps the newest revision readable for {@code ttl}, across prunes and restarts. */
+  public HoldInfo createHold(Duration ttl) {
+    return createHold(ttl, null, null);
+  }
+
+  /**
+   * Keeps a revision readable for {@code ttl}, across prunes and restarts.
+   *
+   * @param revision the revision; null for the newest
+   * @param label tells other operators what the hold is for; may be null
+   */
+  public HoldInfo createHold(Duration ttl, @Nullable Long revision, @Nullable String label) {
+    return change(post(HOLDS).json(RequestJson.hold(ttl, revision, label))).read(AdminJson::hold);
+  }
+
+  /** Lets a hold expire after {@code ttl} from now. Retried like a read. */
+  public HoldInfo renewHold(String id, Duration ttl) {
+    Call call = Call.of("PUT", Targets.element(HOLDS, id), Call.Kind.SAFE);
+    return change(call.json(RequestJson.member("ttl", ttl))).read(AdminJson::hold);
+  }
+
+  /** Ends a hold. Fails with status 404 if it does not exist. */
+  public void releaseHold(String id) {
+    change(delete(HOLDS, id));
+  }
+
+  /** Returns the ranges that the server mirrors from other stores, in the order of their names. */
+  public List<MirrorInfo> mirrors() {
+    return list(MIRRORS, "followers", AdminJson::mirror);
+  }
+
+  /** Pauses a mirror until it is resumed or the server restarts. */
+  public void pauseMirror(String name) {
+    change(post(Targets.element(MIRRORS, name) + "/pause"));
+  }
+
+  /** Resumes a mirror that is paused or blocked. */
+  public void resumeMirror(String name) {
+    change(post(Targets.element(MIRRORS, name) + "/resume"));
+  }
+
+  /** Lets a mirror compare its range with the source, and write what differs. */
+  public void resyncMirror(String name) {
+    change(post(Targets.element(MIRRORS, name) + "/resync"));
+  }
+
+  /** Ends a mirror. Its keys stay, and can be written again. */
+  public void detachMirror(String name) {
+    change(post(Targets.element(MIRRORS, name) + "/detach"));
+  }
+
+  /** Returns the members of the cluster and its leader. Needs no particular role. */
+  public ClusterInfo cluster() {
+    return calls.send(Call.read("/v1/cluster")).read(AdminJson::cluster);
+  }
+
+  /** Adds a running node to the cluster, and waits until it has a copy of the store. */
+  public void addMember(ClusterInfo.Member member) {
+    runJob(post(MEMBERS).json(RequestJson.of(member)));
+  }
+
+  /** Removes a node from the cluster. It keeps its files. */
+  public void removeMember(String id) {
+    change(delete(MEMBERS, id));
+  }
+
+  /**
+   * Makes another node the leader.
+   *
+   * @param id the id of that node; null lets the cluster choose
+   */
+  public void transferLeadership(@Nullable String id) {
+    change(post("/v1/admin/cluster/transfer").json(RequestJson.member("to", id)));
+  }
+
+  private <T> List<T> list(String target, String member, Function<JsonNode, T> element) {
+    return calls.send(Call.read(target)).read(json -> Json.list(json.required(member), element));
+  }
+
+  private Answer change(Call call) {
+    return calls.sendUnkeyed(call, calls.requestTimeout());
+  }
+
+  private Answer runJob(Call call) {
+    return calls.sendUnkeyed(call, NO_TIMEOUT);
+  }
+
+  private static Call post(String target) {
+    return Call.of("POST", target, Call.Kind.UNKEYED);
+  }
+
+  private static Call delete(String collection, String id) {
+    return Call.of("DELETE", Targets.element(collection, id), Call.Kind.UNKEYED);
+  }
+}
