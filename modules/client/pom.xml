@@ -30,6 +30,11 @@
       <!-- The tests of the starter use the scripted server. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries><Automatic-Module-Name>io.varve.client</Automatic-Module-Name></manifestEntries>
+          </archive>
+        </configuration>
         <executions>
           <execution>
             <id>test-jar</id>
@@ -52,6 +57,7 @@
             <goals><goal>jar</goal></goals>
             <configuration>
               <doclint>all,-missing</doclint>
+              <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
             </configuration>
           </execution>

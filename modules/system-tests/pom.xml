@@ -80,6 +80,17 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Only orders the build: Java17ProjectIT uses the jar of the starter. -->
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <!-- It draws the pictures of the dashboard. -->
     <dependency>
       <groupId>io.varve</groupId>
@@ -155,6 +166,14 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <varve.maven.repository>${settings.localRepository}</varve.maven.repository>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

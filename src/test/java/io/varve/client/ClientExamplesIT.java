@@ -52,10 +52,9 @@ final class ClientExamplesIT {
 
     Conditional<PutResult> renamed = varve.replace(user.orElseThrow(), "Ada Lovelace");
     String told =
-        switch (renamed) {
-          case Conditional.Applied<PutResult>(var put) -> "at revision " + put.revision();
-          case Conditional.Refused<PutResult> _ -> "another client was faster";
-        };
+        renamed instanceof Conditional.Applied<PutResult> applied
+            ? "at revision " + applied.result().revision()
+            : "another client was faster";
     assertThat(name).isEqualTo("Ada");
     assertThat(told).startsWith("at revision ");
   }
@@ -142,20 +141,36 @@ final class ClientExamplesIT {
   }
 
   @Test
+  void admin() {
+    varve.put("client-admins/1", "Ada");
+    VarveAdmin admin = varve.admin();
+    HoldInfo hold = admin.createHold(Duration.ofHours(6));
+    long users = varve.at(hold.revision()).count(Scan.prefix("client-admins/"));
+    admin.releaseHold(hold.id());
+
+    CheckpointInfo checkpoint = admin.createCheckpoint();
+    boolean intact = admin.verifyCheckpoint(checkpoint.id()).ok();
+    admin.deleteCheckpoint(checkpoint.id());
+    assertThat(users).isEqualTo(1);
+    assertThat(intact).isTrue();
+  }
+
+  @Test
   void guide_showsTheseExamples() throws IOException {
-    Path tests = Path.of("src/test/java/io/varve/client");
+    Path tests = Path.of("modules/client/src/test/java/io/varve/client");
+    Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");
     String source =
-        Files.readString(tests.resolve("ClientExamplesIT.java"))
+        Files.readString(Path.of("src/test/java/io/varve/client/ClientExamplesIT.java"))
             + Files.readString(tests.resolve("TokenTest.java"))
             + Files.readString(tests.resolve("TlsTest.java"))
             + Files.readString(tests.resolve("NodesTest.java"))
-            + Files.readString(tests.resolveSibling("container").resolve("TestClientIT.java"));
+            + Files.readString(containerTests.resolve("TestClientIT.java"));
     List<String> shown = new ArrayList<>();
     Matcher blocks = JAVA.matcher(Files.readString(Path.of("docs", "java-client.md")));
     while (blocks.find()) {
       shown.add(blocks.group(1));
     }
-    assertThat(shown).hasSize(13);
+    assertThat(shown).hasSize(14);
     assertThat(shown).allSatisfy(block -> assertThat(words(source)).contains(words(block)));
   }
 

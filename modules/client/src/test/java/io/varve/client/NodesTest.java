@@ -99,6 +99,37 @@ final class NodesTest {
   }
 
   @Test
+  void adminCallsAboutOneNode_stayWithTheFirstUri() {
+    findGroup();
+    n1.json(202, "{}").json(204, "");
+    n2.json(204, "");
+    client.admin().startCompaction();
+    client.admin().deleteCheckpoint("c");
+    client.admin().releaseHold("h");
+    assertThat(n1.asked()).endsWith("POST /v1/admin/compact", "DELETE /v1/admin/checkpoints/c");
+    assertThat(n2.asked()).containsExactly("DELETE /v1/admin/holds/h");
+  }
+
+  @Test
+  void adminCallsAboutOneNode_failWithIt() {
+    findGroup();
+    n1.close();
+    assertThatThrownBy(() -> client.admin().status()).hasMessageStartingWith(Problem.NO_ANSWER);
+    assertThat(n2.asked()).isEmpty();
+    assertThat(n3.asked()).isEmpty();
+  }
+
+  @Test
+  void adminCallsAboutTheCluster_goToAnotherNode() {
+    findGroup();
+    n2.problem(503, "SHUTTING_DOWN", "");
+    n1.json(204, "");
+    client.admin().releaseHold("h");
+    assertThat(n2.asked()).containsExactly("DELETE /v1/admin/holds/h");
+    assertThat(n1.asked()).endsWith("DELETE /v1/admin/holds/h");
+  }
+
+  @Test
   void groupThatIsBeingFormed_isAskedForAgain() {
     n1.group("{'group':'varve','node':'n1','term':0,'members':[]}");
     acceptWrites(n1, 2);

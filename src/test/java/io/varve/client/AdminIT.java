@@ -1,0 +1,149 @@
+package io.varve.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.ServerProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The admin calls against a server of their own, since they prune and replace its store. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class AdminIT {
+  private final ServerProcess server;
+  private final VarveClient client;
+  private final VarveAdmin admin;
+
+  AdminIT(@TempDir Path directory) throws IOException {
+    server =
+        ServerProcess.start(
+            directory,
+            "server",
+            List.of("-Xmx256m"),
+            "--varve.flush.interval=1d",
+            "--varve.prune.interval=1d",
+            "--varve.sync.settings.url=http://127.0.0.1:1",
+            "--varve.sync.settings.prefix=settings/");
+    client = VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()));
+    admin = client.admin();
+  }
+
+  @AfterAll
+  void stop() {
+    client.close();
+    server.close();
+  }
+
+  @Test
+  void statusAndLimits_describeTheNode() {
+    PutResult put = client.put("status", "v");
+    NodeStatus status = admin.status();
+    assertThat(status.state()).isEqualTo("OPEN");
+    assertThat(status.storeId()).isEqualTo(put.storeId()).isEqualTo(admin.storeId());
+    assertThat(status.revision()).isGreaterThanOrEqualTo(put.revision());
+    assertThat(status.json()).contains("\"uptimeSeconds\":");
+    assertThat(admin.limits().keyBytes()).isEqualTo(4096);
+    assertThat(admin.limits().valueBytes()).isEqualTo(8 << 20);
+    assertThat(admin.cluster().members()).isEmpty();
+  }
+
+  @Test
+  void flushAndPrune_removeOldVersions() {
+    long old = client.put("pruned", "1").revision();
+    admin.flush();
+    long newest = client.put("pruned", "2").revision();
+    assertThat(admin.flush().lastRevision()).isGreaterThanOrEqualTo(newest);
+
+    PruneOptions onlyNewest = PruneOptions.DEFAULT.keeping(1, Duration.ZERO);
+    PruneReport counted = admin.prune(onlyNewest.asDryRun());
+    assertThat(counted.dryRun()).isTrue();
+    assertThat(counted.versions()).isPositive();
+    assertThat(admin.prune(PruneOptions.DEFAULT).versions()).isZero();
+    assertThat(admin.prune(onlyNewest).prunedToRevision()).isGreaterThan(old);
+    assertThat(client.history("pruned").versions()).hasSize(1);
+  }
+
+  /** Runs last, since the job continues after the call. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void startCompaction_isAccepted() {
+    assertThatCode(admin::startCompaction).doesNotThrowAnyException();
+  }
+
+  @Test
+  void checkpoint_isCreatedVerifiedRestoredAndDeleted() {
+    client.put("restored", "before");
+    CheckpointInfo checkpoint = admin.createCheckpoint();
+    assertThat(admin.checkpoints()).containsExactly(checkpoint);
+    assertThat(admin.verifyCheckpoint(checkpoint.id()).ok()).isTrue();
+    client.put("restored", "after");
+
+    String replaced = admin.storeId();
+    RestoreReport restored = admin.restoreCheckpoint(checkpoint.id(), replaced);
+    assertThat(restored.revision()).isEqualTo(checkpoint.revision());
+    assertThat(restored.storeId()).isEqualTo(admin.storeId());
+    assertThat(client.get("restored").map(VarveEntry::text)).contains("before");
+    assertThatThrownBy(() -> admin.restoreCheckpoint(checkpoint.id(), replaced))
+        .hasMessageStartingWith("412 ");
+
+    admin.deleteCheckpoint(checkpoint.id());
+    assertThat(admin.checkpoints()).isEmpty();
+  }
+
+  @Test
+  void hold_isCreatedRenewedAndReleased() {
+    long revision = client.put("held", "1").revision();
+    client.put("held", "2");
+    HoldInfo hold = admin.createHold(Duration.ofMinutes(10), revision, "export");
+    assertThat(hold.revision()).isEqualTo(revision);
+    assertThat(hold.label()).isEqualTo("export");
+    HoldInfo renewed = admin.renewHold(hold.id(), Duration.ofHours(2));
+    assertThat(renewed.expiresAt()).isAfter(hold.expiresAt());
+    assertThat(admin.holds()).containsExactly(renewed);
+    admin.releaseHold(hold.id());
+    assertThatThrownBy(() -> admin.releaseHold(hold.id()))
+        .hasMessageStartingWith("404 HOLD_NOT_FOUND");
+  }
+
+  @Test
+  void mirror_isPausedResumedAndDetached() {
+    admin.pauseMirror("settings");
+    awaitMirror("PAUSED");
+    admin.resumeMirror("settings");
+    awaitMirror("CONNECTING");
+    admin.resyncMirror("settings");
+    admin.detachMirror("settings");
+    assertThat(client.put("settings/a", "writable again").created()).isTrue();
+  }
+
+  private void awaitMirror(String state) {
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(
+            () -> assertThat(admin.mirrors()).extracting(MirrorInfo::state).containsExactly(state));
+  }
+
+  @Test
+  void hotKeys_nameTheKeyOfAConflict() {
+    try (ClientTransaction transaction = client.begin()) {
+      assertThat(transaction.get("hot")).isEmpty();
+      transaction.put("hot", "second");
+      client.put("hot", "first");
+      assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
+    }
+    assertThat(admin.hotKeys(5)).extracting(HotKey::key).containsExactly(VarveKey.of("hot"));
+  }
+}
