@@ -79,8 +79,7 @@ final class NewToken {
         return null;
       }
     }
-    return new NewToken(
-        name == null ? "client" : name, roles == null ? List.of("reader") : roles);
+    return new NewToken(name == null ? "client" : name, roles == null ? List.of("reader") : roles);
   }
 
   private static @Nullable List<String> roles(String names) {

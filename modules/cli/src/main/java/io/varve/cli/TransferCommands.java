@@ -1,7 +1,7 @@
 package io.varve.cli;
 
-import io.varve.client.NodeLimits;
 import io.varve.client.BulkLoadException;
+import io.varve.client.NodeLimits;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
@@ -122,8 +122,7 @@ final class TransferCommands {
     NodeLimits limits = session.admin().limits();
     var misfits = new Misfits(limits.keyBytes(), limits.valueBytes());
     var position =
-        new ImportPosition(
-            file, session.admin().storeId() + ' ' + format + ' ' + misfits.limits());
+        new ImportPosition(file, session.admin().storeId() + ' ' + format + ' ' + misfits.limits());
     long before = position.resume(session.client());
     long entries;
     if (isAddress) {

@@ -13,4 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param createdAt when its creation began
  * @param json the server's whole response, with the members that have no component here
  */
-public record CheckpointInfo(String id, @Nullable Long revision, @Nullable Long bytes, @Nullable Instant createdAt, String json) {}
+public record CheckpointInfo(
+    String id,
+    @Nullable Long revision,
+    @Nullable Long bytes,
+    @Nullable Instant createdAt,
+    String json) {}

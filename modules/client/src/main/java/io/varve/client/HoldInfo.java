@@ -12,4 +12,5 @@ import org.jspecify.annotations.Nullable;
  * @param expiresAt when it expires
  * @param json the server's whole response, with the members that have no component here
  */
-public record HoldInfo(String id, long revision, @Nullable String label, Instant expiresAt, String json) {}
+public record HoldInfo(
+    String id, long revision, @Nullable String label, Instant expiresAt, String json) {}

@@ -13,4 +13,5 @@ import org.jspecify.annotations.Nullable;
  * @param revision the newest revision of the source that is applied; null before the first copy
  * @param json the server's whole response, with the members that have no component here
  */
-public record MirrorInfo(String name, String state, @Nullable String reason, @Nullable Long revision, String json) {}
+public record MirrorInfo(
+    String name, String state, @Nullable String reason, @Nullable Long revision, String json) {}

@@ -9,4 +9,9 @@ package io.varve.client;
  * @param transactionBytes the maximum size of the keys and values that a transaction writes
  * @param json the server's whole response, with the members that have no component here
  */
-public record NodeLimits(long keyBytes, long valueBytes, long transactionOperations, long transactionBytes, String json) {}
+public record NodeLimits(
+    long keyBytes,
+    long valueBytes,
+    long transactionOperations,
+    long transactionBytes,
+    String json) {}

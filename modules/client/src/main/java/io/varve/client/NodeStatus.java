@@ -15,4 +15,14 @@ package io.varve.client;
  * @param diskFreeBytes the free space on the file system of the store
  * @param json the server's whole response, with the members that have no component here
  */
-public record NodeStatus(String version, String storeId, String state, long revision, long durableRevision, long flushedRevision, long prunedToRevision, long keys, long diskFreeBytes, String json) {}
+public record NodeStatus(
+    String version,
+    String storeId,
+    String state,
+    long revision,
+    long durableRevision,
+    long flushedRevision,
+    long prunedToRevision,
+    long keys,
+    long diskFreeBytes,
+    String json) {}

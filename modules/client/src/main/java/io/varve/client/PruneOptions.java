@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param keepAge how long to keep a superseded version; null for the setting
  * @param dryRun whether to count the versions without removing them
  */
-public record PruneOptions(@Nullable Integer keepVersions, @Nullable Duration keepAge, boolean dryRun) {
+public record PruneOptions(
+    @Nullable Integer keepVersions, @Nullable Duration keepAge, boolean dryRun) {
   /** Prunes as the settings of the server say. */
   public static final PruneOptions DEFAULT = new PruneOptions(null, null, false);
 

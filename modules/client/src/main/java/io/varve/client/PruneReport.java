@@ -10,4 +10,10 @@ package io.varve.client;
  * @param complete whether the prune has processed everything that it can
  * @param json the server's whole response, with the members that have no component here
  */
-public record PruneReport(boolean dryRun, long versions, long bytes, long prunedToRevision, boolean complete, String json) {}
+public record PruneReport(
+    boolean dryRun,
+    long versions,
+    long bytes,
+    long prunedToRevision,
+    boolean complete,
+    String json) {}

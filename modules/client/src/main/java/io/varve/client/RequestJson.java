@@ -54,7 +54,10 @@ final class RequestJson {
 
   static byte[] of(ClusterInfo.Member member) {
     return bytes(
-        object().put("id", member.id()).put("address", member.address()).put("http", member.http()));
+        object()
+            .put("id", member.id())
+            .put("address", member.address())
+            .put("http", member.http()));
   }
 
   static byte[] hold(Duration ttl, @Nullable Long revision, @Nullable String label) {

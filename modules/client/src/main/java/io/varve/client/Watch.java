@@ -125,8 +125,8 @@ public final class Watch {
   }
 
   /**
-   * Creates a publisher of the commits. Each subscriber has its own connection and daemon thread
-   * (a virtual one from Java 21 on), and gets the commits after its {@code onSubscribe}. The
+   * Creates a publisher of the commits. Each subscriber has its own connection and daemon thread (a
+   * virtual one from Java 21 on), and gets the commits after its {@code onSubscribe}. The
    * connection is read only as far as the subscriber requests. A slow subscriber falls behind, and
    * nothing is kept for it in memory.
    */

@@ -94,7 +94,8 @@ final class Java17ProjectIT {
 
   @Test
   void client_bringsOnlyJacksonAndAnnotations() throws IOException {
-    List<Path> jars = Stream.of(libraries("plain").split(File.pathSeparator)).map(Path::of).toList();
+    List<Path> jars =
+        Stream.of(libraries("plain").split(File.pathSeparator)).map(Path::of).toList();
     assertThat(jars)
         .map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", ""))
         .containsExactlyInAnyOrder(
@@ -156,13 +157,15 @@ final class Java17ProjectIT {
   }
 
   private static Path jar(String module, String suffix) {
-    return Path.of("modules", module, "target", "varve-" + module + '-' + VERSION + suffix + ".jar");
+    return Path.of(
+        "modules", module, "target", "varve-" + module + '-' + VERSION + suffix + ".jar");
   }
 
   private static void install(Path file, String artifact, String extension) throws IOException {
     Path directory = REPOSITORY.resolve(Path.of("io", "varve", artifact, VERSION));
     Files.createDirectories(directory);
-    Files.copy(file, directory.resolve(artifact + '-' + VERSION + '.' + extension), REPLACE_EXISTING);
+    Files.copy(
+        file, directory.resolve(artifact + '-' + VERSION + '.' + extension), REPLACE_EXISTING);
   }
 
   private void copyProject() throws IOException {
