@@ -18,8 +18,8 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
           "Set varve.data-dir (VARVE_DATA_DIR) to an empty directory or to a Varve store. Nothing"
               + " was changed.",
           ErrorCode.UNKNOWN_FORMAT,
-          "Start the version of Varve that wrote the store, or set varve.data-dir"
-              + " (VARVE_DATA_DIR) to another one. Nothing was changed.",
+          "Start that version of Varve, or name another store with varve.data-dir (VARVE_DATA_DIR)"
+              + " or another checkpoint with varve.restore (VARVE_RESTORE). Nothing was changed.",
           ErrorCode.STORE_LOCKED,
           "Stop the other process or application context, or set varve.data-dir (VARVE_DATA_DIR) to"
               + " another directory.",

@@ -3,8 +3,11 @@ package io.varve.config;
 import io.varve.cluster.Departure;
 import io.varve.log.LogReplication;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StoreFormat;
 import io.varve.session.checkpoint.CheckpointService;
+import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.storage.rocksdb.RocksDbLock;
+import io.varve.storage.rocksdb.RocksDbMetadata;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
- * Prepares the store before it opens: finishes what a crash interrupted, restores a checkpoint, and
+ * Prepares the store before it opens: checks its format, finishes what a crash interrupted, restores a checkpoint, and
  * leaves the group that the store was in if it is started alone.
  *
  * @param group the replication of a store in a group, or null
@@ -25,7 +28,7 @@ record StorePreparation(
     Path groupDirectory) {
   /**
    * Prepares the store, which {@code opening} opens if it has to leave its group. Throws {@code
-   * STORE_LOCKED} if the store is open elsewhere, and {@code STORE_UNAVAILABLE} if it may not leave
+   * STORE_LOCKED} if the store is open elsewhere, {@code UNKNOWN_FORMAT}, and {@code STORE_UNAVAILABLE} if it may not leave
    * its group.
    */
   void run(Function<LogReplication, MvccStore> opening) {
@@ -43,6 +46,9 @@ record StorePreparation(
             ? new Departure(groupDirectory, store.recovery().leaveGroup())
             : null;
     try (RocksDbLock _ = RocksDbLock.take(store.engineDirectory())) {
+      if (checkpointToRestore == null || !checkpoints.willRestoreAtStart(checkpointToRestore)) {
+        requireKnownFormat();
+      }
       checkpoints.clearUnfinished();
       if (group != null) {
         group.prepare();
@@ -53,6 +59,18 @@ record StorePreparation(
     }
     if (departure != null) {
       departure.run(opening);
+    }
+  }
+
+  /**
+   * Refuses a store of another format while its directory is still untouched. Opening it would
+   * refuse it too, but only after RocksDB has rewritten files.
+   */
+  private void requireKnownFormat() {
+    Path database = DataDirectoryRestore.nextDatabase(store.dataDir());
+    byte[] row = RocksDbMetadata.find(database, StoreFormat.key());
+    if (row != null) {
+      StoreFormat.require(row);
     }
   }
 }

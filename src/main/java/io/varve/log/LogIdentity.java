@@ -4,7 +4,7 @@ import io.varve.model.StoreId;
 import java.util.HexFormat;
 
 /**
- * Identifies a log of a store. A store that is restored or upgraded gets a new log.
+ * Identifies a log of a store. A store that is restored gets a new log.
  *
  * @param storeId the store
  * @param logId the number of the log in its store: 1 for the first, one more for each that replaces

@@ -3,7 +3,6 @@ package io.varve.log;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.OutcomeRecord;
-import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -17,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Varints}.
  *
  * <pre>
- * key:   | revision, 8 bytes |   where a record is a row of the {@code log} column family
- * value: | kind, 1 byte | time in ms since 1970, 8 bytes | revision - previous revision, varint | rest |
+ * every record:
+ *        | kind, 1 byte | time in ms since 1970, 8 bytes | revision - previous revision, varint | rest |
  * kind 01, a commit:
  *        | transaction id | label | outcomes of OutcomeCodec: each length (varint), bytes; empty if none |
  *        | number of operations, varint |
@@ -26,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * kind 05, a commit that deletes ranges: as 01, and before the number of operations:
  *        | number of ranges, varint; 1 or more |
  *        | each range: start length (varint), start, end length (varint), end; length 0 for no bound |
- * kinds 02 to 04 and 06, which only segment files have: see {@link StateRecordCodec}
+ * kinds 02 to 04 and 06: see {@link StateRecordCodec}
  * </pre>
  *
  * <p>The distance to the previous record makes a missing one visible at replay.
  */
-public final class LogRecordCodec {
+final class LogRecordCodec {
   private static final int KIND_COMMIT = 1;
   private static final int KIND_RANGE_COMMIT = 5;
   private static final int LAST_KIND = 6;
@@ -39,25 +38,6 @@ public final class LogRecordCodec {
   private static final byte[] EMPTY = {};
 
   private LogRecordCodec() {}
-
-  public static byte[] key(long revision) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(revision).array();
-  }
-
-  /** The revision of a record. Throws {@code STORAGE_CORRUPTED} if {@code key} names none. */
-  public static long revision(byte[] key) {
-    long revision = key.length == Long.BYTES ? ByteBuffer.wrap(key).getLong() : -1;
-    if (revision < 1 || revision > Revision.MAX_VALUE) {
-      throw StoreErrors.corrupted("a row of the log has no revision.", null);
-    }
-    return revision;
-  }
-
-  public static byte[] encode(LogRecord logged) {
-    ByteBuffer record = ByteBuffer.allocate(size(logged));
-    write(record, logged);
-    return record.array();
-  }
 
   /** Bytes that {@link #write} takes. */
   static int size(LogRecord logged) {
@@ -121,15 +101,6 @@ public final class LogRecordCodec {
       Varints.put(target, VersionValueCodec.size(write.value()));
       VersionValueCodec.write(target, write.value());
     }
-  }
-
-  /** The commit of a row. Throws {@code STORAGE_CORRUPTED} if it is none. */
-  public static Commit decode(byte[] key, byte[] value) {
-    long revision = revision(key);
-    if (read(revision, ByteBuffer.wrap(value)) instanceof Commit commit) {
-      return commit;
-    }
-    throw damaged(revision, "is no commit", null);
   }
 
   /** The record in all of {@code record}. Throws {@code STORAGE_CORRUPTED} if there is none. */

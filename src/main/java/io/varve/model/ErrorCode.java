@@ -48,7 +48,7 @@ public enum ErrorCode {
   DISK_FULL("Disk is full", true),
   /** The store cannot be opened: the directory belongs to something else. */
   NOT_A_VARVE_STORE("Not a Varve store", false),
-  /** The store cannot be opened: it was written by another version of Varve. */
+  /** The store or a checkpoint cannot be read: another version of Varve wrote it. */
   UNKNOWN_FORMAT("Unknown format version", false),
   /** The store cannot be opened: it is open elsewhere. */
   STORE_LOCKED("Store is in use", true),

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens the log of a store and plans how the store is recovered. Used once, by one thread. */
 final class LogOpening {
   /*
-   * The row `log` in `meta` names the log of the store. A store that is new, restored or upgraded
+   * The row `log` in `meta` names the log of the store. A store that is new or restored
    * names a log that is still to be made: then no commit was ever written to it, whatever its
    * directory holds, and it is made from nothing. The row that says that it was made is on stable
    * storage before the first commit. So a log that was made and is not there is missing, and
@@ -47,9 +47,6 @@ final class LogOpening {
 
   /** Why the log that this one replaces is missing, or null. */
   private @Nullable String missing;
-
-  /** The last commit in the log of format 2, even if it could not be copied. */
-  private long reachedBefore;
 
   LogOpening(
       StorageService storage,
@@ -102,7 +99,10 @@ final class LogOpening {
     }
     if (!row.isMade()) {
       SegmentedCommitLog used = findUsed(row, threads);
-      return opened(used == null ? make(row, threads, synced) : used, threads, synced, before);
+      if (used == null) {
+        requireFlushed(synced);
+      }
+      return opened(used == null ? make(row, threads) : used, threads, synced, before);
     }
     SegmentedCommitLog log;
     try {
@@ -137,7 +137,7 @@ final class LogOpening {
       String damage)
       throws IOException {
     missing = damage;
-    return opened(make(meta.replaceLog(row), threads, synced), threads, synced, before);
+    return opened(make(meta.replaceLog(row), threads), threads, synced, before);
   }
 
   private static String beginsAfterFlushed(SegmentedCommitLog log) {
@@ -153,7 +153,7 @@ final class LogOpening {
   private OpenedLog openOfGroup(StoreMeta.LogRow row, LogThreads threads) throws IOException {
     SegmentedCommitLog log = row.isMade() ? readWhole(row, threads) : null;
     if (log == null) {
-      log = make(row, threads, 0);
+      log = make(row, threads);
     }
     long end = log.bounds().last();
     if (!log.isWriting()) {
@@ -192,9 +192,6 @@ final class LogOpening {
    */
   private @Nullable SegmentedCommitLog findUsed(StoreMeta.LogRow row, LogThreads threads)
       throws IOException {
-    if (storage.has(ColumnFamily.FORMAT_2_LOG)) {
-      return null; // it may have a part of those records
-    }
     try {
       SegmentedCommitLog found = read(row, threads);
       if (found.bounds().last() > found.bounds().base()) {
@@ -217,7 +214,7 @@ final class LogOpening {
         log.bounds().base() > flushed
             ? beginsAfterFlushed(log)
             : missing == null ? log.damage() : missing;
-    RecoveryPlan plan = plan(log, damage, Math.max(synced, reachedBefore), before);
+    RecoveryPlan plan = plan(log, damage, synced, before);
     if (plan.readOnlyReason() == null) {
       if (!log.isWriting()) {
         log.startWriting(plan.onDisk(), settings.acceptDataLoss());
@@ -244,26 +241,33 @@ final class LogOpening {
         storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.PRUNED));
   }
 
-  private SegmentedCommitLog make(StoreMeta.LogRow row, LogThreads threads, long synced)
-      throws IOException {
+  /**
+   * Throws {@code STORAGE_CORRUPTED} if a new log would hide the loss of synced commits, unless the
+   * operator has accepted that.
+   */
+  private void requireFlushed(long synced) {
+    if (flushed < synced && !settings.acceptDataLoss()) {
+      throw StoreErrors.corrupted(
+          ("revision %s was on stable storage, but the store ends at revision %s and has no log."
+                  + " With varve.recovery.accept-data-loss=true it opens without the missing"
+                  + " commits.")
+              .formatted(synced, flushed),
+          null);
+    }
+  }
+
+  private SegmentedCommitLog make(StoreMeta.LogRow row, LogThreads threads) throws IOException {
     logs.directory().delete(identity(row).directoryName());
-    Format2Log old = new Format2Log(storage, flushed);
-    old.requireWhole(synced, settings.acceptDataLoss());
     SegmentedCommitLog log =
-        SegmentedCommitLog.create(files(row), settings(row, threads), old.base(), lastCommitMs());
-    old.copyTo(log);
-    reachedBefore = old.reached();
+        SegmentedCommitLog.create(files(row), settings(row, threads), flushed, lastCommitMs());
     // What was written between the two is found by a scan of all keys.
-    boolean skips = old.base() > pruned();
+    boolean skips = flushed > pruned();
     meta.logWasMade(row, skips ? StoreMeta.FullPrune.start(settings.retention()) : null);
     return log;
   }
 
-  /** Deletes the logs that this one replaces, unless an earlier start has done so. */
+  /** Deletes the log that this one replaces, unless an earlier start has done so. */
   private void deleteReplaced() throws IOException {
-    if (storage.has(ColumnFamily.FORMAT_2_LOG)) {
-      storage.dropFormat2Log();
-    }
     String replaced = meta.replacedLog();
     if (replaced != null) {
       logs.directory().delete(replaced);

@@ -4,6 +4,7 @@ import io.varve.model.LostRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -25,7 +26,7 @@ public final class RestoredStore {
 
   /**
    * Prepares {@code copy}; durable when it returns. Throws {@code STORAGE_CORRUPTED} if it is no
-   * copy of a checkpoint of {@code revision}.
+   * copy of a checkpoint of {@code revision}, and {@code UNKNOWN_FORMAT}.
    *
    * @param madeAt when the making of the checkpoint began: up to then nothing is missing
    * @param handedOut the highest revision that the replaced store may have assigned
@@ -40,6 +41,7 @@ public final class RestoredStore {
       StoreId newId,
       long handedOut,
       @Nullable String replacedLog) {
+    StoreFormat.require(copy.get(ColumnFamily.META, StoreFormat.key()));
     StoreMeta meta = new StoreMeta(copy);
     long flushed = VersionedKeyCodec.flushed(copy);
     if (flushed != revision.value()) {
@@ -50,7 +52,6 @@ public final class RestoredStore {
         LongStream.of(handedOut, meta.ceiling().revision(), revision.value()).max().getAsLong();
     Revision upTo = new Revision(Math.min(ceiling, Revision.MAX_VALUE));
     meta.beginAnew(newId, new LostRange(revision, upTo), madeAt.toEpochMilli(), replacedLog);
-    copy.dropFormat2Log();
     return upTo;
   }
 

@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,13 +48,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Every write is synced. Thread-safe: it keeps no state of its own.
  */
 record StoreMeta(StorageService storage) {
-  /** The format that this program writes. */
-  static final int FORMAT = 3;
-
-  /** Older formats, whose log is a column family. A store is upgraded when its log is made. */
-  private static final Set<Integer> FORMATS_BEFORE = Set.of(1, 2);
-
-  private static final byte[] FORMAT_KEY = ascii("format");
   private static final byte[] STORE_ID_KEY = ascii("store-id");
   private static final byte[] LINEAGE_ID_KEY = ascii("lineage-id");
   private static final byte[] SECRET_KEY = ascii("secret");
@@ -110,7 +102,7 @@ record StoreMeta(StorageService storage) {
 
   /** Creates the rows of a new store, or checks those of an old one. Returns the store id. */
   StoreId openOrCreate(StoreId idOfNewStore) {
-    byte[] format = get(FORMAT_KEY);
+    byte[] format = get(StoreFormat.key());
     byte[] id = get(STORE_ID_KEY);
     if (format == null && id == null) {
       StorageBatch rows = new StorageBatch();
@@ -119,9 +111,9 @@ record StoreMeta(StorageService storage) {
       write(rows);
       return idOfNewStore;
     }
-    int found = format == null ? 0 : fields("format", format, Integer.BYTES).getInt();
-    if (id == null || (found != FORMAT && !FORMATS_BEFORE.contains(found))) {
-      throw StoreErrors.unknownFormat(Integer.toString(found), Integer.toString(FORMAT));
+    StoreFormat.require(format);
+    if (id == null) {
+      throw damaged("store-id", null);
     }
     return storeId(id);
   }
@@ -137,7 +129,7 @@ record StoreMeta(StorageService storage) {
   }
 
   private static StorageBatch putFormat(StorageBatch rows) {
-    return put(rows, FORMAT_KEY, ByteBuffer.allocate(Integer.BYTES).putInt(FORMAT).array());
+    return put(rows, StoreFormat.key(), StoreFormat.row());
   }
 
   /** Writes a row again as it is, to check that writes succeed. */
@@ -169,12 +161,12 @@ record StoreMeta(StorageService storage) {
   }
 
   /**
-   * Notes that the log is on stable storage. From here on the store has this format.
+   * Notes that the log is on stable storage.
    *
    * @param scan a scan of all keys for what the log does not name, or null
    */
   void logWasMade(LogRow log, @Nullable FullPrune scan) {
-    StorageBatch rows = putLog(putFormat(new StorageBatch()), new LogRow(log.id(), true));
+    StorageBatch rows = putLog(new StorageBatch(), new LogRow(log.id(), true));
     write(scan == null ? rows : putFullPrune(rows, scan));
   }
 
@@ -257,7 +249,7 @@ record StoreMeta(StorageService storage) {
    * has committed revisions in {@code gone}, or may have. Writes one batch.
    */
   void beginAnew(StoreId id, LostRange gone, long sinceMs, @Nullable String replacedLog) {
-    StorageBatch rows = putLog(putFormat(new StorageBatch()), LogRow.FIRST);
+    StorageBatch rows = putLog(new StorageBatch(), LogRow.FIRST);
     if (replacedLog == null) {
       rows.delete(ColumnFamily.META, REPLACED_LOG_KEY);
     } else {

@@ -7,12 +7,7 @@ public enum ColumnFamily {
   /**
    * All other data, such as the format version, the store id, the time index, outcomes and holds.
    */
-  META("meta"),
-  /**
-   * The commit log of stores of format 2, one record a commit. Exists only until such a store is
-   * upgraded, see {@link StorageService#has}.
-   */
-  FORMAT_2_LOG("log");
+  META("meta");
 
   private final String diskName;
 

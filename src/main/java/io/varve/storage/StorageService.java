@@ -37,15 +37,6 @@ public interface StorageService extends AutoCloseable {
   /** Returns keys spread over the data of {@code family}, in any order; none if it has no files. */
   List<byte[]> sampleKeys(ColumnFamily family);
 
-  /** Whether {@code family} exists; only {@link ColumnFamily#FORMAT_2_LOG} may be missing. */
-  boolean has(ColumnFamily family);
-
-  /**
-   * Removes {@link ColumnFamily#FORMAT_2_LOG} with its data; does nothing if it is gone. There must
-   * be no readers of it. Durable when this returns.
-   */
-  void dropFormat2Log();
-
   /**
    * Compacts all of {@code family} to free the space of removed entries. Blocks until it is done.
    */

@@ -69,7 +69,7 @@ final class StartFailureIT {
         directory,
         output,
         "The store has format version 99; this program knows version 3.",
-        "Start the version of Varve that wrote the store");
+        "Start that version of Varve");
   }
 
   @Test

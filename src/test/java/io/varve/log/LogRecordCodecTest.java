@@ -1,5 +1,6 @@
 package io.varve.log;
 
+import static io.varve.log.TestCommits.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.ErrorCode;
@@ -11,6 +12,7 @@ import io.varve.model.RandomBytes;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -23,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link LogRecordCodec}. The bytes are on disk: never change an expected value. */
 final class LogRecordCodecTest {
-  private static final byte[] KEY = HexFormat.of().parseHex("0000000000000102");
+  private static final long REVISION = 258;
 
   private static final Commit COMMIT =
       new Commit(
@@ -91,9 +93,9 @@ final class LogRecordCodecTest {
 
   @Test
   void encode_withOutcomes() {
-    assertThat(HexFormat.of().formatHex(LogRecordCodec.encode(WITH_OUTCOMES)))
+    assertThat(HexFormat.of().formatHex(encode(WITH_OUTCOMES)))
         .isEqualTo(RECORD_WITH_OUTCOMES);
-    assertThat(LogRecordCodec.decode(KEY, HexFormat.of().parseHex(RECORD_WITH_OUTCOMES)))
+    assertThat(decode(REVISION, HexFormat.of().parseHex(RECORD_WITH_OUTCOMES)))
         .usingRecursiveComparison()
         .isEqualTo(WITH_OUTCOMES);
   }
@@ -132,9 +134,9 @@ final class LogRecordCodecTest {
 
   @Test
   void encode_withDeletedRanges() {
-    assertThat(HexFormat.of().formatHex(LogRecordCodec.encode(WITH_RANGES)))
+    assertThat(HexFormat.of().formatHex(encode(WITH_RANGES)))
         .isEqualTo(RECORD_WITH_RANGES);
-    assertThat(LogRecordCodec.decode(KEY, HexFormat.of().parseHex(RECORD_WITH_RANGES)))
+    assertThat(decode(REVISION, HexFormat.of().parseHex(RECORD_WITH_RANGES)))
         .isEqualTo(WITH_RANGES);
   }
 
@@ -143,14 +145,14 @@ final class LogRecordCodecTest {
     byte[] record = HexFormat.of().parseHex(RECORD_WITH_RANGES);
     for (int length = 0; length < record.length; length++) {
       byte[] part = Arrays.copyOf(record, length);
-      StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> LogRecordCodec.decode(KEY, part));
+      StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> decode(REVISION, part));
     }
   }
 
   @Test
   void decode_rangeWithoutKeys() {
     byte[] record = HexFormat.of().parseHex(RECORD_WITH_RANGES.replace("01610162", "01620161"));
-    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> LogRecordCodec.decode(KEY, record));
+    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> decode(REVISION, record));
   }
 
   @Test
@@ -158,7 +160,7 @@ final class LogRecordCodecTest {
     Commit commit =
         new Commit(258, 255, 5, null, null, WITH_OUTCOMES.outcomes(), List.of(), List.of());
 
-    assertThat(LogRecordCodec.decode(KEY, LogRecordCodec.encode(commit)))
+    assertThat(decode(REVISION, encode(commit)))
         .usingRecursiveComparison()
         .isEqualTo(commit);
   }
@@ -168,31 +170,29 @@ final class LogRecordCodecTest {
     byte[] record = HexFormat.of().parseHex(RECORD_WITH_OUTCOMES);
     for (int length = 0; length < record.length; length++) {
       byte[] part = Arrays.copyOf(record, length);
-      StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> LogRecordCodec.decode(KEY, part));
+      StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> decode(REVISION, part));
     }
   }
 
   @Test
   void encode_goldenBytes() {
-    assertThat(LogRecordCodec.key(258)).isEqualTo(KEY);
-    assertThat(HexFormat.of().formatHex(LogRecordCodec.encode(COMMIT))).isEqualTo(RECORD);
+    assertThat(HexFormat.of().formatHex(encode(COMMIT))).isEqualTo(RECORD);
   }
 
   @Test
   void decode_goldenBytes() {
     byte[] record = HexFormat.of().parseHex(RECORD);
 
-    assertThat(LogRecordCodec.decode(KEY, record)).isEqualTo(COMMIT);
-    assertThat(LogRecordCodec.revision(KEY)).isEqualTo(258);
+    assertThat(decode(REVISION, record)).isEqualTo(COMMIT);
   }
 
   @Test
   void encode_withoutNamesOrWrites() {
     Commit commit = new Commit(1, 0, 5, null, null, List.of());
-    byte[] record = LogRecordCodec.encode(commit);
+    byte[] record = encode(commit);
 
     assertThat(HexFormat.of().formatHex(record)).isEqualTo("0100000000000000050100000000");
-    assertThat(LogRecordCodec.decode(LogRecordCodec.key(1), record)).isEqualTo(commit);
+    assertThat(decode(1, record)).isEqualTo(commit);
   }
 
   @Test
@@ -200,14 +200,14 @@ final class LogRecordCodecTest {
     byte[] record = HexFormat.of().parseHex(RECORD);
     for (int length = 0; length < record.length; length++) {
       byte[] part = Arrays.copyOf(record, length);
-      StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> LogRecordCodec.decode(KEY, part));
+      StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> decode(REVISION, part));
     }
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "02000000000000000501000000" + "00", // unknown kind
+        "07000000000000000501000000" + "00", // unknown kind
         "0100000000000000050100000000" + "00", // bytes past the end
         "010000000000000005000000000" + "0", // distance 0: it would follow itself
         "01000000000000000583020000" + "0000", // it would follow revision -1
@@ -224,17 +224,7 @@ final class LogRecordCodecTest {
   void decode_damagedRecord(String record) {
     StoreFailure.expect(
         ErrorCode.STORAGE_CORRUPTED,
-        () -> LogRecordCodec.decode(KEY, HexFormat.of().parseHex(record)));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", "00000000000001", "0000000000000000", "ffffffffffffffff"})
-  void decode_damagedKey(String key) {
-    byte[] record = HexFormat.of().parseHex(RECORD);
-
-    StoreFailure.expect(
-        ErrorCode.STORAGE_CORRUPTED,
-        () -> LogRecordCodec.decode(HexFormat.of().parseHex(key), record));
+        () -> decode(REVISION, HexFormat.of().parseHex(record)));
   }
 
   @ParameterizedTest(name = "seed={0}")
@@ -247,8 +237,8 @@ final class LogRecordCodecTest {
       record[random.nextInt(record.length)] = (byte) random.nextInt(256);
       record[random.nextInt(record.length)] ^= (byte) (1 << random.nextInt(8));
       try {
-        Commit commit = LogRecordCodec.decode(KEY, record);
-        assertThat(commit.previous()).isBetween(0L, 257L);
+        LogRecord logged = decode(REVISION, record);
+        assertThat(logged.previous()).isBetween(0L, 257L);
       } catch (StoreException e) {
         assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_CORRUPTED);
       }
@@ -267,9 +257,13 @@ final class LogRecordCodecTest {
         writes.add(new Write(Key.wrap(RandomBytes.key(random, 200)), value(random)));
       }
       Commit commit = new Commit(revision, previous, random.nextLong(), "id" + i, null, writes);
-      assertThat(LogRecordCodec.decode(LogRecordCodec.key(revision), LogRecordCodec.encode(commit)))
+      assertThat(decode(revision, encode(commit)))
           .isEqualTo(commit);
     }
+  }
+
+  private static LogRecord decode(long revision, byte[] record) {
+    return LogRecordCodec.read(revision, ByteBuffer.wrap(record));
   }
 
   private static @Nullable Value value(Random random) {

@@ -1,5 +1,6 @@
 package io.varve.log;
 
+import static io.varve.log.TestCommits.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.ErrorCode;
@@ -52,7 +53,7 @@ final class StateRecordCodecTest {
   void goldenBytes() {
     GOLDEN.forEach(
         (hex, logged) -> {
-          byte[] bytes = LogRecordCodec.encode(logged);
+          byte[] bytes = encode(logged);
           assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(hex);
           assertThat(LogRecordCodec.read(REVISION, ByteBuffer.wrap(bytes))).isEqualTo(logged);
         });
@@ -80,7 +81,7 @@ final class StateRecordCodecTest {
   @Test
   void cutShortAnywhereButInATextOrSecret() {
     byte[] whole =
-        LogRecordCodec.encode(new LogRecord.HoldChange(REVISION, 255, 5, ID, hold(null)));
+        encode(new LogRecord.HoldChange(REVISION, 255, 5, ID, hold(null)));
     for (int length = 0; length < whole.length; length++) {
       ByteBuffer part = ByteBuffer.wrap(Arrays.copyOf(whole, length));
       StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> LogRecordCodec.read(REVISION, part));
@@ -93,7 +94,7 @@ final class StateRecordCodecTest {
     Random random = new Random(seed);
     List<LogRecord> sound = List.copyOf(GOLDEN.values());
     for (int i = 0; i < 20_000; i++) {
-      byte[] bytes = LogRecordCodec.encode(sound.get(random.nextInt(sound.size())));
+      byte[] bytes = encode(sound.get(random.nextInt(sound.size())));
       bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
       try {
         assertThat(LogRecordCodec.read(REVISION, ByteBuffer.wrap(bytes)).previous())
@@ -102,17 +103,5 @@ final class StateRecordCodecTest {
         assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_CORRUPTED);
       }
     }
-  }
-
-  @Test
-  void columnFamily_holdsCommitsAlone() {
-    byte[] key = LogRecordCodec.key(REVISION);
-    GOLDEN
-        .values()
-        .forEach(
-            logged ->
-                StoreFailure.expect(
-                    ErrorCode.STORAGE_CORRUPTED,
-                    () -> LogRecordCodec.decode(key, LogRecordCodec.encode(logged))));
   }
 }

@@ -2,6 +2,7 @@ package io.varve.log;
 
 import io.varve.model.Key;
 import io.varve.model.Value;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,5 +26,12 @@ public final class TestCommits {
 
   public static Commit commitAt(long revision, long timeMs, Write... writes) {
     return new Commit(revision, revision - 1, timeMs, "t" + revision, null, List.of(writes));
+  }
+
+  /** Returns the bytes of a record, without its revision. */
+  static byte[] encode(LogRecord logged) {
+    ByteBuffer record = ByteBuffer.allocate(LogRecordCodec.size(logged));
+    LogRecordCodec.write(record, logged);
+    return record.array();
   }
 }

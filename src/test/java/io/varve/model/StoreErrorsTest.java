@@ -63,9 +63,9 @@ final class StoreErrorsTest {
 
   @Test
   void toString_holdsCodeAndContext() {
-    assertThat(StoreErrors.unknownFormat("2", "1"))
+    assertThat(StoreErrors.unknownFormat(4, 3))
         .hasToString(
-            "StoreException[UNKNOWN_FORMAT] The store has format version 2; this program knows"
-                + " version 1. Run the version of Varve that wrote it. {found=2, known=1}");
+            "StoreException[UNKNOWN_FORMAT] The store has format version 4; this program knows"
+                + " version 3. Run the version of Varve that wrote it. {found=4, known=3}");
   }
 }

@@ -4,11 +4,8 @@ import static io.varve.log.TestCommits.delete;
 import static io.varve.log.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.commit.CommitTicket;
-import io.varve.log.Commit;
 import io.varve.log.HookedLogs;
 import io.varve.log.LogDirectory;
-import io.varve.log.LogRecordCodec;
 import io.varve.log.LogRetention;
 import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
@@ -23,7 +20,6 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.FailingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
@@ -31,11 +27,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link LogOpening}: logs that are new, raised, replaced or missing. */
+/** Tests for {@link LogOpening}: logs that are new, replaced or missing. */
 @NullMarked
 @Timeout(120)
 final class LogOpeningTest {
@@ -59,7 +49,6 @@ final class LogOpeningTest {
   @TempDir Path directory;
 
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
-  private final List<Commit> commits = new ArrayList<>();
   private StoreModel model = new StoreModel();
   private InMemoryStorageService.State state = new InMemoryStorageService.State();
   private MemoryLogs logs = new MemoryLogs(1);
@@ -72,87 +61,7 @@ final class LogOpeningTest {
     }
   }
 
-  // A store of format 2.
-
-  @ParameterizedTest
-  @EnumSource
-  void format2_isRaisedWithAllItHas(Durability durability) {
-    makeFormat2(0);
-
-    open(durability);
-
-    assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
-    assertThat(store().status().revisions().lost()).isEmpty();
-    assertThat(store().status().revisions().flushed()).isEqualTo(rev(2));
-    checkRaised();
-    for (Commit commit : commits) {
-      assertThat(store().commit(rev(commit.revision()), KeyRanges.ALL, 9).writes())
-          .hasSize(commit.writes().size());
-    }
-    assertThat(commit(put("a", "new"))).isEqualTo(BLOCK + 1);
-    reopenAfterCrash(Durability.SYNC_ON_COMMIT);
-    model.loseAbove(store().visible().value());
-    model.checkNewest(store());
-    model.checkFrom(store(), 0);
-  }
-
-  @Test
-  void format1_isRaisedToo() {
-    makeFormat2(0);
-    writeMeta("format", new byte[] {0, 0, 0, 1});
-
-    open(Durability.SYNC_ON_COMMIT);
-
-    checkRaised();
-  }
-
-  /** What left the log of format 2 is not in the new one, and is no commit that never was. */
-  @Test
-  void format2_trimmedLog() {
-    makeFormat2(1);
-
-    open(Durability.SYNC_ON_COMMIT);
-
-    checkRaised();
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(1), KeyRanges.ALL, 1));
-    assertThat(store().commit(rev(2), KeyRanges.ALL, 1).revision()).isEqualTo(rev(2));
-    assertThat(new StoreMeta(storage()).fullPrune()).as("prune never saw revision 1").isNotNull();
-  }
-
-  /** Nothing is left of it, as after a restore by an older program. */
-  @Test
-  void format2_noLogAndAllFlushed() {
-    makeFormat2(0);
-    open(Durability.SYNC_ON_COMMIT);
-    store().close();
-    setFormat2(Map.of());
-
-    open(Durability.SYNC_ON_COMMIT);
-
-    checkRaised();
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(4), KeyRanges.ALL, 1));
-  }
-
-  /** A crash of the engine at any write, before or after it took effect. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void format2_engineEndsAtAnyStep(boolean afterEffect) {
-    int ends = 0;
-    boolean failed = true;
-    for (int call = 1; failed; call++) {
-      beginAnew(call);
-      makeFormat2(0);
-      FailingStorageService failing = new FailingStorageService(openStorage());
-      failing.failAt(call, afterEffect);
-      failed = isRefused(failing, logs);
-      ends += failed ? 1 : 0;
-      logs.powerFailure();
-      open(Durability.SYNC_ON_COMMIT);
-      checkRaised();
-      store().close();
-    }
-    assertThat(ends).as("the log is made, the old one is dropped").isGreaterThanOrEqualTo(2);
-  }
+  // A log that is new.
 
   /** A disk may lose the newest row of the engine, though it was synced; the log is still there. */
   @Test
@@ -171,17 +80,37 @@ final class LogOpeningTest {
     assertThat(new StoreMeta(storage()).log().isMade()).isTrue();
   }
 
+  /** A new log would hide that commits are gone. */
+  @Test
+  void rowAndLogAreLost_isRefusedUntilTheLossIsAccepted() {
+    open(Durability.SYNC_ON_COMMIT);
+    commit(put("a", "1"));
+    store().flush();
+    commit(put("a", "2"));
+    store().noteSynced();
+    crash();
+    storage().write(new StorageBatch().delete(ColumnFamily.META, ascii("log")));
+    logs.lose(LOG + 1);
+
+    StoreException refused =
+        StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> open(Durability.SYNC_ON_COMMIT));
+    assertThat(refused.detail()).contains("revision 2", "revision 1", "accept-data-loss");
+    assertThat(new StoreMeta(storage()).log().isMade()).isFalse();
+
+    open(settings(Durability.SYNC_ON_COMMIT, logs).acceptingDataLoss(), null);
+    model.loseAbove(1);
+    model.checkNewest(store());
+    assertThat(store().status().revisions().lost())
+        .containsExactly(new LostRange(rev(1), rev(BLOCK)));
+  }
+
   /** The machine ends at any change to the files of the log. */
-  @ParameterizedTest
-  @ValueSource(strings = {"new", "format 2"})
-  void log_machineEndsAtAnyStep(String kind) {
+  @Test
+  void log_machineEndsAtAnyStep() {
     int ends = 0;
     boolean ended = true;
     for (int last = 0; ended; last++) {
       beginAnew(last);
-      if (kind.equals("format 2")) {
-        makeFormat2(0);
-      }
       AtomicInteger left = new AtomicInteger(last);
       HookedLogs ending =
           new HookedLogs(
@@ -203,96 +132,6 @@ final class LogOpeningTest {
       store().close();
     }
     assertThat(ends).isGreaterThanOrEqualTo(4);
-  }
-
-  /** A store is never raised without commits that were on stable storage. */
-  @ParameterizedTest
-  @ValueSource(strings = {"last", "middle", "first above the flushed", "all"})
-  void format2_lossIsRefused(String missing) {
-    makeFormat2(0);
-    Map<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
-    for (Commit commit : commits) {
-      boolean isGone =
-          switch (missing) {
-            case "last" -> commit.revision() == 5;
-            case "middle" -> commit.revision() == 4;
-            case "first above the flushed" -> commit.revision() <= 3;
-            default -> true;
-          };
-      if (!isGone) {
-        rows.put(LogRecordCodec.key(commit.revision()), LogRecordCodec.encode(commit));
-      }
-    }
-    setFormat2(rows);
-    new SyncedFile(directory, ID).raiseTo(5);
-
-    for (int start = 0; start < 2; start++) {
-      StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> open(Durability.SYNC_ON_COMMIT));
-      assertThat(storage().has(ColumnFamily.FORMAT_2_LOG)).isTrue();
-      assertThat(storage().get(ColumnFamily.META, ascii("format")))
-          .as("an older program can still open it")
-          .isEqualTo(new byte[] {0, 0, 0, 2});
-    }
-  }
-
-  /** What is behind a gap goes with it, and all of that is said to be lost. */
-  @ParameterizedTest
-  @ValueSource(longs = {3, 4, 5})
-  void format2_lossIsAccepted(long missing) {
-    makeFormat2(0);
-    Map<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
-    for (Commit commit : commits) {
-      if (commit.revision() != missing) {
-        rows.put(LogRecordCodec.key(commit.revision()), LogRecordCodec.encode(commit));
-      }
-    }
-    setFormat2(rows);
-    new SyncedFile(directory, ID).raiseTo(missing == 5 ? 5 : 0);
-
-    open(settings(Durability.SYNC_ON_COMMIT, logs).acceptingDataLoss(), null);
-
-    model.loseAbove(missing - 1);
-    checkRaised();
-    assertThat(store().status().revisions().lost())
-        .containsExactly(new LostRange(rev(missing - 1), rev(BLOCK)));
-    assertThat(commit(put("a", "6"))).isEqualTo(BLOCK + 1);
-    reopenAfterCrash(Durability.SYNC_ON_COMMIT);
-    assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
-    model.checkNewest(store());
-  }
-
-  private void checkRaised() {
-    model.checkNewest(store());
-    model.checkFrom(store(), 0);
-    assertThat(storage().get(ColumnFamily.META, ascii("format")))
-        .isEqualTo(new byte[] {0, 0, 0, 3});
-    assertThat(storage().has(ColumnFamily.FORMAT_2_LOG)).isFalse();
-    assertThat(logs.names()).containsExactly(LOG + 1);
-  }
-
-  /** Five commits, the first two of them flushed; the first {@code trimmed} have left the log. */
-  private void makeFormat2(int trimmed) {
-    open(Durability.SYNC_ON_COMMIT);
-    commit(put("a", "1"), put("b", "1"));
-    commit(put("a", "2"));
-    store().flush();
-    commit(put("a", "3"), delete("b"));
-    commit(put("c", "4"));
-    commit(put("a", "5"));
-    crash();
-    Map<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
-    for (Commit commit : commits.subList(trimmed, commits.size())) {
-      rows.put(LogRecordCodec.key(commit.revision()), LogRecordCodec.encode(commit));
-    }
-    setFormat2(rows);
-  }
-
-  /** Makes the store one that an older program has left. */
-  private void setFormat2(Map<byte[], byte[]> log) {
-    logs.names().forEach(logs::lose);
-    state.addFormat2Log(log);
-    writeMeta("format", new byte[] {0, 0, 0, 2});
-    storage().write(new StorageBatch().delete(ColumnFamily.META, ascii("log")));
   }
 
   // A log that is missing.
@@ -428,7 +267,6 @@ final class LogOpeningTest {
     state = new InMemoryStorageService.State();
     logs = new MemoryLogs(seed);
     model = new StoreModel();
-    commits.clear();
     new SyncedFile(directory, ID).raiseTo(0);
   }
 
@@ -489,15 +327,9 @@ final class LogOpeningTest {
   }
 
   private long commit(Write... writes) {
-    CommitTicket ticket = StoreCommits.order(store(), writes);
-    long revision = StoreCommits.visible(ticket);
-    commits.add((Commit) ticket.logged());
+    long revision = StoreCommits.commit(store(), writes);
     model.committed(revision, writes);
     return revision;
-  }
-
-  private void writeMeta(String name, byte[] row) {
-    storage().write(new StorageBatch().put(ColumnFamily.META, ascii(name), row));
   }
 
   private static Revision rev(long revision) {

@@ -55,22 +55,26 @@ final class StoreMetaTest {
     write(text("format"), hex("00000004"));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
-        .containsEntry("found", "4")
-        .containsEntry("known", "3");
+        .containsEntry("found", 4)
+        .containsEntry("known", 3);
   }
 
-  /** An older program can go back to it until the log is made. */
   @ParameterizedTest
   @ValueSource(strings = {"00000001", "00000002"})
-  void openOrCreate_formatBefore_isRaisedWithTheLog(String format) {
+  void openOrCreate_earlierFormat(String format) {
     meta.openOrCreate(ID);
     write(text("format"), hex(format));
 
-    assertThat(meta.openOrCreate(StoreId.of(1))).isEqualTo(ID);
+    assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).detail())
+        .contains("Open it once with Varve 0.2.0");
     assertThat(rows()).contains("format=" + format);
-    meta.logWasMade(meta.log(), null);
+  }
 
-    assertThat(rows()).contains("format=00000003");
+  @Test
+  void openOrCreate_formatWithoutAnId() {
+    write(text("format"), hex("00000003"));
+
+    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> meta.openOrCreate(ID));
   }
 
   @Test

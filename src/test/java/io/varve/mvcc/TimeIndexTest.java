@@ -118,7 +118,7 @@ final class TimeIndexTest {
     assertThat(revisionsAt(-1, 0)).containsExactly(0L, 1L);
   }
 
-  /** Rows of format 2 have the last revision alone. */
+  /** Rows that prune has shortened have the last revision alone. */
   @ParameterizedTest
   @CsvSource({"9999, 0", "10000, 0", "10999, 0", "11000, 2", "14999, 2", "15999, 2", "16000, 3"})
   void lastRevisionAt_oldRows(long timeMs, long revision) {

@@ -54,11 +54,6 @@ public final class FailingStorageService extends ForwardingStorageService {
   }
 
   @Override
-  public void dropFormat2Log() {
-    run(super::dropFormat2Log);
-  }
-
-  @Override
   public SortedIngest ingest(ColumnFamily family) {
     SortedIngest ingest = super.ingest(family);
     return new SortedIngest() {

@@ -47,16 +47,6 @@ public class ForwardingStorageService implements StorageService {
   }
 
   @Override
-  public boolean has(ColumnFamily family) {
-    return delegate.has(family);
-  }
-
-  @Override
-  public void dropFormat2Log() {
-    delegate.dropFormat2Log();
-  }
-
-  @Override
   public void compact(ColumnFamily family) {
     delegate.compact(family);
   }

@@ -37,15 +37,6 @@ public final class InMemoryStorageService implements StorageService {
       return families;
     }
 
-    /** Gives it a log of format 2, as a store had that was made then. */
-    public synchronized void addFormat2Log(Map<byte[], byte[]> rows) {
-      Rows log = new Rows();
-      rows.forEach(
-          (key, value) ->
-              log.apply(new StorageBatch.Mutation(ColumnFamily.FORMAT_2_LOG, key, value)));
-      current.put(ColumnFamily.FORMAT_2_LOG, log);
-    }
-
     /** A copy of what it has now. */
     public synchronized State copy() {
       List<StorageBatch.Mutation> rows = new ArrayList<>();
@@ -69,14 +60,6 @@ public final class InMemoryStorageService implements StorageService {
       for (StorageBatch.Mutation mutation : mutations) {
         rows(current, mutation.family()).apply(mutation);
       }
-    }
-
-    private synchronized boolean has(ColumnFamily family) {
-      return current.containsKey(family);
-    }
-
-    private synchronized void drop(ColumnFamily family) {
-      current.remove(family);
     }
 
     private synchronized byte @Nullable [] get(ColumnFamily family, byte[] key) {
@@ -198,20 +181,6 @@ public final class InMemoryStorageService implements StorageService {
   @Override
   public List<byte[]> sampleKeys(ColumnFamily family) {
     return inside(List::of);
-  }
-
-  @Override
-  public boolean has(ColumnFamily family) {
-    return inside(() -> state.has(family));
-  }
-
-  @Override
-  public void dropFormat2Log() {
-    inside(
-        () -> {
-          state.drop(ColumnFamily.FORMAT_2_LOG);
-          return null;
-        });
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.varve.storage;
 
 import io.varve.storage.InMemoryStorageService.State;
 import java.nio.file.Path;
-import java.util.Map;
 
 /** Tests for {@link InMemoryStorageService}. */
 final class InMemoryStorageServiceTest extends StorageServiceContract {
@@ -11,10 +10,5 @@ final class InMemoryStorageServiceTest extends StorageServiceContract {
   @Override
   protected StorageService open(Path directory) {
     return InMemoryStorageService.over(state);
-  }
-
-  @Override
-  protected void addFormat2Log(Path directory, Map<byte[], byte[]> rows) {
-    state.addFormat2Log(rows);
   }
 }

@@ -1,6 +1,5 @@
 package io.varve.storage;
 
-import static io.varve.storage.ColumnFamily.FORMAT_2_LOG;
 import static io.varve.storage.ColumnFamily.META;
 import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
@@ -49,9 +47,6 @@ public abstract class StorageServiceContract {
 
   /** Opens what is in {@code directory}, with everything that an earlier one stored there. */
   protected abstract StorageService open(Path directory);
-
-  /** Gives the closed store in {@code directory} a log of format 2 with these rows. */
-  protected abstract void addFormat2Log(Path directory, Map<byte[], byte[]> rows);
 
   @BeforeEach
   final void openStorage() {
@@ -606,51 +601,6 @@ public abstract class StorageServiceContract {
   }
 
   @Test
-  void format2Log_isNotInANewStore() {
-    assertThat(storage.has(FORMAT_2_LOG)).isFalse();
-    assertThat(storage.has(META)).isTrue();
-    assertThat(storage.has(VERSIONS)).isTrue();
-
-    storage.dropFormat2Log();
-    reopen();
-
-    assertThat(storage.has(FORMAT_2_LOG)).isFalse();
-  }
-
-  @Test
-  void format2Log_isReadAndRemoved() {
-    write(batchOf("m"));
-    ingest(VERSIONS, "v=1");
-    storage.close();
-    addFormat2Log(directory, Map.of(bytes("a"), bytes("1"), bytes("b"), bytes("2")));
-    storage = open(directory);
-
-    assertThat(storage.has(FORMAT_2_LOG)).isTrue();
-    assertThat(rows(FORMAT_2_LOG)).containsExactly("a=1", "b=2");
-
-    storage.dropFormat2Log();
-    assertThat(storage.has(FORMAT_2_LOG)).isFalse();
-    storage.dropFormat2Log();
-    write(batchOf("n"));
-    ingest(VERSIONS, "w=2");
-    reopen();
-
-    assertThat(storage.has(FORMAT_2_LOG)).isFalse();
-    assertThat(rows(META)).containsExactly("m=v", "n=v");
-    assertThat(rows(VERSIONS)).containsExactly("v=1", "w=2");
-  }
-
-  @Test
-  void format2Log_staysUntilItIsRemoved() {
-    storage.close();
-    addFormat2Log(directory, Map.of(bytes("a"), bytes("1")));
-    storage = open(directory);
-    reopen();
-
-    assertThat(rows(FORMAT_2_LOG)).containsExactly("a=1");
-  }
-
-  @Test
   void stats_ofANewStore() {
     StorageStats stats = storage.stats();
 
@@ -798,12 +748,6 @@ public abstract class StorageServiceContract {
       @Override
       void run(StorageService storage) {
         storage.sampleKeys(VERSIONS);
-      }
-    },
-    DROP_FORMAT_2_LOG {
-      @Override
-      void run(StorageService storage) {
-        storage.dropFormat2Log();
       }
     },
     COMPACT {

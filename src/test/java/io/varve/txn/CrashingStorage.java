@@ -109,17 +109,6 @@ final class CrashingStorage implements StorageService {
   }
 
   @Override
-  public boolean has(ColumnFamily family) {
-    requireAlive();
-    return inner.has(family);
-  }
-
-  @Override
-  public void dropFormat2Log() {
-    change(inner::dropFormat2Log);
-  }
-
-  @Override
   public void compact(ColumnFamily family) {
     change(() -> inner.compact(family));
   }

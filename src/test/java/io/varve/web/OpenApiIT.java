@@ -41,7 +41,6 @@ final class OpenApiIT {
   private static final Set<ErrorCode> AT_START =
       EnumSet.of(
           ErrorCode.NOT_A_VARVE_STORE,
-          ErrorCode.UNKNOWN_FORMAT,
           ErrorCode.STORE_LOCKED,
           ErrorCode.DATA_DIRECTORY_NOT_WRITABLE);
 

@@ -5,6 +5,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StateDigest;
 import io.varve.mvcc.StoreCheckpoint;
+import io.varve.mvcc.StoreFormat;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -185,7 +186,10 @@ public final class CheckpointService {
     return settings.directory().resolve(id.text());
   }
 
-  /** Verifies every byte of a checkpoint. Damage is reported in the result, not thrown. */
+  /**
+   * Verifies every byte of a checkpoint. Damage is reported in the result, not thrown. Throws
+   * {@code UNKNOWN_FORMAT}.
+   */
   public CheckpointVerification verify(String id) {
     return exclusively(() -> verify(require(id)));
   }
@@ -259,9 +263,14 @@ public final class CheckpointService {
     return manifest != null && manifest.origin() == CheckpointOrigin.SCHEDULED;
   }
 
+  private boolean hasOtherFormat(CheckpointId id) {
+    CheckpointManifest manifest = ManifestFile.read(pathOf(id));
+    return manifest != null && manifest.formatVersion() != StoreFormat.VERSION;
+  }
+
   private @Nullable CheckpointId newestSound() {
     for (CheckpointId id : byRevision()) {
-      if (id.equals(lastSound) || verify(id).ok()) {
+      if (id.equals(lastSound) || (!hasOtherFormat(id) && verify(id).ok())) {
         return id;
       }
     }
@@ -271,7 +280,7 @@ public final class CheckpointService {
 
   /**
    * Replaces the running store with a checkpoint. The store gets a new id and continues above every
-   * revision ever given out. Throws {@code CHECKPOINT_DAMAGED} and leaves the store unchanged.
+   * revision ever given out. Throws {@code CHECKPOINT_DAMAGED} or {@code UNKNOWN_FORMAT} and leaves the store unchanged.
    *
    * @param precondition throws if the open store must not be replaced; called when no other restore
    *     can run any more
@@ -343,8 +352,7 @@ public final class CheckpointService {
    * @return the restored checkpoint, or null if nothing was restored
    */
   public @Nullable RestoredCheckpoint restoreAtStart(String id) {
-    String mark = restorer.mark();
-    if (mark != null && mark.lines().anyMatch(id::equals)) {
+    if (wasRestored(id)) {
       log.info(
           "Checkpoint {} was restored by an earlier start and is not restored again. Remove the"
               + " setting varve.restore; to restore it once more, delete the file {} first.",
@@ -355,11 +363,29 @@ public final class CheckpointService {
     CheckpointId found = require(id);
     CheckpointManifest manifest = requireSound(found);
     long handedOut = restorer.handedOutBefore(manifest);
+    String mark = restorer.mark();
     return restorer.restore(
         manifest,
         pathOf(found),
         mark == null ? id : mark + '\n' + id,
         work -> work.apply(handedOut)); // the store is not open
+  }
+
+  /**
+   * Whether {@link #restoreAtStart} will replace the store, unless it finds the checkpoint damaged.
+   * Changes nothing.
+   */
+  public boolean willRestoreAtStart(String id) {
+    CheckpointId found = CheckpointId.parse(id);
+    return found != null
+        && Disk.isDirectory(pathOf(found))
+        && !hasOtherFormat(found)
+        && !wasRestored(id);
+  }
+
+  private boolean wasRestored(String id) {
+    String mark = restorer.mark();
+    return mark != null && mark.lines().anyMatch(id::equals);
   }
 
   private <T> T exclusively(Supplier<T> work) {

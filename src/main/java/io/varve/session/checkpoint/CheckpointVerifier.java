@@ -2,8 +2,10 @@ package io.varve.session.checkpoint;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.mvcc.StateDigest;
+import io.varve.mvcc.StoreFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +28,10 @@ final class CheckpointVerifier {
     this.content = content;
   }
 
-  /** Verifies a checkpoint. Damage is reported in the result, not thrown. */
+  /**
+   * Verifies a checkpoint. Damage is reported in the result, not thrown. Throws {@code
+   * UNKNOWN_FORMAT} if its files are intact and have another format.
+   */
   CheckpointVerification verify(CheckpointId id, Path checkpoint) {
     long started = System.nanoTime();
     List<String> problems = new ArrayList<>();
@@ -37,6 +42,9 @@ final class CheckpointVerifier {
       problems.add("File " + ManifestFile.NAME + " is no manifest.");
     } else if (!manifest.id().equals(id.text())) {
       problems.add("The manifest is that of another checkpoint.");
+    } else if (problems.isEmpty() && manifest.formatVersion() != StoreFormat.VERSION) {
+      throw StoreErrors.unknownCheckpointFormat(
+          id.text(), manifest.formatVersion(), StoreFormat.VERSION);
     }
     StateDigest digest =
         manifest != null && problems.isEmpty()

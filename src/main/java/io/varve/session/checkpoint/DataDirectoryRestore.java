@@ -26,6 +26,12 @@ public final class DataDirectoryRestore {
     finish(dataDirectory, Disk.REAL);
   }
 
+  /** Returns the current place of the database that {@link #finish} will leave as the store. */
+  public static Path nextDatabase(Path dataDirectory) {
+    Path ready = dataDirectory.resolve(READY);
+    return Disk.exists(ready) ? ready : dataDirectory.resolve(DATABASE);
+  }
+
   /**
    * Schedules {@code database}, an engine's directory on the same disk, to replace the store when
    * that is opened next. Durable when this returns.

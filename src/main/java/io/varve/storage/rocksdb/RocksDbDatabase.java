@@ -2,14 +2,11 @@ package io.varve.storage.rocksdb;
 
 import io.varve.storage.ColumnFamily;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -34,8 +31,7 @@ record RocksDbDatabase(
   private static final int LEVELS = 7;
 
   static RocksDbDatabase open(
-      Path path,
-      Set<ColumnFamily> present,
+      RocksDbDirectory directory,
       DBOptions dbOptions,
       RocksDbOptionsFactory options,
       RocksDbHandles handles,
@@ -47,27 +43,31 @@ record RocksDbDatabase(
     IngestExternalFileOptions ingestion = options.ingestion();
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
     Map<ColumnFamily, Options> fileOptions = new EnumMap<>(ColumnFamily.class);
-    for (ColumnFamily family : present) {
+    for (ColumnFamily family : ColumnFamily.values()) {
       ColumnFamilyOptions familyOptions = options.family(family, cache);
       descriptors.add(new ColumnFamilyDescriptor(diskName(family), familyOptions));
       fileOptions.put(family, handles.own(new Options(dbOptions, familyOptions)));
     }
     descriptors.add(
         new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, options.defaultFamily(cache)));
+    if (directory.hasUnusedFamily()) {
+      byte[] name = RocksDbDirectory.UNUSED_FAMILY.getBytes(StandardCharsets.UTF_8);
+      descriptors.add(new ColumnFamilyDescriptor(name, options.unusedFamily(cache)));
+    }
 
+    String path = directory.path().toString();
     List<ColumnFamilyHandle> opened = new ArrayList<>();
     RocksDB db =
         handles.own(
             readOnly
-                ? RocksDB.openReadOnly(dbOptions, path.toString(), descriptors, opened)
-                : RocksDB.open(dbOptions, path.toString(), descriptors, opened));
+                ? RocksDB.openReadOnly(dbOptions, path, descriptors, opened)
+                : RocksDB.open(dbOptions, path, descriptors, opened));
     opened.forEach(handles::own);
 
-    Map<ColumnFamily, ColumnFamilyHandle> families = new ConcurrentHashMap<>();
+    Map<ColumnFamily, ColumnFamilyHandle> families = new EnumMap<>(ColumnFamily.class);
     Map<ColumnFamily, RocksDbIngest.Target> targets = new EnumMap<>(ColumnFamily.class);
-    int index = 0;
-    for (ColumnFamily family : present) {
-      ColumnFamilyHandle handle = opened.get(index++);
+    for (ColumnFamily family : ColumnFamily.values()) {
+      ColumnFamilyHandle handle = opened.get(family.ordinal());
       families.put(family, handle);
       Options files = Objects.requireNonNull(fileOptions.get(family));
       targets.put(
@@ -81,20 +81,6 @@ record RocksDbDatabase(
     return new RocksDbDatabase(db, handles, cache, families, targets);
   }
 
-  boolean has(ColumnFamily family) {
-    return families.containsKey(family);
-  }
-
-  /** Removes a column family permanently. It must not be in use. */
-  void drop(ColumnFamily family) throws RocksDBException {
-    ColumnFamilyHandle handle = families.get(family);
-    if (handle != null) {
-      db.dropColumnFamily(handle);
-      families.remove(family);
-      handles.closeEarly(handle); // otherwise its files would stay until the database is closed
-    }
-  }
-
   ColumnFamilyHandle family(ColumnFamily family) {
     return Objects.requireNonNull(families.get(family));
   }
@@ -106,7 +92,7 @@ record RocksDbDatabase(
   /** Milliseconds spent in compactions and flushes since the store was opened. */
   long compactionMs() throws RocksDBException {
     double seconds = 0;
-    for (ColumnFamily family : List.of(ColumnFamily.VERSIONS, ColumnFamily.META)) {
+    for (ColumnFamily family : ColumnFamily.values()) {
       seconds += number(stats(family), "compaction.Sum.CompSec");
     }
     return Math.round(seconds * 1000);

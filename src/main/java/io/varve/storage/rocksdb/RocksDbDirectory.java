@@ -8,9 +8,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.rocksdb.Options;
@@ -22,6 +20,12 @@ import org.rocksdb.RocksDBException;
  * there, and manages the staging directory for sorted files.
  */
 record RocksDbDirectory(Path path) {
+  /**
+   * A column family that Varve 0.2.0 may have left in a store that it upgraded. It is never read or
+   * written, but RocksDB opens a database for writing only with all of its column families.
+   */
+  static final String UNUSED_FAMILY = "log";
+
   /**
    * The staging directory. RocksDB ignores unknown names, and files in a subdirectory can be
    * hard-linked into the store.
@@ -88,7 +92,7 @@ record RocksDbDirectory(Path path) {
     if (found.isEmpty()) {
       return false; // RocksDB hides the reason here; opening will report it
     }
-    found.remove(ColumnFamily.FORMAT_2_LOG.diskName());
+    found.remove(UNUSED_FAMILY);
     var expected = new TreeSet<String>();
     expected.add(name(RocksDB.DEFAULT_COLUMN_FAMILY));
     expected.add(ColumnFamily.VERSIONS.diskName());
@@ -110,14 +114,8 @@ record RocksDbDirectory(Path path) {
         path.toString(), "its column families are " + found + " and not " + expected + ".");
   }
 
-  /** The column families of the existing store, or of a new one. */
-  Set<ColumnFamily> present() {
-    Set<ColumnFamily> present = EnumSet.of(ColumnFamily.VERSIONS, ColumnFamily.META);
-    if (Files.exists(path.resolve("CURRENT"))
-        && families().contains(ColumnFamily.FORMAT_2_LOG.diskName())) {
-      present.add(ColumnFamily.FORMAT_2_LOG);
-    }
-    return present;
+  boolean hasUnusedFamily() {
+    return Files.exists(path.resolve("CURRENT")) && families().contains(UNUSED_FAMILY);
   }
 
   private List<String> families() {

@@ -26,12 +26,6 @@ final class RocksDbHandles {
     return handle;
   }
 
-  /** Closes {@code handle} before the others. It must not be in use. */
-  void closeEarly(AbstractNativeReference handle) {
-    newestFirst.remove(handle);
-    NativeHandles.close(handle);
-  }
-
   /** Closes all objects even if some fail, and throws the first failure. Idempotent. */
   void close() throws RocksDBException {
     RocksDBException failure = null;

@@ -171,7 +171,6 @@ final class RocksDbOptionsFactory {
     return switch (family) {
       case VERSIONS -> versions(cache);
       case META -> meta(cache);
-      case FORMAT_2_LOG -> format2Log(cache);
     };
   }
 
@@ -200,15 +199,9 @@ final class RocksDbOptionsFactory {
     return options;
   }
 
-  /** Options of the log of format 2, which is read once, sequentially, and then removed. */
-  private ColumnFamilyOptions format2Log(Cache cache) {
-    ColumnFamilyOptions options = base(cache, 32 * KIB);
-    options
-        // After a crash much of it is in the write-ahead log, and each buffer becomes a file.
-        .setWriteBufferSize(8 * MIB)
-        // A compaction under way would leave files behind when the family is removed.
-        .setDisableAutoCompactions(true);
-    return options;
+  /** Options of {@link RocksDbDirectory#UNUSED_FAMILY}, whose files stay as they are. */
+  ColumnFamilyOptions unusedFamily(Cache cache) {
+    return base(cache, 4 * KIB).setDisableAutoCompactions(true);
   }
 
   private ColumnFamilyOptions base(Cache cache, long blockBytes) {

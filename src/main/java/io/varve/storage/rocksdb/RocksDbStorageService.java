@@ -147,8 +147,7 @@ public final class RocksDbStorageService implements StorageService {
     ReadOptions pointRead = options.pointRead(); // before the database, so closed after it
     this.compaction = options.compaction();
     this.database =
-        RocksDbDatabase.open(
-            directory.path(), directory.present(), dbOptions, options, handles, readOnly);
+        RocksDbDatabase.open(directory, dbOptions, options, handles, readOnly);
     this.db = database.db();
     this.pointReads = new RocksDbPointReads(db, options, pointRead);
     this.encoder = new WriteBatchEncoder(database.familyIds());
@@ -203,16 +202,6 @@ public final class RocksDbStorageService implements StorageService {
                 .filter(file -> Arrays.equals(file.columnFamilyName(), database.name(family)))
                 .map(LiveFileMetaData::smallestKey)
                 .toList());
-  }
-
-  @Override
-  public boolean has(ColumnFamily family) {
-    return database.has(family);
-  }
-
-  @Override
-  public void dropFormat2Log() {
-    changing("remove the log of format 2", () -> database.drop(ColumnFamily.FORMAT_2_LOG));
   }
 
   @Override

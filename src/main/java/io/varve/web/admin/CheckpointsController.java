@@ -125,7 +125,7 @@ final class CheckpointsController {
           "Reads every byte of the checkpoint and compares it with the checksums from its creation."
               + " Changes nothing.")
   @Takes.CheckpointId
-  @Errors(ErrorCode.JOB_RUNNING)
+  @Errors({ErrorCode.JOB_RUNNING, ErrorCode.UNKNOWN_FORMAT})
   @ApiResponse(
       responseCode = "200",
       description = "The result. Damage is reported here, not as an error.")
@@ -154,6 +154,7 @@ final class CheckpointsController {
       example = "\"\\\"3f2a9c01d4e5b678\\\"\"")
   @Errors({
     ErrorCode.CHECKPOINT_DAMAGED,
+    ErrorCode.UNKNOWN_FORMAT,
     ErrorCode.JOB_RUNNING,
     ErrorCode.PRECONDITION_FAILED,
     ErrorCode.PRECONDITION_REQUIRED,

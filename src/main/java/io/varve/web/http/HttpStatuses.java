@@ -29,7 +29,8 @@ public final class HttpStatuses {
           TRANSACTION_BUSY,
           IDEMPOTENCY_IN_PROGRESS,
           JOB_RUNNING,
-          CHECKPOINT_DAMAGED ->
+          CHECKPOINT_DAMAGED,
+          UNKNOWN_FORMAT ->
           HttpStatus.CONFLICT;
       case REVISION_PRUNED, REVISION_LOST, TRANSACTION_EXPIRED, TRANSACTION_FINISHED ->
           HttpStatus.GONE;
@@ -50,7 +51,6 @@ public final class HttpStatuses {
           HttpStatus.SERVICE_UNAVAILABLE;
       case DISK_FULL -> HttpStatus.INSUFFICIENT_STORAGE;
       case NOT_A_VARVE_STORE,
-          UNKNOWN_FORMAT,
           DATA_DIRECTORY_NOT_WRITABLE,
           STORAGE_CORRUPTED,
           INTERNAL_ERROR ->

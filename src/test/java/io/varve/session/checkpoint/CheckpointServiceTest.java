@@ -249,6 +249,21 @@ final class CheckpointServiceTest {
     assertThat(service.verify(later.id()).ok()).isTrue();
   }
 
+  /** Such a checkpoint is intact, but this version could not restore it. */
+  @Test
+  void retain_doesNotRelyOnAnotherFormat() throws Exception {
+    CheckpointManifest readable = create(CheckpointOrigin.SCHEDULED);
+    fixture.put("k", "more");
+    CheckpointManifest newer = create(CheckpointOrigin.SCHEDULED);
+    ForeignCheckpoints.convert(pathOf(newer), 4);
+
+    assertThat(service.retain(1)).isZero();
+
+    assertThat(CheckpointFixture.names(fixture.checkpoints()))
+        .containsExactly(readable.id(), newer.id());
+    assertThat(service.verifyFailures()).isZero();
+  }
+
   private void replaceManifest(CheckpointManifest of, String sha256, long keys) throws Exception {
     var changed =
         new CheckpointManifest(

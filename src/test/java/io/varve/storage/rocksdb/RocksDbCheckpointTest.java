@@ -1,6 +1,5 @@
 package io.varve.storage.rocksdb;
 
-import static io.varve.storage.ColumnFamily.FORMAT_2_LOG;
 import static io.varve.storage.ColumnFamily.META;
 import static io.varve.storage.ColumnFamily.VERSIONS;
 import static io.varve.storage.rocksdb.RocksDbTestStore.key;
@@ -52,7 +51,6 @@ final class RocksDbCheckpointTest {
       assertThat(RocksDbTestStore.countRows(storage, VERSIONS)).isEqualTo(500);
       assertThat(RocksDbTestStore.countRows(storage, META)).isEqualTo(100);
       assertThat(storage.get(META, key(100))).isNull();
-      assertThat(storage.has(FORMAT_2_LOG)).isFalse();
     }
   }
 
@@ -135,7 +133,6 @@ final class RocksDbCheckpointTest {
           List.of(
               () -> storage.write(new StorageBatch()),
               () -> storage.ingest(VERSIONS),
-              storage::dropFormat2Log,
               () -> storage.compact(VERSIONS),
               () -> storage.checkpoint(copy));
       for (ThrowingCallable change : changes) {
@@ -148,13 +145,12 @@ final class RocksDbCheckpointTest {
   }
 
   @Test
-  void openReadOnly_readsTheLogOfFormat2() throws Exception {
+  void openReadOnly_withTheUnusedFamily() throws Exception {
     filled().close();
-    RocksDbTestStore.addFormat2Log(directory, Map.of(key(1), value(1)));
+    ForeignStores.addFamily(directory, "log");
     Map<String, String> before = content(directory);
     try (StorageService storage = openReadOnly()) {
-      assertThat(storage.has(FORMAT_2_LOG)).isTrue();
-      assertThat(RocksDbTestStore.countRows(storage, FORMAT_2_LOG)).isEqualTo(1);
+      assertThat(RocksDbTestStore.countRows(storage, VERSIONS)).isEqualTo(500);
     }
     assertThat(content(directory)).isEqualTo(before);
   }

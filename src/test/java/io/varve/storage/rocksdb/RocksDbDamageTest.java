@@ -1,6 +1,5 @@
 package io.varve.storage.rocksdb;
 
-import static io.varve.storage.ColumnFamily.FORMAT_2_LOG;
 import static io.varve.storage.ColumnFamily.META;
 import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -227,18 +225,17 @@ final class RocksDbDamageTest {
       var options = new RocksDbOptionsFactory(RocksDbTestStore.settings(directory), handles);
       RocksDbDatabase database =
           RocksDbDatabase.open(
-              directory,
-              EnumSet.allOf(ColumnFamily.class),
+              new RocksDbDirectory(directory),
               options.database(true),
               options,
               handles,
               false);
       WriteOptions write = options.write();
-      for (ColumnFamily family : new ColumnFamily[] {META, FORMAT_2_LOG}) {
+      for (ColumnFamily family : new ColumnFamily[] {META, VERSIONS}) {
         database.db().put(database.family(family), write, new byte[] {1}, new byte[] {1});
       }
       // Ends the first log and records its size, while the metadata in it is still needed.
-      database.db().flush(flush, database.family(FORMAT_2_LOG));
+      database.db().flush(flush, database.family(VERSIONS));
       database.db().put(database.family(META), write, new byte[] {2}, new byte[] {2});
       RocksDbTestStore.copyAsAfterCrash(directory, crashed);
     } finally {

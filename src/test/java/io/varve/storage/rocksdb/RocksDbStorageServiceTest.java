@@ -1,6 +1,5 @@
 package io.varve.storage.rocksdb;
 
-import static io.varve.storage.ColumnFamily.FORMAT_2_LOG;
 import static io.varve.storage.ColumnFamily.META;
 import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,9 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,11 +29,6 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
   @Override
   protected StorageService open(Path directory) {
     return RocksDbTestStore.open(directory.resolve("parent/db"));
-  }
-
-  @Override
-  protected void addFormat2Log(Path directory, Map<byte[], byte[]> rows) {
-    RocksDbTestStore.addFormat2Log(directory.resolve("parent/db"), rows);
   }
 
   private Path files() {
@@ -148,40 +139,6 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
 
     awaitFewerBytesThan(before / 20);
     assertThat(RocksDbTestStore.countRows(storage, VERSIONS)).isEqualTo(100);
-  }
-
-  @Test
-  void dropFormat2Log_givesItsSpaceBack() throws Exception {
-    Map<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
-    for (int i = 0; i < 1_000; i++) {
-      rows.put(RocksDbTestStore.key(i), RocksDbTestStore.value(i));
-    }
-    storage.close();
-    addFormat2Log(directory, rows);
-    storage = open(directory);
-    assertThat(RocksDbTestStore.countRows(storage, FORMAT_2_LOG)).isEqualTo(1_000);
-    assertThat(RocksDbTestStore.bytesOnDisk(files(), ".sst")).isGreaterThan(1_000_000);
-
-    storage.dropFormat2Log();
-
-    awaitFewerBytesThan(1_000);
-    assertThat(storage.stats().liveSstBytes()).isZero();
-  }
-
-  @Test
-  void dropFormat2Log_hasSurvivedACrashWhenItReturns() throws Exception {
-    write(new StorageBatch().put(META, bytes("k"), bytes("v")));
-    storage.close();
-    addFormat2Log(directory, Map.of(bytes("a"), bytes("1")));
-    storage = open(directory);
-    storage.dropFormat2Log();
-    Path crashed = directory.resolve("crashed");
-    RocksDbTestStore.copyAsAfterCrash(files(), crashed);
-
-    try (StorageService after = RocksDbTestStore.open(crashed)) {
-      assertThat(after.has(FORMAT_2_LOG)).isFalse();
-      assertThat(after.get(META, bytes("k"))).isEqualTo(bytes("v"));
-    }
   }
 
   @Test

@@ -14,14 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.DBOptions;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
 
 /** What the tests of the engine share: small settings, rows, and the files of a store. */
 final class RocksDbTestStore {
@@ -39,29 +33,6 @@ final class RocksDbTestStore {
 
   static RocksDbStorageService open(Path directory) {
     return RocksDbStorageService.open(settings(directory));
-  }
-
-  /**
-   * Gives a closed store the column family {@code log} with these rows, as one of format 2 has it.
-   * Makes a store where there is none.
-   */
-  static void addFormat2Log(Path directory, Map<byte[], byte[]> rows) {
-    List<ColumnFamilyDescriptor> families =
-        Stream.of("default", "versions", "meta", "log")
-            .map(name -> new ColumnFamilyDescriptor(bytes(name)))
-            .toList();
-    List<ColumnFamilyHandle> opened = new ArrayList<>();
-    try (var options =
-            new DBOptions().setCreateIfMissing(true).setCreateMissingColumnFamilies(true);
-        RocksDB db = RocksDB.open(options, directory.toString(), families, opened)) {
-      for (Map.Entry<byte[], byte[]> row : rows.entrySet()) {
-        db.put(opened.getLast(), row.getKey(), row.getValue());
-      }
-      opened.forEach(ColumnFamilyHandle::close);
-    } catch (RocksDBException e) {
-      throw new AssertionError(e);
-    }
-    families.forEach(family -> family.getOptions().close());
   }
 
   static byte[] key(int number) {

@@ -1,7 +1,7 @@
 package io.varve.storage.rocksdb;
 
-import static io.varve.storage.ColumnFamily.FORMAT_2_LOG;
 import static io.varve.storage.ColumnFamily.META;
+import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -9,7 +9,6 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +30,7 @@ final class WriteBatchEncoderTest {
     RocksDbLibrary.load();
   }
 
-  private final WriteBatchEncoder encoder =
-      new WriteBatchEncoder(Map.of(FORMAT_2_LOG, 2, META, 300));
+  private final WriteBatchEncoder encoder = new WriteBatchEncoder(Map.of(META, 300));
 
   @Test
   void encode_nothing() {
@@ -43,13 +41,15 @@ final class WriteBatchEncoderTest {
   void encode_goldenBytes() {
     var batch =
         new StorageBatch()
-            .put(FORMAT_2_LOG, new byte[] {'k'}, new byte[] {'v', 'w'})
+            .put(META, new byte[] {'k'}, new byte[] {'v', 'w'})
             .delete(META, new byte[] {'d'})
-            .put(FORMAT_2_LOG, new byte[] {'e'}, new byte[0]);
+            .put(META, new byte[] {'e'}, new byte[0]);
 
     assertThat(HexFormat.of().formatHex(encoder.encode(batch)))
         .isEqualTo(
-            "0000000000000000" + "03000000" + "0502016b027677" + "04ac020164" + "0502016500");
+            "0000000000000000" + "03000000" + "05ac02016b027677" + "04ac020164" + "05ac02016500");
+    assertThat(HexFormat.of().formatHex(new WriteBatchEncoder(Map.of(META, 2)).encode(batch)))
+        .isEqualTo("0000000000000000" + "03000000" + "0502016b027677" + "04020164" + "0502016500");
   }
 
   @ParameterizedTest
@@ -68,7 +68,7 @@ final class WriteBatchEncoderTest {
 
     byte[] encoded = encoder.encode(batch);
 
-    assertThat(replay(encoded)).isEqualTo(describe(batch, Map.of(FORMAT_2_LOG, 2, META, 300)));
+    assertThat(replay(encoded)).isEqualTo(describe(batch, Map.of(META, 300)));
   }
 
   @ParameterizedTest(name = "seed={0}")
@@ -80,8 +80,7 @@ final class WriteBatchEncoderTest {
       var options = new RocksDbOptionsFactory(RocksDbTestStore.settings(directory), handles);
       RocksDbDatabase database =
           RocksDbDatabase.open(
-              directory,
-              EnumSet.allOf(ColumnFamily.class),
+              new RocksDbDirectory(directory),
               options.database(true),
               options,
               handles,
@@ -105,30 +104,29 @@ final class WriteBatchEncoderTest {
 
   @Test
   void encode_familyWithoutId() {
-    var onlyLog = new WriteBatchEncoder(Map.of(FORMAT_2_LOG, 2));
+    var onlyVersions = new WriteBatchEncoder(Map.of(VERSIONS, 2));
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> onlyLog.encode(new StorageBatch().delete(META, new byte[] {1})));
+        .isThrownBy(() -> onlyVersions.encode(new StorageBatch().delete(META, new byte[] {1})));
   }
 
   @Test
   void encoder_refusesTheDefaultFamily() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new WriteBatchEncoder(Map.of(FORMAT_2_LOG, 0)));
+        .isThrownBy(() -> new WriteBatchEncoder(Map.of(META, 0)));
   }
 
   private static StorageBatch randomBatch(Random random) {
     var batch = new StorageBatch();
     for (int i = 0; i < 500; i++) {
-      ColumnFamily family = random.nextBoolean() ? FORMAT_2_LOG : META;
       byte[] key = new byte[1 + random.nextInt(200)];
       random.nextBytes(key);
       if (random.nextInt(4) == 0) {
-        batch.delete(family, key);
+        batch.delete(META, key);
       } else {
         byte[] value = new byte[random.nextInt(300)];
         random.nextBytes(value);
-        batch.put(family, key, value);
+        batch.put(META, key, value);
       }
     }
     return batch;

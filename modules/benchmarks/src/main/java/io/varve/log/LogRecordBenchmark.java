@@ -36,7 +36,6 @@ public class LogRecordBenchmark {
   int writes;
 
   private Commit commit;
-  private byte[] key;
   private byte[] record;
 
   /** Makes the commit and its record. */
@@ -48,17 +47,18 @@ public class LogRecordBenchmark {
       list.add(new Write(Key.wrap(bytes), Value.wrap(new byte[VALUE_BYTES], null)));
     }
     commit = new Commit(REVISION, REVISION - 1, TIME_MS, null, null, list);
-    key = LogRecordCodec.key(REVISION);
-    record = LogRecordCodec.encode(commit);
+    record = encode();
   }
 
   @Benchmark
-  public Object encode() {
-    return LogRecordCodec.encode(commit);
+  public byte[] encode() {
+    ByteBuffer bytes = ByteBuffer.allocate(LogRecordCodec.size(commit));
+    LogRecordCodec.write(bytes, commit);
+    return bytes.array();
   }
 
   @Benchmark
   public Object decode() {
-    return LogRecordCodec.decode(key, record);
+    return LogRecordCodec.read(REVISION, ByteBuffer.wrap(record));
   }
 }

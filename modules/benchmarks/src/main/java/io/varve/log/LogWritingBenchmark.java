@@ -55,7 +55,7 @@ public final class LogWritingBenchmark {
             new Contender("mapped, in place", (d, s) -> segments(d, s, true, false)),
             new Contender("mapped, copied by caller", (d, s) -> segments(d, s, true, true)));
     out.printf(
-        Locale.ROOT, "A log record has %d bytes.%n", LogRecordCodec.encode(commit(1)).length);
+        Locale.ROOT, "A log record has %d bytes.%n", LogRecordCodec.size(commit(1)));
     compare(out, directory.resolve("unsynced"), contenders, rounds, false);
     compare(out, directory.resolve("synced"), contenders, rounds, true);
     return 0;

@@ -1,0 +1,52 @@
+package io.varve.storage.rocksdb;
+
+import io.varve.storage.ColumnFamily;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Reads the metadata of a closed database without changing any file. Thread-safe. */
+public final class RocksDbMetadata {
+  private RocksDbMetadata() {}
+
+  /**
+   * Returns the value of {@code key} in {@link ColumnFamily#META}. Opens no other column family, so
+   * it does not matter which others exist or how large they are.
+   *
+   * @return null if there is no such row, no database, or one that cannot be read; opening the
+   *     database repairs an unfinished one and explains any other failure
+   */
+  public static byte @Nullable [] find(Path directory, byte[] key) {
+    if (!Files.exists(directory.resolve("CURRENT"))) {
+      return null;
+    }
+    RocksDbLibrary.load();
+    byte[] meta = ColumnFamily.META.diskName().getBytes(StandardCharsets.UTF_8);
+    List<ColumnFamilyHandle> opened = new ArrayList<>();
+    try (var options = new DBOptions();
+        var familyOptions = new ColumnFamilyOptions();
+        RocksDB db =
+            RocksDB.openReadOnly(
+                options.setMaxFileOpeningThreads(1),
+                directory.toString(),
+                List.of(
+                    new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions),
+                    new ColumnFamilyDescriptor(meta, familyOptions)),
+                opened);
+        ColumnFamilyHandle _ = opened.getFirst();
+        ColumnFamilyHandle family = opened.getLast()) {
+      return db.get(family, key);
+    } catch (RocksDBException _) {
+      return null;
+    }
+  }
+}
