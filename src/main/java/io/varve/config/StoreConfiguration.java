@@ -21,7 +21,7 @@ import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.AdaptiveBatchSettings;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadLeases;
 import io.varve.txn.RequestOutcomes;
 import io.varve.txn.TransactionOptions;
@@ -155,7 +155,7 @@ final class StoreConfiguration {
     StoreProperties.Page page = properties.page();
     return store -> {
       var manager =
-          MvccTransactionManager.start(store, settings, System::nanoTime, admission, listener);
+          StoreTransactionManager.start(store, settings, System::nanoTime, admission, listener);
       byte[] secret = new byte[SECRET_BYTES];
       random.nextBytes(secret);
       return new StoreSession(

@@ -8,7 +8,7 @@ import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.model.StoreException;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public final class Chain implements AutoCloseable {
   private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(1);
 
   private final ChainSettings settings;
-  private final Supplier<MvccTransactionManager> store;
+  private final Supplier<StoreTransactionManager> store;
   private final ChainListener listener;
   private final Sequencer sequencer;
   private final DevControls dev;
@@ -60,7 +60,7 @@ public final class Chain implements AutoCloseable {
    */
   public Chain(
       ChainSettings settings,
-      Supplier<MvccTransactionManager> store,
+      Supplier<StoreTransactionManager> store,
       InstantSource clock,
       ChainListener listener) {
     this.settings = settings;

@@ -19,7 +19,7 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import java.time.InstantSource;
@@ -44,7 +44,7 @@ public final class ChainView {
   private final ChainSettings settings;
   private final FlatLayout layout;
   private final InstantSource clock;
-  private final MvccTransactionManager transactions;
+  private final StoreTransactionManager transactions;
   private final ChainKeys keys;
   private final Rows rows;
   private final Head head;
@@ -53,7 +53,7 @@ public final class ChainView {
       ChainSettings settings,
       FlatLayout layout,
       InstantSource clock,
-      MvccTransactionManager transactions,
+      StoreTransactionManager transactions,
       ReadView view) {
     this.settings = settings;
     this.layout = layout;

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.RangeUpdate;
 import io.varve.txn.ReadPoint;
 import java.time.InstantSource;
@@ -31,7 +31,7 @@ final class Sequencer implements AutoCloseable {
   private static final int MAX_ATTEMPTS = 4;
 
   private final ChainSettings settings;
-  private final Supplier<MvccTransactionManager> store;
+  private final Supplier<StoreTransactionManager> store;
   private final InstantSource clock;
   private final ChainListener listener;
   private final FlatLayout layout;
@@ -51,7 +51,7 @@ final class Sequencer implements AutoCloseable {
 
   Sequencer(
       ChainSettings settings,
-      Supplier<MvccTransactionManager> store,
+      Supplier<StoreTransactionManager> store,
       InstantSource clock,
       ChainListener listener) {
     this.settings = settings;
@@ -65,7 +65,7 @@ final class Sequencer implements AutoCloseable {
 
   /** Runs {@code work} on the newest visible state, in which the chain may not exist yet. */
   <T extends @Nullable Object> T read(Function<ChainView, T> work) {
-    MvccTransactionManager transactions = store.get();
+    StoreTransactionManager transactions = store.get();
     return transactions.read(
         ReadPoint.LATEST,
         view -> work.apply(new ChainView(settings, layout, clock, transactions, view)));
@@ -97,7 +97,7 @@ final class Sequencer implements AutoCloseable {
   /** Takes a turn, and returns what is left to do without the lock. */
   @GuardedBy("lock")
   private <T> Supplier<Ordered<T>> attempt(Function<Turn, T> work) {
-    MvccTransactionManager transactions = store.get();
+    StoreTransactionManager transactions = store.get();
     try (RangeUpdate update = transactions.beginUpdate(layout.keys().all())) {
       ChainView chain = new ChainView(settings, layout, clock, transactions, update.view());
       Turn turn = new Turn(update, chain, mempool, layout, executor, clock.millis());

@@ -131,6 +131,11 @@ public final class MvccStore implements AutoCloseable {
     return new Revision(parts.visibility.durable());
   }
 
+  /** Returns a read-only view of the engine, which is closed with this store. */
+  public StorageService storage() {
+    return parts.readOnlyStorage;
+  }
+
   StoreParts parts() {
     return parts;
   }

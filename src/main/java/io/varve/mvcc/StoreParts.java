@@ -8,6 +8,7 @@ import io.varve.commit.WriteGate;
 import io.varve.log.Commit;
 import io.varve.model.StoreId;
 import io.varve.overlay.Overlay;
+import io.varve.storage.ReadOnlyStorage;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,6 +22,7 @@ final class StoreParts {
   final SnapshotRegistry registry = new SnapshotRegistry();
 
   final StorageService storage;
+  final ReadOnlyStorage readOnlyStorage;
   final StoreMeta meta;
   final StoreId storeId;
   final OpenedLog log;
@@ -57,6 +59,7 @@ final class StoreParts {
       InstantSource clock,
       MvccListener listener) {
     this.storage = storage;
+    this.readOnlyStorage = new ReadOnlyStorage(storage);
     this.meta = meta;
     this.storeId = storeId;
     this.log = log;

@@ -156,7 +156,13 @@ final class Upkeep {
     try {
       parts.log.close();
     } finally {
-      parts.storage.close();
+      closeEngine();
+    }
+  }
+
+  private void closeEngine() {
+    try (parts.storage) {
+      parts.readOnlyStorage.close(); // the engine would wait for its cursors
     }
   }
 
@@ -164,7 +170,7 @@ final class Upkeep {
   void abandon() {
     parts.commits.stop();
     try {
-      parts.storage.close(); // first, so that a flush or prune under way ends at its next call
+      closeEngine(); // first, so that a flush or prune under way ends at its next call
     } finally {
       awaitTurn();
       parts.log.close();

@@ -4,7 +4,7 @@ import io.varve.feed.Feed;
 import io.varve.feed.FeedEnd;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadLeases;
 import io.varve.txn.RequestOutcomes;
 import io.varve.txn.TransactionRegistry;
@@ -18,7 +18,7 @@ import io.varve.txn.TransactionRegistry;
 @SuppressWarnings("ArrayRecordComponent") // compared by identity alone
 public record StoreSession(
     MvccStore store,
-    MvccTransactionManager transactions,
+    StoreTransactionManager transactions,
     TransactionRegistry registry,
     RequestOutcomes outcomes,
     ReadLeases leases,

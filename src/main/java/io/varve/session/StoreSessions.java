@@ -10,7 +10,7 @@ import io.varve.model.StoreState;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Survivors;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadLeases;
 import io.varve.txn.TransactionRegistry;
 import java.time.Duration;
@@ -180,7 +180,7 @@ public final class StoreSessions implements AutoCloseable {
     return current().store();
   }
 
-  public MvccTransactionManager transactions() {
+  public StoreTransactionManager transactions() {
     return current().transactions();
   }
 

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link ColumnFamily#VERSIONS} changes only through {@link #ingest}: an ingestion that overlaps
  * a memtable would stall all writers while that is flushed. {@link ColumnFamily#META} changes only
  * through {@link #write}.
+ *
+ * <p>The bean of this type is a {@link ReadOnlyStorage} of the store that is open now, whose {@link
+ * #close()} does nothing.
  */
 public interface StorageService extends AutoCloseable {
   /** Applies {@code batch} atomically; it is on stable storage when the call returns. */

@@ -7,7 +7,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadPoint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class RangeCopy {
   private static final long MAX_BYTES = 8 << 20;
   private static final int PAGE_ENTRIES = 1_000;
 
-  private final MvccTransactionManager store;
+  private final StoreTransactionManager store;
 
   /** Commits a part when there is more to come. */
   private final Consumer<List<Write>> commit;
@@ -36,7 +36,7 @@ final class RangeCopy {
   private List<Write> writes = new ArrayList<>();
   private long bytes;
 
-  RangeCopy(MvccTransactionManager store, Key prefix, Consumer<List<Write>> commit) {
+  RangeCopy(StoreTransactionManager store, Key prefix, Consumer<List<Write>> commit) {
     this.store = store;
     this.rest = KeyRange.prefix(prefix);
     this.commit = commit;

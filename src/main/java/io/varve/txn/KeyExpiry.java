@@ -41,9 +41,9 @@ public final class KeyExpiry {
   private final Set<Expiry> stuck = new HashSet<>();
 
   private final MvccStore store;
-  private final MvccTransactionManager transactions;
+  private final StoreTransactionManager transactions;
 
-  public KeyExpiry(MvccStore store, MvccTransactionManager transactions) {
+  public KeyExpiry(MvccStore store, StoreTransactionManager transactions) {
     this.store = store;
     this.transactions = transactions;
   }

@@ -1,91 +1,31 @@
 package io.varve.txn;
 
-import io.varve.admission.WriteAdmission;
 import io.varve.model.ChangePage;
 import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
-import io.varve.model.StoreErrors;
-import io.varve.model.TransactionErrors;
-import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Snapshot;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Begins, runs and retries transactions. Thread-safe. */
-public final class MvccTransactionManager implements AutoCloseable {
-  private static final long FIRST_PAUSE_NANOS = 50_000;
-  private static final long LONGEST_PAUSE_NANOS = 20_000_000;
-
-  private final MvccStore store;
-  private final TransactionSettings settings;
-  private final LongSupplier nanoTime;
-  private final Committer committer;
-  private final Mirrors mirrors;
-
-  /** Transactions of running closures, which end with them. */
-  private final AtomicInteger running = new AtomicInteger();
-
-  /** Open transactions that a caller holds, and may forget to end. */
-  private final AtomicInteger held = new AtomicInteger();
-
-  /** The transactions counted by {@link #held}, so that forgotten ones can be expired. */
-  private final Set<Transaction> open = ConcurrentHashMap.newKeySet();
-
-  private MvccTransactionManager(
-      MvccStore store,
-      TransactionSettings settings,
-      LongSupplier nanoTime,
-      WriteAdmission admission,
-      TransactionListener listener) {
-    this.store = store;
-    this.settings = settings;
-    this.nanoTime = nanoTime;
-    this.committer = new Committer(store, settings, admission, nanoTime, listener);
-    this.mirrors = committer.mirrors();
-  }
-
-  /** Starts transactions over {@code store}, which is closed with the manager. */
-  public static MvccTransactionManager start(
-      MvccStore store, TransactionSettings settings, LongSupplier nanoTime) {
-    return start(store, settings, nanoTime, new WriteAdmission(), TransactionListener.NONE);
-  }
-
-  /**
-   * Starts transactions over {@code store}. {@code admission} decides which writes are admitted,
-   * and {@code listener} is notified of all transactions.
-   */
-  public static MvccTransactionManager start(
-      MvccStore store,
-      TransactionSettings settings,
-      LongSupplier nanoTime,
-      WriteAdmission admission,
-      TransactionListener listener) {
-    MvccTransactionManager manager =
-        new MvccTransactionManager(store, settings, nanoTime, admission, listener);
-    manager.committer.start();
-    return manager;
-  }
-
+/**
+ * Begins, runs and retries transactions, and reads past states. Thread-safe.
+ *
+ * <p>The bean of this type always uses the store that is open now. Every call throws {@code
+ * STORE_UNAVAILABLE} while the store is restored or reopened, and {@code SHUTTING_DOWN} once it is
+ * closed. A transaction or a bulk writer stays with the store on which it began: once that is
+ * replaced, its writes fail with {@code STORE_UNAVAILABLE}.
+ *
+ * <p>In a cluster, only the leader commits; other nodes throw {@code STORE_UNAVAILABLE}. Reads see
+ * the state of this node, which may lag.
+ */
+public interface MvccTransactionManager {
   /** Begins a transaction on the newest visible state. Throws TOO_MANY_TRANSACTIONS. */
-  public Transaction begin(TransactionOptions options) {
+  default Transaction begin(TransactionOptions options) {
     return begin(options, ReadPoint.LATEST);
   }
 
@@ -93,47 +33,7 @@ public final class MvccTransactionManager implements AutoCloseable {
    * Begins a transaction on an older state, which must be {@code READ_ONLY}. Throws as {@link
    * #read} does, and TOO_MANY_TRANSACTIONS.
    */
-  public Transaction begin(TransactionOptions options, ReadPoint point) {
-    if (options.isolation() != Isolation.READ_ONLY && !(point instanceof ReadPoint.Latest)) {
-      throw StoreErrors.malformed(
-          "revision", "Only a READ_ONLY transaction can read the past. Ask for READ_ONLY.");
-    }
-    Transaction transaction = begin(held, options, () -> snapshot(point), open::remove);
-    open.add(transaction);
-    return transaction;
-  }
-
-  /**
-   * Begins a transaction that counts as one of {@code kind}. Each kind has the full limit, so that
-   * forgotten transactions do not block closures.
-   */
-  private Transaction begin(
-      AtomicInteger kind,
-      TransactionOptions options,
-      Supplier<Snapshot> snapshot,
-      Consumer<Transaction> onEnd) {
-    int limit = settings.limits().maxActive();
-    if (kind.incrementAndGet() > limit) {
-      kind.decrementAndGet();
-      throw TransactionErrors.tooManyTransactions(limit);
-    }
-    Consumer<Transaction> leave = _ -> kind.decrementAndGet();
-    try {
-      return new Transaction(
-          options, settings.limits(), snapshot.get(), committer, nanoTime, leave.andThen(onEnd));
-    } catch (RuntimeException e) {
-      kind.decrementAndGet();
-      throw e;
-    }
-  }
-
-  private Snapshot snapshot(ReadPoint point) {
-    return switch (point) {
-      case ReadPoint.Latest _ -> store.snapshot();
-      case ReadPoint.AtRevision at -> store.snapshotAt(at.revision());
-      case ReadPoint.AtTime at -> store.snapshotAt(at.time());
-    };
-  }
+  Transaction begin(TransactionOptions options, ReadPoint point);
 
   /**
    * Runs {@code work} in a transaction and commits it; retries after a conflict, up to the
@@ -141,116 +41,28 @@ public final class MvccTransactionManager implements AutoCloseable {
    * exception is passed on only once everything that it read is visible. Throws
    * TRANSACTION_CONFLICT when the attempts run out, and what {@link Transaction#commit} throws.
    */
-  public <T> Executed<T> execute(TransactionOptions options, Function<WriteView, T> work) {
-    return execute(options, work, _ -> List.of());
-  }
-
-  /**
-   * Runs {@code work} like {@link #execute(TransactionOptions, Function)} and keeps outcomes with
-   * the commit, so that a repeated request gets the same answer. {@code outcomes} makes them from
-   * the result before the commit: if something was written, the revision in it is still the one
-   * that was read. If {@code outcomes} throws, nothing is committed.
-   */
-  public <T> Executed<T> execute(
-      TransactionOptions options,
-      Function<WriteView, T> work,
-      Function<Executed<T>, List<OutcomeRecord>> outcomes) {
-    for (int attempt = 1; ; attempt++) {
-      try (Transaction transaction = beginOnOrdered(options)) {
-        T result = apply(() -> work.apply(transaction), transaction);
-        boolean writes = transaction.hasWrites();
-        Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
-        List<OutcomeRecord> kept = apply(() -> outcomes.apply(ahead), transaction);
-        switch (transaction.commit(kept)) {
-          case CommitResult.Committed committed -> {
-            if (!committed.wrote()) {
-              awaitVisible(committed.revision());
-            }
-            return new Executed<>(result, committed.revision(), committed.wrote(), attempt);
-          }
-          case CommitResult.Conflicted conflicted -> pauseOrThrow(attempt, conflicted);
-        }
-      }
-    }
-  }
-
-  /**
-   * Begins the transaction of a closure. It reads all ordered commits, visible or not, since it
-   * will be ordered after them. So writers of a contended key need not wait for each other's syncs.
-   */
-  private Transaction beginOnOrdered(TransactionOptions options) {
-    return begin(running, options, store::snapshotOfOrdered, _ -> {});
-  }
-
-  private <T> T apply(Supplier<T> work, Transaction transaction) {
-    try {
-      return work.get();
-    } catch (RuntimeException | Error e) {
-      awaitVisible(transaction.readRevision());
-      throw e;
-    }
-  }
-
-  void awaitVisible(Revision revision) {
-    if (!Committer.interruptibly(() -> store.awaitVisible(revision, settings.commitTimeout()))) {
-      throw StoreErrors.unavailable(
-          "The data that was read is not confirmed yet. Try again later.");
-    }
-  }
-
-  private void pauseOrThrow(int attempt, CommitResult.Conflicted conflicted) {
-    List<Conflict> conflicts = conflicted.conflicts();
-    if (attempt >= settings.maxAttempts()) {
-      Map<String, Object> context = new LinkedHashMap<>();
-      context.put("conflicts", conflicts);
-      context.put("attempts", attempt);
-      throw TransactionErrors.conflict(conflicts.getFirst().describe(), context);
-    }
-    long bound = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(attempt, 10));
-    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(bound));
-  }
+  <T> Executed<T> execute(TransactionOptions options, Function<WriteView, T> work);
 
   /**
    * Runs {@code work} on one state of the store. Throws REVISION_IN_FUTURE, REVISION_LOST or
    * REVISION_PRUNED if that state cannot be read.
    */
-  public <T extends @Nullable Object> T read(ReadPoint point, Function<ReadView, T> work) {
-    try (Snapshot snapshot = snapshot(point)) {
-      return work.apply(new SnapshotReadView(snapshot, settings.limits()));
-    }
-  }
+  <T extends @Nullable Object> T read(ReadPoint point, Function<ReadView, T> work);
 
   /** Returns up to {@code limit} versions of {@code key} that prune has kept, newest first. */
-  public List<HistoryEntry> history(Key key, int limit) {
-    return historyBefore(Revision.MAX_VALUE, key, limit, Long.MAX_VALUE);
-  }
-
-  /**
-   * Returns up to {@code limit} versions of {@code key} below revision {@code before}, newest
-   * first, and none after their values reach {@code maxBytes}.
-   */
-  public List<HistoryEntry> historyBefore(long before, Key key, int limit, long maxBytes) {
-    settings.limits().check(key);
-    try (Snapshot snapshot = store.snapshot()) {
-      return snapshot.historyBefore(before, key, limit, maxBytes);
-    }
-  }
+  List<HistoryEntry> history(Key key, int limit);
 
   /**
    * Passes {@code work} the changes after {@code since} in a part of {@code range}, as of {@code
    * point}, with the revision of that state. Throws as {@link #read} does, for both revisions, and
    * REVISION_PRUNED if deletes since then are forgotten.
    */
-  public <T> T changes(
+  <T> T changes(
       ReadPoint point,
       KeyRange range,
       Revision since,
       ScanOptions options,
-      BiFunction<Revision, ChangePage, T> work) {
-    try (Snapshot snapshot = snapshot(point)) {
-      return work.apply(snapshot.revision(), snapshot.changes(range, since, options));
-    }
-  }
+      BiFunction<Revision, ChangePage, T> work);
 
   /**
    * Returns a writer that loads many entries in chunks and overwrites existing values.
@@ -259,130 +71,6 @@ public final class MvccTransactionManager implements AutoCloseable {
    * @param listener receives each chunk, in order and on the thread of the writer, once it is on
    *     its way; all earlier chunks are committed by then
    */
-  public AdaptiveBatchWriter bulkWriter(
-      long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener) {
-    return new AdaptiveBatchWriter(
-        new BulkChunks(store, committer, label)::begin,
-        new AdaptiveBatch(settings.batch(), expected),
-        settings.limits(),
-        nanoTime,
-        listener);
-  }
-
-  /**
-   * Throws STORE_UNAVAILABLE, SHUTTING_DOWN, DISK_FULL or WRITE_STALL if no write could be
-   * committed now.
-   */
-  public void requireWritable() {
-    committer.requireAdmitted();
-  }
-
-  /**
-   * Whether a write to the log has taken longer than the commit timeout, as on a disk that hangs.
-   */
-  public boolean isStuck() {
-    return store.commits().isStuck();
-  }
-
-  /**
-   * Rolls back every transaction that is open for longer than its timeout, and returns how many.
-   */
-  public int expireOverdue() {
-    int expired = 0;
-    for (Transaction transaction : open) {
-      if (transaction.expireIfOverdue()) {
-        expired++;
-      }
-    }
-    return expired;
-  }
-
-  /** The keys that most transactions conflict on. */
-  public FrequentConflicts frequentConflicts() {
-    return committer.frequentConflicts();
-  }
-
-  public int activeTransactions() {
-    return held.get() + running.get();
-  }
-
-  /** Age of the oldest open transaction, those of closures excluded; 0 if there is none. */
-  public long oldestAgeNanos() {
-    long oldest = 0;
-    for (Transaction transaction : open) {
-      oldest = Math.max(oldest, transaction.ageNanos());
-    }
-    return oldest;
-  }
-
-  /** The number of commits that are ordered but not yet logged. */
-  public int queuedCommits() {
-    return store.commits().pending();
-  }
-
-  /** Begins an update of {@code range} on all ordered commits, visible or not. */
-  public RangeUpdate beginUpdate(KeyRange range) {
-    return new RangeUpdate(this, committer, store.snapshotOfOrdered(), range);
-  }
-
-  /** The ranges that are mirrored from another store. */
-  public Mirrors mirrors() {
-    return mirrors;
-  }
-
-  public TransactionLimits limits() {
-    return settings.limits();
-  }
-
-  /**
-   * Refuses new transactions, finishes the commits under way, and closes the store. Runs on a
-   * thread of its own and waits for it even when interrupted: an interrupted thread cannot write
-   * files, and what is only in the heap must be written now.
-   */
-  @Override
-  public void close() {
-    end(
-        () -> {
-          try (store) {
-            committer.close();
-          }
-        });
-  }
-
-  /** Closes for a successor; later callers fail with {@code reason}. */
-  public void closeToBeReplaced(String reason) {
-    end(
-        () -> {
-          try {
-            committer.closeToBeReplaced(reason);
-          } finally {
-            store.closeToBeReplaced(reason);
-          }
-        });
-  }
-
-  /** Ends transactions and the store after a failure, without writing anything. */
-  public void abandon(String reason) {
-    end(
-        () -> {
-          try {
-            store.abandon(reason);
-          } finally {
-            committer.closeToBeReplaced(reason);
-          }
-        });
-  }
-
-  private static void end(Runnable ending) {
-    Thread.Builder closer = Thread.ofPlatform().name("varve-manager-close");
-    try {
-      CompletableFuture.runAsync(ending, work -> closer.start(work)).join();
-    } catch (CompletionException e) {
-      switch (e.getCause()) {
-        case RuntimeException cause -> throw cause;
-        case Error cause -> throw cause;
-        case null, default -> throw e;
-      }
-    }
-  }
+  AdaptiveBatchWriter bulkWriter(
+      long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener);
 }

@@ -15,13 +15,13 @@ import java.util.function.Supplier;
  * may read at once. It may write reserved keys, and its owner bounds its size. It must be closed.
  */
 public final class RangeUpdate implements AutoCloseable {
-  private final MvccTransactionManager transactions;
+  private final StoreTransactionManager transactions;
   private final Committer committer;
   private final Snapshot snapshot;
   private final KeyRange range;
 
   RangeUpdate(
-      MvccTransactionManager transactions, Committer committer, Snapshot snapshot, KeyRange range) {
+      StoreTransactionManager transactions, Committer committer, Snapshot snapshot, KeyRange range) {
     this.transactions = transactions;
     this.committer = committer;
     this.snapshot = snapshot;

@@ -56,7 +56,7 @@ public final class TransactionRegistry {
   private static final long RETRY_MS = 1_000;
 
   private final MvccStore store;
-  private final MvccTransactionManager transactions;
+  private final StoreTransactionManager transactions;
   private final RegistrySettings settings;
   private final RandomGenerator random;
   private final InstantSource clock;
@@ -74,7 +74,7 @@ public final class TransactionRegistry {
    */
   public TransactionRegistry(
       MvccStore store,
-      MvccTransactionManager transactions,
+      StoreTransactionManager transactions,
       RegistrySettings settings,
       RandomGenerator random,
       InstantSource clock) {
@@ -89,7 +89,7 @@ public final class TransactionRegistry {
 
   /**
    * Begins a transaction of {@code owner} under a new id; one in the options is ignored. Throws as
-   * {@link MvccTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or too
+   * {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or too
    * long, and {@code TOO_MANY_REQUESTS} if open transactions take too much heap.
    */
   public TransactionStatus begin(String owner, TransactionOptions options, ReadPoint point) {

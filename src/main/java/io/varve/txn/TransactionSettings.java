@@ -3,7 +3,7 @@ package io.varve.txn;
 import java.time.Duration;
 
 /**
- * The settings of a {@link MvccTransactionManager}.
+ * The settings of a {@link StoreTransactionManager}.
  *
  * @param maxAttempts how often {@code execute} runs a closure that conflicts, at most
  * @param syncInterval how often the log is synced if commits do not sync it

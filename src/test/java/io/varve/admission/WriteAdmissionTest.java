@@ -17,7 +17,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.AdaptiveBatchWriter;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionFixture;
 import io.varve.txn.TransactionListener;
@@ -41,12 +41,12 @@ final class WriteAdmissionTest {
 
   @TempDir private Path directory;
   private final WriteAdmission admission = new WriteAdmission();
-  private MvccTransactionManager manager;
+  private StoreTransactionManager manager;
 
   @BeforeEach
   void open() {
     manager =
-        MvccTransactionManager.start(
+        StoreTransactionManager.start(
             TransactionFixture.store(
                 InMemoryStorageService.create(), MvccSettings.defaults(directory)),
             TransactionSettings.DEFAULTS,

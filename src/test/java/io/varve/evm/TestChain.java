@@ -20,7 +20,7 @@ import io.varve.mvcc.PruneRequest;
 import io.varve.mvcc.StoreLogs;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionListener;
 import io.varve.txn.TransactionSettings;
 import java.math.BigInteger;
@@ -48,7 +48,7 @@ public final class TestChain implements AutoCloseable {
   private final Path directory;
   private final Chain chain;
   private MvccStore store;
-  private MvccTransactionManager transactions;
+  private StoreTransactionManager transactions;
 
   public TestChain(Path directory) {
     this(directory, DEV);
@@ -77,7 +77,7 @@ public final class TestChain implements AutoCloseable {
             StoreId.of(1),
             MvccListener.NONE);
     transactions =
-        MvccTransactionManager.start(
+        StoreTransactionManager.start(
             store,
             TransactionSettings.DEFAULTS,
             System::nanoTime,
@@ -119,7 +119,7 @@ public final class TestChain implements AutoCloseable {
     return store;
   }
 
-  public MvccTransactionManager transactions() {
+  public StoreTransactionManager transactions() {
     return transactions;
   }
 

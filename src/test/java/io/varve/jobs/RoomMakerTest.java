@@ -17,7 +17,7 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreLogs;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionSettings;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ final class RoomMakerTest {
   @TempDir private Path directory;
   private final List<Runnable> begun = new ArrayList<>();
   private MvccStore store;
-  private MvccTransactionManager transactions;
+  private StoreTransactionManager transactions;
   private PruneJob pruneJob;
   private JobRunner<Long> compact;
   private int compacted;
@@ -65,7 +65,7 @@ final class RoomMakerTest {
             StoreId.of(1),
             MvccListener.NONE);
     transactions =
-        MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
     pruneJob = new PruneJob(() -> store, Duration.ofMinutes(1));
     compact = new JobRunner<>(new CompactJob(() -> store), System::nanoTime, compactions);
     maker =

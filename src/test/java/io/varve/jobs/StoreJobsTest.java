@@ -18,7 +18,7 @@ import io.varve.mvcc.PruneResult;
 import io.varve.session.StoreSessions;
 import io.varve.session.TestSessions;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionSettings;
@@ -40,7 +40,7 @@ final class StoreJobsTest {
   @TempDir private Path directory;
   private final AtomicLong nanoTime = new AtomicLong();
   private MvccStore store;
-  private MvccTransactionManager transactions;
+  private StoreTransactionManager transactions;
 
   @BeforeEach
   void open() throws IOException {
@@ -58,8 +58,8 @@ final class StoreJobsTest {
         MvccListener.NONE);
   }
 
-  private MvccTransactionManager start(MvccStore opened) {
-    return MvccTransactionManager.start(opened, TransactionSettings.DEFAULTS, nanoTime::get);
+  private StoreTransactionManager start(MvccStore opened) {
+    return StoreTransactionManager.start(opened, TransactionSettings.DEFAULTS, nanoTime::get);
   }
 
   @AfterEach
@@ -71,7 +71,7 @@ final class StoreJobsTest {
     return put(transactions, value);
   }
 
-  private static Revision put(MvccTransactionManager transactions, String value) {
+  private static Revision put(StoreTransactionManager transactions, String value) {
     return transactions
         .execute(
             TransactionOptions.DEFAULTS,
@@ -125,7 +125,7 @@ final class StoreJobsTest {
   void isDue_withoutLog_needsAnything() throws IOException {
     Files.createDirectory(directory.resolve("other"));
     MvccStore other = open(directory.resolve("other"), Durability.FLUSH_ONLY);
-    try (MvccTransactionManager manager = start(other)) {
+    try (StoreTransactionManager manager = start(other)) {
       FlushJob job = new FlushJob(() -> other, 1 << 20);
       assertThat(job.isDue()).isFalse();
       put(manager, "1");

@@ -14,7 +14,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.txn.Transaction;
@@ -41,7 +41,7 @@ final class TransactionMetersTest {
   private final SlowTransactionLog slow = new SlowTransactionLog(Duration.ofSeconds(1), nanos::get);
   private final TransactionMeters meters = new TransactionMeters(registry, slow);
   private final RecentTransactions recent = new RecentTransactions(meters, nanos::get);
-  private MvccTransactionManager manager;
+  private StoreTransactionManager manager;
 
   @BeforeEach
   void open() {
@@ -53,7 +53,7 @@ final class TransactionMetersTest {
             StoreId.of(1),
             MvccListener.NONE);
     manager =
-        MvccTransactionManager.start(
+        StoreTransactionManager.start(
             store, TransactionSettings.DEFAULTS, nanos::get, new WriteAdmission(), meters);
   }
 

@@ -7,7 +7,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.StorageService;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadLeases;
 import io.varve.txn.RegistrySettings;
 import io.varve.txn.RequestOutcomes;
@@ -81,7 +81,7 @@ public final class TestSessions {
 
   private static StoreSession over(
       MvccStore store, TransactionSettings transactions, LongSupplier nanoTime) {
-    var manager = MvccTransactionManager.start(store, transactions, nanoTime);
+    var manager = StoreTransactionManager.start(store, transactions, nanoTime);
     return new StoreSession(
         store,
         manager,

@@ -47,7 +47,7 @@ final class ControlledManager implements AutoCloseable {
   final ControlledStorage storage;
   final ControlledLogs log;
   final MvccStore store;
-  final MvccTransactionManager transactions;
+  final StoreTransactionManager transactions;
   final AtomicLong clockMs = new AtomicLong(START.toEpochMilli());
   final AtomicLong nanoTime = new AtomicLong();
 
@@ -66,7 +66,7 @@ final class ControlledManager implements AutoCloseable {
             () -> Instant.ofEpochMilli(clockMs.get()),
             StoreId.of(NEXT_ID.incrementAndGet()),
             listener);
-    this.transactions = MvccTransactionManager.start(store, transactionSettings, nanoTime::get);
+    this.transactions = StoreTransactionManager.start(store, transactionSettings, nanoTime::get);
   }
 
   /** What a test may want to be different. */

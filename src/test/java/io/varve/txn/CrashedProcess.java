@@ -33,7 +33,7 @@ final class CrashedProcess {
   private static final int PADDING_BYTES = 60;
 
   private final MvccStore store;
-  private final MvccTransactionManager manager;
+  private final StoreTransactionManager manager;
   private final int life;
   private final OutputStream out =
       new BufferedOutputStream(new FileOutputStream(FileDescriptor.out));
@@ -43,7 +43,7 @@ final class CrashedProcess {
         TestManager.openStore(
             directory, TestManager.smallSettings(directory, durability), Clock.systemUTC());
     this.manager =
-        MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
     this.life = life;
   }
 

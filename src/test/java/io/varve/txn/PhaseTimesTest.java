@@ -45,11 +45,11 @@ final class PhaseTimesTest {
         }
       };
 
-  private MvccTransactionManager start(Durability durability) {
+  private StoreTransactionManager start(Durability durability) {
     return start(durability, listener);
   }
 
-  private MvccTransactionManager start(Durability durability, TransactionListener hearing) {
+  private StoreTransactionManager start(Durability durability, TransactionListener hearing) {
     MvccStore store =
         MvccStore.open(
             InMemoryStorageService.create(),
@@ -57,7 +57,7 @@ final class PhaseTimesTest {
             InstantSource.system(),
             StoreId.of(1),
             MvccListener.NONE);
-    return MvccTransactionManager.start(
+    return StoreTransactionManager.start(
         store, TransactionSettings.DEFAULTS, nanos::incrementAndGet, new WriteAdmission(), hearing);
   }
 
@@ -68,7 +68,7 @@ final class PhaseTimesTest {
   @ParameterizedTest
   @EnumSource(Durability.class)
   void commit_passesThePhasesOfItsDurability(Durability durability) {
-    try (MvccTransactionManager manager = start(durability)) {
+    try (StoreTransactionManager manager = start(durability)) {
       Transaction transaction = manager.begin(TransactionOptions.DEFAULTS);
       transaction.put(Key.of("k"), Value.of("v"));
       var _ = transaction.commit();
@@ -97,7 +97,7 @@ final class PhaseTimesTest {
             throw new IllegalStateException("ended");
           }
         };
-    try (MvccTransactionManager manager = start(durability, broken)) {
+    try (StoreTransactionManager manager = start(durability, broken)) {
       for (int i = 0; i < 3; i++) {
         Transaction transaction = manager.begin(TransactionOptions.DEFAULTS);
         transaction.put(Key.of("k" + i), Value.of("v"));
@@ -110,7 +110,7 @@ final class PhaseTimesTest {
   @Test
   void oneThatIsNotTimed_hasNoPhases() {
     timed = false;
-    try (MvccTransactionManager manager = start(Durability.SYNC_ON_COMMIT)) {
+    try (StoreTransactionManager manager = start(Durability.SYNC_ON_COMMIT)) {
       Transaction transaction = manager.begin(TransactionOptions.DEFAULTS);
       transaction.put(Key.of("k"), Value.of("v"));
       var _ = transaction.commit();
@@ -124,7 +124,7 @@ final class PhaseTimesTest {
 
   @Test
   void readOnlyOne_hasNoPhases() {
-    try (MvccTransactionManager manager = start(Durability.FLUSH_ONLY)) {
+    try (StoreTransactionManager manager = start(Durability.FLUSH_ONLY)) {
       Transaction transaction = manager.begin(TransactionOptions.DEFAULTS);
       var _ = transaction.get(Key.of("k"));
       var _ = transaction.commit();

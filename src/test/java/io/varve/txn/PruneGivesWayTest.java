@@ -54,7 +54,7 @@ final class PruneGivesWayTest {
             MvccStore.open(
                 storage, settings(), Clock.systemUTC(), TestManager.ID, MvccListener.NONE);
         var manager =
-            MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime)) {
+            StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime)) {
       putAll(manager);
       store.flush();
       putAll(manager);
@@ -79,7 +79,7 @@ final class PruneGivesWayTest {
         .with(MvccSettings.defaults(directory).overlay());
   }
 
-  private static void putAll(MvccTransactionManager manager) {
+  private static void putAll(StoreTransactionManager manager) {
     AdaptiveBatchWriter writer = manager.bulkWriter(KEYS, null, _ -> {});
     for (int i = 0; i < KEYS; i++) {
       writer.put(Key.of("key-" + i), Value.of("value"));

@@ -32,7 +32,7 @@ final class ReadLeasesTest {
   @TempDir private Path directory;
   private final AtomicLong nanoTime = new AtomicLong();
   private MvccStore store;
-  private MvccTransactionManager transactions;
+  private StoreTransactionManager transactions;
   private ReadLeases leases;
 
   @BeforeEach
@@ -44,7 +44,7 @@ final class ReadLeasesTest {
             InstantSource.system(),
             StoreId.of(1),
             MvccListener.NONE);
-    transactions = MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, nanoTime::get);
+    transactions = StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, nanoTime::get);
     leases = new ReadLeases(store, LEASE, 2, nanoTime::get);
   }
 

@@ -33,7 +33,7 @@ final class SimulatedReads {
     this.model = sim.model;
   }
 
-  private MvccTransactionManager manager() {
+  private StoreTransactionManager manager() {
     return sim.store.manager();
   }
 

@@ -47,7 +47,7 @@ final class SimulatedStore {
 
   private @Nullable CrashingStorage storage;
   private @Nullable MvccStore store;
-  private @Nullable MvccTransactionManager manager;
+  private @Nullable StoreTransactionManager manager;
   private @Nullable Feed feed;
 
   /** {@code seed}: what a power failure leaves of the log follows from it. */
@@ -109,7 +109,7 @@ final class SimulatedStore {
             clock,
             ID,
             listener);
-    manager = MvccTransactionManager.start(store, transactions, clock::nanoTime);
+    manager = StoreTransactionManager.start(store, transactions, clock::nanoTime);
     feed = new Feed(store.durableCommits(), TIGHT, new SplittableRandom(SEGMENT_BYTES));
   }
 
@@ -135,7 +135,7 @@ final class SimulatedStore {
     return Objects.requireNonNull(store);
   }
 
-  MvccTransactionManager manager() {
+  StoreTransactionManager manager() {
     return Objects.requireNonNull(manager);
   }
 

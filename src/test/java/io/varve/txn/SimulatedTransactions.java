@@ -45,7 +45,7 @@ final class SimulatedTransactions {
     this.model = sim.model;
   }
 
-  private MvccTransactionManager manager() {
+  private StoreTransactionManager manager() {
     return sim.store.manager();
   }
 

@@ -27,7 +27,7 @@ final class TestManager implements AutoCloseable {
   static final StoreId ID = StoreId.of(0x7E57L);
 
   private final MvccStore store;
-  private final MvccTransactionManager manager;
+  private final StoreTransactionManager manager;
   private volatile boolean ended;
   private final @Nullable Thread upkeep;
   private volatile @Nullable Throwable failure;
@@ -35,7 +35,7 @@ final class TestManager implements AutoCloseable {
   private TestManager(MvccStore store, boolean withUpkeep) {
     this.store = store;
     this.manager =
-        MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
     this.upkeep = withUpkeep ? Thread.ofPlatform().start(this::flushAndPrune) : null;
   }
 
@@ -85,7 +85,7 @@ final class TestManager implements AutoCloseable {
     return store;
   }
 
-  MvccTransactionManager manager() {
+  StoreTransactionManager manager() {
     return manager;
   }
 
@@ -97,7 +97,7 @@ final class TestManager implements AutoCloseable {
     put(manager, key, value);
   }
 
-  static void put(MvccTransactionManager manager, Key key, String value) {
+  static void put(StoreTransactionManager manager, Key key, String value) {
     var _ =
         manager.execute(
             TransactionOptions.DEFAULTS,

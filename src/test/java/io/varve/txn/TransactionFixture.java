@@ -37,7 +37,7 @@ public final class TransactionFixture implements AutoCloseable {
 
   final AtomicLong nanos = new AtomicLong();
   final MvccStore store;
-  final MvccTransactionManager manager;
+  final StoreTransactionManager manager;
 
   TransactionFixture(Path directory, Durability durability) {
     this(InMemoryStorageService.create(), settings(directory, durability), SETTINGS);
@@ -46,7 +46,7 @@ public final class TransactionFixture implements AutoCloseable {
   TransactionFixture(
       StorageService storage, MvccSettings mvccSettings, TransactionSettings settings) {
     store = store(storage, mvccSettings);
-    manager = MvccTransactionManager.start(store, settings, nanos::get);
+    manager = StoreTransactionManager.start(store, settings, nanos::get);
   }
 
   public static MvccStore store(StorageService storage, MvccSettings settings) {

@@ -702,8 +702,8 @@ final class TransactionRegistryTest {
             StoreId.of(9),
             MvccListener.NONE);
     String id;
-    try (MvccTransactionManager failing =
-        MvccTransactionManager.start(store, ControlledManager.settings(), () -> 0)) {
+    try (StoreTransactionManager failing =
+        StoreTransactionManager.start(store, ControlledManager.settings(), () -> 0)) {
       TransactionRegistry first =
           new TransactionRegistry(store, failing, SETTINGS, new Random(8), clock);
       id = first.begin(NOBODY, SERIALIZABLE, ReadPoint.LATEST).id();

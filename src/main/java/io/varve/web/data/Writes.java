@@ -10,7 +10,7 @@ import io.varve.model.TransactionErrors;
 import io.varve.session.StoreSession;
 import io.varve.session.StoreSessions;
 import io.varve.txn.Executed;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.RequestOutcomes;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.WriteView;
@@ -186,7 +186,7 @@ public final class Writes {
    * and a retry finds it again by the transaction.
    */
   private <T> void keepDecided(Keeper<T> keeper, Executed<T> done) {
-    MvccTransactionManager transactions = keeper.session.transactions();
+    StoreTransactionManager transactions = keeper.session.transactions();
     try {
       var _ =
           admission.write(

@@ -12,7 +12,7 @@ import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.txn.KeyExpiry;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.web.http.BoundsJson;
 import io.varve.web.http.Bytes;
@@ -39,7 +39,7 @@ final class WatchEncoder {
   private final WatchRequest request;
   private final Principal principal;
   private final boolean readsAll;
-  private final MvccTransactionManager store;
+  private final StoreTransactionManager store;
   private final WatchOutput out;
 
   /**
@@ -51,7 +51,7 @@ final class WatchEncoder {
       boolean isEvents, boolean values, boolean previous, @Nullable KeyRange range) {}
 
   WatchEncoder(
-      WatchRequest request, Principal principal, MvccTransactionManager store, WatchOutput out) {
+      WatchRequest request, Principal principal, StoreTransactionManager store, WatchOutput out) {
     this.request = request;
     this.principal = principal;
     this.readsAll = principal.allows(Action.READ, request.range());

@@ -12,7 +12,7 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.AdaptiveBatchReport;
 import io.varve.txn.AdaptiveBatchSettings;
 import io.varve.txn.AdaptiveBatchWriter;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionSettings;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -150,7 +150,7 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
     List<Value> values = new ArrayList<>(entries);
     fill(keys, values, entries);
     Path directory = Files.createTempDirectory("varve-bench");
-    try (MvccTransactionManager manager = open(directory, durability, settings)) {
+    try (StoreTransactionManager manager = open(directory, durability, settings)) {
       Instant time = Instant.now().truncatedTo(ChronoUnit.MILLIS);
       long started = System.nanoTime();
       AdaptiveBatchWriter writer = manager.bulkWriter(entries, null, _ -> {});
@@ -175,7 +175,7 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
     }
   }
 
-  private static MvccTransactionManager open(
+  private static StoreTransactionManager open(
       Path directory, Durability durability, AdaptiveBatchSettings batch) {
     MvccStore store =
         MvccStore.open(
@@ -193,7 +193,7 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
             defaults.stallTimeout(),
             defaults.commitTimeout(),
             batch);
-    return MvccTransactionManager.start(store, settings, System::nanoTime);
+    return StoreTransactionManager.start(store, settings, System::nanoTime);
   }
 
   private static void delete(Path directory) throws IOException {

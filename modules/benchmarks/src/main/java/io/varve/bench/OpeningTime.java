@@ -10,7 +10,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.overlay.OverlayLimits;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionSettings;
 import java.nio.file.Path;
@@ -59,15 +59,15 @@ record OpeningTime(double engineMillis, double storeMillis, long revision) {
     Path directory = command.directory();
     StorageService storage = RocksDbStorageService.open(VarveContender.engineSettings(directory));
     MvccStore store = open(storage, VarveContender.settings(directory, DURABILITY).with(NO_FLUSH));
-    MvccTransactionManager manager =
-        MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    StoreTransactionManager manager =
+        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
     fill(manager, command.records());
     if (command.flush()) {
       store.flush();
     }
   }
 
-  private static void fill(MvccTransactionManager manager, int records)
+  private static void fill(StoreTransactionManager manager, int records)
       throws InterruptedException {
     AtomicInteger next = new AtomicInteger();
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -98,7 +98,7 @@ record OpeningTime(double engineMillis, double storeMillis, long revision) {
     }
   }
 
-  private static void put(MvccTransactionManager manager, int number) {
+  private static void put(StoreTransactionManager manager, int number) {
     Key key = Key.wrap(Data.key(number));
     Value value = Value.wrap(Data.counter(number), null);
     var _ =

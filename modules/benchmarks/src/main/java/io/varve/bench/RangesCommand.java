@@ -14,7 +14,7 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.AdaptiveBatchWriter;
 import io.varve.txn.Comparison;
 import io.varve.txn.Condition;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.OneShot;
 import io.varve.txn.Operation;
 import io.varve.txn.Outcome;
@@ -89,8 +89,8 @@ final class RangesCommand implements Callable<Integer> {
             InstantSource.system(),
             StoreId.of(1),
             MvccListener.NONE);
-    try (MvccTransactionManager manager =
-        MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime)) {
+    try (StoreTransactionManager manager =
+        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime)) {
       fill(manager, store, "key/");
       for (int round = 0; round <= rounds; round++) {
         long scanned = time(() -> scan(manager) == keys);
@@ -119,7 +119,7 @@ final class RangesCommand implements Callable<Integer> {
     System.out.printf(Locale.ROOT, "%-8s %s%n", name, String.format(Locale.ROOT, line, numbers));
   }
 
-  private void fill(MvccTransactionManager manager, MvccStore store, String prefix) {
+  private void fill(StoreTransactionManager manager, MvccStore store, String prefix) {
     AdaptiveBatchWriter writer = manager.bulkWriter(keys, "fill", _ -> {});
     byte[] value = new byte[64];
     for (int i = 0; i < keys; i++) {
@@ -140,7 +140,7 @@ final class RangesCommand implements Callable<Integer> {
     return System.nanoTime() - started;
   }
 
-  private static long scan(MvccTransactionManager manager) {
+  private static long scan(StoreTransactionManager manager) {
     return manager.read(
         ReadPoint.LATEST,
         view -> {
@@ -155,7 +155,7 @@ final class RangesCommand implements Callable<Integer> {
         });
   }
 
-  private static long count(MvccTransactionManager manager) {
+  private static long count(StoreTransactionManager manager) {
     return manager.read(ReadPoint.LATEST, view -> view.count(KEYS, Long.MAX_VALUE).keys());
   }
 
@@ -184,7 +184,7 @@ final class RangesCommand implements Callable<Integer> {
     return sum;
   }
 
-  private static boolean readAndDelete(MvccTransactionManager manager) {
+  private static boolean readAndDelete(StoreTransactionManager manager) {
     Entry first =
         manager.read(
             ReadPoint.LATEST, view -> view.scan(JOBS, ScanOptions.first(1)).entries().getFirst());
@@ -196,7 +196,7 @@ final class RangesCommand implements Callable<Integer> {
     return manager.execute(TransactionOptions.DEFAULTS, work::run).result().succeeded();
   }
 
-  private static boolean pop(MvccTransactionManager manager) {
+  private static boolean pop(StoreTransactionManager manager) {
     OneShot work = new OneShot(List.of(), List.of(new Operation.Pop(JOBS, 1)), List.of(), LIMITS);
     OneShot.Result result = manager.execute(TransactionOptions.DEFAULTS, work::run).result();
     return !((Outcome.Popped) result.outcomes().getFirst()).entries().isEmpty();

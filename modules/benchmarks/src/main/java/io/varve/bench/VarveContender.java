@@ -21,7 +21,7 @@ import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.AdaptiveBatchWriter;
 import io.varve.txn.Executed;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionSettings;
@@ -66,7 +66,7 @@ final class VarveContender implements Contender {
   private final AtomicReference<@Nullable Throwable> upkeepFailure = new AtomicReference<>();
   private final StorageService storage;
   private final MvccStore store;
-  private final MvccTransactionManager manager;
+  private final StoreTransactionManager manager;
   private final Durability durability;
   private final Meters meters;
 
@@ -92,7 +92,7 @@ final class VarveContender implements Contender {
             StoreId.of(1),
             meters.listening(flushWhenAsked));
     this.manager =
-        MvccTransactionManager.start(
+        StoreTransactionManager.start(
             store, patient(), System::nanoTime, new WriteAdmission(), meters.transactions());
     var _ =
         pruner.scheduleWithFixedDelay(
@@ -113,7 +113,7 @@ final class VarveContender implements Contender {
     return store;
   }
 
-  MvccTransactionManager manager() {
+  StoreTransactionManager manager() {
     return manager;
   }
 

@@ -28,7 +28,7 @@ public final class BenchmarkStore implements AutoCloseable {
   private static final int VALUE_BYTES = 64;
 
   public final MvccStore store;
-  public final MvccTransactionManager manager;
+  public final StoreTransactionManager manager;
 
   private final Path directory;
   private final ExecutorService flusher =
@@ -55,7 +55,7 @@ public final class BenchmarkStore implements AutoCloseable {
             InstantSource.system(),
             StoreId.of(1),
             flushWhenAsked);
-    manager = MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    manager = StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
   }
 
   private MvccSettings settings(Durability durability, long cacheMaxBytes) {

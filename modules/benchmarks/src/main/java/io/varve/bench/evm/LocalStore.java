@@ -6,14 +6,14 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionSettings;
 import java.nio.file.Path;
 import java.time.InstantSource;
 
 /** A store on RocksDB in this process, with the default settings: each commit is synced. */
 record LocalStore(
-    RocksDbStorageService engine, MvccStore versions, MvccTransactionManager transactions)
+    RocksDbStorageService engine, MvccStore versions, StoreTransactionManager transactions)
     implements AutoCloseable {
 
   static LocalStore open(Path directory) {
@@ -28,7 +28,7 @@ record LocalStore(
     return new LocalStore(
         engine,
         versions,
-        MvccTransactionManager.start(versions, TransactionSettings.DEFAULTS, System::nanoTime));
+        StoreTransactionManager.start(versions, TransactionSettings.DEFAULTS, System::nanoTime));
   }
 
   /** Moves all versions into compacted files, and returns their size. */

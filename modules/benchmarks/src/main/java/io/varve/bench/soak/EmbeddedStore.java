@@ -11,7 +11,7 @@ import io.varve.model.Value;
 import io.varve.txn.AdaptiveBatchWriter;
 import io.varve.txn.Executed;
 import io.varve.txn.Isolation;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.txn.TransactionOptions;
@@ -29,10 +29,10 @@ final class EmbeddedStore implements SoakStore {
   private static final TransactionOptions BLIND =
       TransactionOptions.DEFAULTS.with(Isolation.SNAPSHOT);
 
-  private final MvccTransactionManager transactions;
+  private final StoreTransactionManager transactions;
   private final TransactionRegistry registry;
 
-  EmbeddedStore(MvccTransactionManager transactions, TransactionRegistry registry) {
+  EmbeddedStore(StoreTransactionManager transactions, TransactionRegistry registry) {
     this.transactions = transactions;
     this.registry = registry;
   }

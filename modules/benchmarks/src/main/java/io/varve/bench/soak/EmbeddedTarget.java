@@ -16,7 +16,7 @@ import io.varve.overlay.OverlayLimits;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.MvccTransactionManager;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.RegistrySettings;
 import io.varve.txn.TransactionRegistry;
 import io.varve.txn.TransactionSettings;
@@ -53,7 +53,7 @@ final class EmbeddedTarget implements SoakTarget {
   /** One life of the store. */
   private record Opened(
       MvccStore engine,
-      MvccTransactionManager manager,
+      StoreTransactionManager manager,
       EmbeddedStore store,
       EmbeddedUpkeep upkeep) {}
 
@@ -82,8 +82,8 @@ final class EmbeddedTarget implements SoakTarget {
             InstantSource.system(),
             StoreId.of(new SecureRandom().nextLong()),
             signal);
-    MvccTransactionManager manager =
-        MvccTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    StoreTransactionManager manager =
+        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
     TransactionRegistry registry =
         new TransactionRegistry(
             store,

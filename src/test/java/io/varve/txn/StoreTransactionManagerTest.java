@@ -40,9 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests for {@link MvccTransactionManager} and {@link CommitPipeline}. */
+/** Tests for {@link StoreTransactionManager} and {@link CommitPipeline}. */
 @Timeout(60)
-final class MvccTransactionManagerTest {
+final class StoreTransactionManagerTest {
   private static final Key A = Key.of("a");
   private static final TransactionLimits LIMITS =
       new TransactionLimits(16, 1_000, 1_000, 100_000, 1_000);

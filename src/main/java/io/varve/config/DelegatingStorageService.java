@@ -1,0 +1,71 @@
+package io.varve.config;
+
+import io.varve.model.StorageStats;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.SortedIngest;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageRow;
+import io.varve.storage.StorageService;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Passes each call to the storage of the store that is open now. Thread-safe. */
+final class DelegatingStorageService implements StorageService {
+  private final Supplier<StorageService> current;
+
+  DelegatingStorageService(Supplier<StorageService> current) {
+    this.current = current;
+  }
+
+  @Override
+  public void write(StorageBatch batch) {
+    current.get().write(batch);
+  }
+
+  @Override
+  public SortedIngest ingest(ColumnFamily family) {
+    return current.get().ingest(family);
+  }
+
+  @Override
+  public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+    return current.get().get(family, key);
+  }
+
+  @Override
+  public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
+    return current.get().first(family, from, to);
+  }
+
+  @Override
+  public StorageIterator iterate(ColumnFamily family) {
+    return current.get().iterate(family);
+  }
+
+  @Override
+  public List<byte[]> sampleKeys(ColumnFamily family) {
+    return current.get().sampleKeys(family);
+  }
+
+  @Override
+  public void compact(ColumnFamily family) {
+    current.get().compact(family);
+  }
+
+  @Override
+  public void checkpoint(Path directory) {
+    current.get().checkpoint(directory);
+  }
+
+  @Override
+  public StorageStats stats() {
+    return current.get().stats();
+  }
+
+  /** Does nothing: the bean is shared, and {@link StoreLifecycle} closes the store. */
+  @Override
+  public void close() {}
+}

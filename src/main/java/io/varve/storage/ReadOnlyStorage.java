@@ -1,0 +1,177 @@
+package io.varve.storage;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.StorageStats;
+import io.varve.model.StoreErrors;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view of an engine for code that does not own it. Thread-safe.
+ *
+ * <p>Calls that write throw {@link UnsupportedOperationException}: they would bypass versions, the
+ * commit log and replication. {@link #close()} closes the view and its cursors, and leaves the
+ * engine open. The owner calls it before closing the engine, which would otherwise wait for a
+ * forgotten cursor forever.
+ */
+public final class ReadOnlyStorage implements StorageService {
+  /*
+   * Lock order: this, then a cursor. A cursor is used by one thread, so its lock is contended only
+   * by close(), which must not free it in the middle of a native call.
+   */
+  private final StorageService engine;
+  private final Set<Cursor> cursors = ConcurrentHashMap.newKeySet();
+
+  /** Written under the lock of this. */
+  private volatile boolean closed;
+
+  public ReadOnlyStorage(StorageService engine) {
+    this.engine = engine;
+  }
+
+  @Override
+  public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+    return engine().get(family, key);
+  }
+
+  @Override
+  public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
+    return engine().first(family, from, to);
+  }
+
+  @Override
+  public synchronized StorageIterator iterate(ColumnFamily family) {
+    Cursor cursor = new Cursor(engine().iterate(family));
+    cursors.add(cursor);
+    return cursor;
+  }
+
+  @Override
+  public List<byte[]> sampleKeys(ColumnFamily family) {
+    return engine().sampleKeys(family);
+  }
+
+  @Override
+  public StorageStats stats() {
+    return engine().stats();
+  }
+
+  @Override
+  public void write(StorageBatch batch) {
+    throw readOnly("Write keys with MvccTransactionManager.");
+  }
+
+  @Override
+  public SortedIngest ingest(ColumnFamily family) {
+    throw readOnly("Load keys with MvccTransactionManager.bulkWriter.");
+  }
+
+  @Override
+  public void compact(ColumnFamily family) {
+    throw readOnly("Compact the store with POST /v1/admin/compact.");
+  }
+
+  @Override
+  public void checkpoint(Path directory) {
+    throw readOnly("Make a checkpoint with CheckpointService, which includes unflushed commits.");
+  }
+
+  /** Closes all cursors of this view, and refuses further calls. Idempotent. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    cursors.forEach(Cursor::close);
+  }
+
+  private StorageService engine() {
+    requireOpen();
+    return engine;
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      throw StoreErrors.unavailable("The store was closed or replaced. Begin the read again.");
+    }
+  }
+
+  private static UnsupportedOperationException readOnly(String remedy) {
+    return new UnsupportedOperationException("This StorageService is read-only. " + remedy);
+  }
+
+  private final class Cursor implements StorageIterator {
+    @GuardedBy("this")
+    private final StorageIterator rows;
+
+    Cursor(StorageIterator rows) {
+      this.rows = rows;
+    }
+
+    @GuardedBy("this")
+    private StorageIterator rows() {
+      requireOpen();
+      return rows;
+    }
+
+    @Override
+    public synchronized void seek(byte[] key) {
+      rows().seek(key);
+    }
+
+    @Override
+    public synchronized void seekForPrev(byte[] key) {
+      rows().seekForPrev(key);
+    }
+
+    @Override
+    public synchronized void seekToFirst() {
+      rows().seekToFirst();
+    }
+
+    @Override
+    public synchronized void seekToLast() {
+      rows().seekToLast();
+    }
+
+    @Override
+    public synchronized void next() {
+      rows().next();
+    }
+
+    @Override
+    public synchronized void prev() {
+      rows().prev();
+    }
+
+    @Override
+    public synchronized boolean valid() {
+      return rows().valid();
+    }
+
+    @Override
+    public synchronized byte[] key() {
+      return rows().key();
+    }
+
+    @Override
+    public synchronized byte[] value() {
+      return rows().value();
+    }
+
+    @Override
+    public synchronized byte[] value(int most) {
+      return rows().value(most);
+    }
+
+    @Override
+    public synchronized void close() {
+      try {
+        rows.close();
+      } finally {
+        cursors.remove(this);
+      }
+    }
+  }
+}
