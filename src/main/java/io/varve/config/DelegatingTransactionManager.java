@@ -51,12 +51,18 @@ final class DelegatingTransactionManager implements MvccTransactionManager {
   }
 
   @Override
-  public <T> T changes(ReadPoint point, KeyRange range, Revision since, ScanOptions options, BiFunction<Revision, ChangePage, T> work) {
+  public <T> T changes(
+      ReadPoint point,
+      KeyRange range,
+      Revision since,
+      ScanOptions options,
+      BiFunction<Revision, ChangePage, T> work) {
     return current.get().changes(point, range, since, options, work);
   }
 
   @Override
-  public AdaptiveBatchWriter bulkWriter(long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener) {
+  public AdaptiveBatchWriter bulkWriter(
+      long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener) {
     return current.get().bulkWriter(expected, label, listener);
   }
 }

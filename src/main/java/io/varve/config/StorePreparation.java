@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
- * Prepares the store before it opens: checks its format, finishes what a crash interrupted, restores a checkpoint, and
- * leaves the group that the store was in if it is started alone.
+ * Prepares the store before it opens: checks its format, finishes what a crash interrupted,
+ * restores a checkpoint, and leaves the group that the store was in if it is started alone.
  *
  * @param group the replication of a store in a group, or null
  * @param groupDirectory the log of the group, if the store is or was in one
@@ -28,8 +28,8 @@ record StorePreparation(
     Path groupDirectory) {
   /**
    * Prepares the store, which {@code opening} opens if it has to leave its group. Throws {@code
-   * STORE_LOCKED} if the store is open elsewhere, {@code UNKNOWN_FORMAT}, and {@code STORE_UNAVAILABLE} if it may not leave
-   * its group.
+   * STORE_LOCKED} if the store is open elsewhere, {@code UNKNOWN_FORMAT}, and {@code
+   * STORE_UNAVAILABLE} if it may not leave its group.
    */
   void run(Function<LogReplication, MvccStore> opening) {
     String checkpointToRestore = store.checkpointToRestore();

@@ -4,9 +4,9 @@ import io.varve.feed.Feed;
 import io.varve.feed.FeedEnd;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
-import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.ReadLeases;
 import io.varve.txn.RequestOutcomes;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionRegistry;
 
 /**

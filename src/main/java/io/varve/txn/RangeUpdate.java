@@ -21,7 +21,10 @@ public final class RangeUpdate implements AutoCloseable {
   private final KeyRange range;
 
   RangeUpdate(
-      StoreTransactionManager transactions, Committer committer, Snapshot snapshot, KeyRange range) {
+      StoreTransactionManager transactions,
+      Committer committer,
+      Snapshot snapshot,
+      KeyRange range) {
     this.transactions = transactions;
     this.committer = committer;
     this.snapshot = snapshot;

@@ -29,9 +29,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs the transactions of one open store, and ends with it. Thread-safe.
- */
+/** Runs the transactions of one open store, and ends with it. Thread-safe. */
 public final class StoreTransactionManager implements MvccTransactionManager, AutoCloseable {
   private static final long FIRST_PAUSE_NANOS = 50_000;
   private static final long LONGEST_PAUSE_NANOS = 20_000_000;

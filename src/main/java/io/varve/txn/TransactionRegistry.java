@@ -89,8 +89,8 @@ public final class TransactionRegistry {
 
   /**
    * Begins a transaction of {@code owner} under a new id; one in the options is ignored. Throws as
-   * {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or too
-   * long, and {@code TOO_MANY_REQUESTS} if open transactions take too much heap.
+   * {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or
+   * too long, and {@code TOO_MANY_REQUESTS} if open transactions take too much heap.
    */
   public TransactionStatus begin(String owner, TransactionOptions options, ReadPoint point) {
     if (options.timeout().compareTo(settings.maxTimeout()) > 0 || options.timeout().isZero()) {

@@ -93,8 +93,7 @@ final class LogRecordCodecTest {
 
   @Test
   void encode_withOutcomes() {
-    assertThat(HexFormat.of().formatHex(encode(WITH_OUTCOMES)))
-        .isEqualTo(RECORD_WITH_OUTCOMES);
+    assertThat(HexFormat.of().formatHex(encode(WITH_OUTCOMES))).isEqualTo(RECORD_WITH_OUTCOMES);
     assertThat(decode(REVISION, HexFormat.of().parseHex(RECORD_WITH_OUTCOMES)))
         .usingRecursiveComparison()
         .isEqualTo(WITH_OUTCOMES);
@@ -134,8 +133,7 @@ final class LogRecordCodecTest {
 
   @Test
   void encode_withDeletedRanges() {
-    assertThat(HexFormat.of().formatHex(encode(WITH_RANGES)))
-        .isEqualTo(RECORD_WITH_RANGES);
+    assertThat(HexFormat.of().formatHex(encode(WITH_RANGES))).isEqualTo(RECORD_WITH_RANGES);
     assertThat(decode(REVISION, HexFormat.of().parseHex(RECORD_WITH_RANGES)))
         .isEqualTo(WITH_RANGES);
   }
@@ -160,9 +158,7 @@ final class LogRecordCodecTest {
     Commit commit =
         new Commit(258, 255, 5, null, null, WITH_OUTCOMES.outcomes(), List.of(), List.of());
 
-    assertThat(decode(REVISION, encode(commit)))
-        .usingRecursiveComparison()
-        .isEqualTo(commit);
+    assertThat(decode(REVISION, encode(commit))).usingRecursiveComparison().isEqualTo(commit);
   }
 
   @Test
@@ -223,8 +219,7 @@ final class LogRecordCodecTest {
       })
   void decode_damagedRecord(String record) {
     StoreFailure.expect(
-        ErrorCode.STORAGE_CORRUPTED,
-        () -> decode(REVISION, HexFormat.of().parseHex(record)));
+        ErrorCode.STORAGE_CORRUPTED, () -> decode(REVISION, HexFormat.of().parseHex(record)));
   }
 
   @ParameterizedTest(name = "seed={0}")
@@ -257,8 +252,7 @@ final class LogRecordCodecTest {
         writes.add(new Write(Key.wrap(RandomBytes.key(random, 200)), value(random)));
       }
       Commit commit = new Commit(revision, previous, random.nextLong(), "id" + i, null, writes);
-      assertThat(decode(revision, encode(commit)))
-          .isEqualTo(commit);
+      assertThat(decode(revision, encode(commit))).isEqualTo(commit);
     }
   }
 

@@ -80,8 +80,7 @@ final class StateRecordCodecTest {
 
   @Test
   void cutShortAnywhereButInATextOrSecret() {
-    byte[] whole =
-        encode(new LogRecord.HoldChange(REVISION, 255, 5, ID, hold(null)));
+    byte[] whole = encode(new LogRecord.HoldChange(REVISION, 255, 5, ID, hold(null)));
     for (int length = 0; length < whole.length; length++) {
       ByteBuffer part = ByteBuffer.wrap(Arrays.copyOf(whole, length));
       StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> LogRecordCodec.read(REVISION, part));

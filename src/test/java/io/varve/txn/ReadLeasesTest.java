@@ -44,7 +44,8 @@ final class ReadLeasesTest {
             InstantSource.system(),
             StoreId.of(1),
             MvccListener.NONE);
-    transactions = StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, nanoTime::get);
+    transactions =
+        StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, nanoTime::get);
     leases = new ReadLeases(store, LEASE, 2, nanoTime::get);
   }
 

@@ -280,7 +280,8 @@ public final class CheckpointService {
 
   /**
    * Replaces the running store with a checkpoint. The store gets a new id and continues above every
-   * revision ever given out. Throws {@code CHECKPOINT_DAMAGED} or {@code UNKNOWN_FORMAT} and leaves the store unchanged.
+   * revision ever given out. Throws {@code CHECKPOINT_DAMAGED} or {@code UNKNOWN_FORMAT} and leaves
+   * the store unchanged.
    *
    * @param precondition throws if the open store must not be replaced; called when no other restore
    *     can run any more

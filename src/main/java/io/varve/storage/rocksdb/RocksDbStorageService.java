@@ -146,8 +146,7 @@ public final class RocksDbStorageService implements StorageService {
     this.synced = options.write();
     ReadOptions pointRead = options.pointRead(); // before the database, so closed after it
     this.compaction = options.compaction();
-    this.database =
-        RocksDbDatabase.open(directory, dbOptions, options, handles, readOnly);
+    this.database = RocksDbDatabase.open(directory, dbOptions, options, handles, readOnly);
     this.db = database.db();
     this.pointReads = new RocksDbPointReads(db, options, pointRead);
     this.encoder = new WriteBatchEncoder(database.familyIds());

@@ -50,10 +50,7 @@ public final class HttpStatuses {
           STORAGE_IO ->
           HttpStatus.SERVICE_UNAVAILABLE;
       case DISK_FULL -> HttpStatus.INSUFFICIENT_STORAGE;
-      case NOT_A_VARVE_STORE,
-          DATA_DIRECTORY_NOT_WRITABLE,
-          STORAGE_CORRUPTED,
-          INTERNAL_ERROR ->
+      case NOT_A_VARVE_STORE, DATA_DIRECTORY_NOT_WRITABLE, STORAGE_CORRUPTED, INTERNAL_ERROR ->
           HttpStatus.INTERNAL_SERVER_ERROR;
     };
   }

@@ -225,11 +225,7 @@ final class RocksDbDamageTest {
       var options = new RocksDbOptionsFactory(RocksDbTestStore.settings(directory), handles);
       RocksDbDatabase database =
           RocksDbDatabase.open(
-              new RocksDbDirectory(directory),
-              options.database(true),
-              options,
-              handles,
-              false);
+              new RocksDbDirectory(directory), options.database(true), options, handles, false);
       WriteOptions write = options.write();
       for (ColumnFamily family : new ColumnFamily[] {META, VERSIONS}) {
         database.db().put(database.family(family), write, new byte[] {1}, new byte[] {1});

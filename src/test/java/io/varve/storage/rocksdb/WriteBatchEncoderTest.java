@@ -80,11 +80,7 @@ final class WriteBatchEncoderTest {
       var options = new RocksDbOptionsFactory(RocksDbTestStore.settings(directory), handles);
       RocksDbDatabase database =
           RocksDbDatabase.open(
-              new RocksDbDirectory(directory),
-              options.database(true),
-              options,
-              handles,
-              false);
+              new RocksDbDirectory(directory), options.database(true), options, handles, false);
       for (StorageBatch.Mutation mutation : batch.mutations()) {
         byte[] value = mutation.value();
         if (value == null) {
@@ -112,8 +108,7 @@ final class WriteBatchEncoderTest {
 
   @Test
   void encoder_refusesTheDefaultFamily() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new WriteBatchEncoder(Map.of(META, 0)));
+    assertThatIllegalArgumentException().isThrownBy(() -> new WriteBatchEncoder(Map.of(META, 0)));
   }
 
   private static StorageBatch randomBatch(Random random) {

@@ -54,8 +54,7 @@ public final class LogWritingBenchmark {
             new Contender("positional, handed over", (d, s) -> segments(d, s, false, true)),
             new Contender("mapped, in place", (d, s) -> segments(d, s, true, false)),
             new Contender("mapped, copied by caller", (d, s) -> segments(d, s, true, true)));
-    out.printf(
-        Locale.ROOT, "A log record has %d bytes.%n", LogRecordCodec.size(commit(1)));
+    out.printf(Locale.ROOT, "A log record has %d bytes.%n", LogRecordCodec.size(commit(1)));
     compare(out, directory.resolve("unsynced"), contenders, rounds, false);
     compare(out, directory.resolve("synced"), contenders, rounds, true);
     return 0;
