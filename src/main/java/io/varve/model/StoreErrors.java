@@ -274,7 +274,7 @@ public final class StoreErrors {
         ErrorCode.UNKNOWN_FORMAT,
         "Checkpoint %s has format version %s; this program knows version %s. %s"
             .formatted(id, found, known, remedy),
-        context("checkpoint", id, "found", found, "known", known));
+        Map.of("checkpoint", id));
   }
 
   private static boolean isUpgradable(int format) {
