@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link ColumnFamily#VERSIONS} changes only through {@link #ingest}: an ingestion that overlaps
  * a memtable would stall all writers while that is flushed. {@link ColumnFamily#META} changes only
  * through {@link #write}.
+ *
+ * <p>The bean of this type is a {@link ReadOnlyStorage} of the store that is open now, whose {@link
+ * #close()} does nothing.
  */
 public interface StorageService extends AutoCloseable {
   /** Applies {@code batch} atomically; it is on stable storage when the call returns. */
@@ -36,15 +39,6 @@ public interface StorageService extends AutoCloseable {
 
   /** Returns keys spread over the data of {@code family}, in any order; none if it has no files. */
   List<byte[]> sampleKeys(ColumnFamily family);
-
-  /** Whether {@code family} exists; only {@link ColumnFamily#FORMAT_2_LOG} may be missing. */
-  boolean has(ColumnFamily family);
-
-  /**
-   * Removes {@link ColumnFamily#FORMAT_2_LOG} with its data; does nothing if it is gone. There must
-   * be no readers of it. Durable when this returns.
-   */
-  void dropFormat2Log();
 
   /**
    * Compacts all of {@code family} to free the space of removed entries. Blocks until it is done.

@@ -7,10 +7,10 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.StorageService;
-import io.varve.txn.MvccTransactionManager;
 import io.varve.txn.ReadLeases;
 import io.varve.txn.RegistrySettings;
 import io.varve.txn.RequestOutcomes;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionRegistry;
 import io.varve.txn.TransactionSettings;
 import java.time.Duration;
@@ -81,7 +81,7 @@ public final class TestSessions {
 
   private static StoreSession over(
       MvccStore store, TransactionSettings transactions, LongSupplier nanoTime) {
-    var manager = MvccTransactionManager.start(store, transactions, nanoTime);
+    var manager = StoreTransactionManager.start(store, transactions, nanoTime);
     return new StoreSession(
         store,
         manager,

@@ -10,8 +10,8 @@ import io.varve.model.TransactionErrors;
 import io.varve.session.StoreSession;
 import io.varve.session.StoreSessions;
 import io.varve.txn.Executed;
-import io.varve.txn.MvccTransactionManager;
 import io.varve.txn.RequestOutcomes;
+import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.WriteView;
 import io.varve.web.gate.IdempotencyKey;
@@ -186,7 +186,7 @@ public final class Writes {
    * and a retry finds it again by the transaction.
    */
   private <T> void keepDecided(Keeper<T> keeper, Executed<T> done) {
-    MvccTransactionManager transactions = keeper.session.transactions();
+    StoreTransactionManager transactions = keeper.session.transactions();
     try {
       var _ =
           admission.write(

@@ -29,7 +29,8 @@ public final class HttpStatuses {
           TRANSACTION_BUSY,
           IDEMPOTENCY_IN_PROGRESS,
           JOB_RUNNING,
-          CHECKPOINT_DAMAGED ->
+          CHECKPOINT_DAMAGED,
+          UNKNOWN_FORMAT ->
           HttpStatus.CONFLICT;
       case REVISION_PRUNED, REVISION_LOST, TRANSACTION_EXPIRED, TRANSACTION_FINISHED ->
           HttpStatus.GONE;
@@ -49,11 +50,7 @@ public final class HttpStatuses {
           STORAGE_IO ->
           HttpStatus.SERVICE_UNAVAILABLE;
       case DISK_FULL -> HttpStatus.INSUFFICIENT_STORAGE;
-      case NOT_A_VARVE_STORE,
-          UNKNOWN_FORMAT,
-          DATA_DIRECTORY_NOT_WRITABLE,
-          STORAGE_CORRUPTED,
-          INTERNAL_ERROR ->
+      case NOT_A_VARVE_STORE, DATA_DIRECTORY_NOT_WRITABLE, STORAGE_CORRUPTED, INTERNAL_ERROR ->
           HttpStatus.INTERNAL_SERVER_ERROR;
     };
   }
