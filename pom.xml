@@ -62,6 +62,7 @@
     <varve.tags>!system &amp; !lab</varve.tags>
     <varve.tags.system>system | seeded</varve.tags.system>
     <varve.simulation.seeds>20</varve.simulation.seeds>
+    <varve.access.seeds>1</varve.access.seeds>
     <varve.fuzz.requests>2000</varve.fuzz.requests>
     <varve.test.processes>1</varve.test.processes>
   </properties>
@@ -186,6 +187,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <varve.simulation.seeds>${varve.simulation.seeds}</varve.simulation.seeds>
+            <varve.access.seeds>${varve.access.seeds}</varve.access.seeds>
             <varve.fuzz.requests>${varve.fuzz.requests}</varve.fuzz.requests>
             <varve.version>${project.version}</varve.version>
             <!-- Tells processes of this build from those of others, see OncePerBuild. -->
@@ -236,6 +238,7 @@
         <varve.tier>system</varve.tier>
         <varve.tags>${varve.tags.system}</varve.tags>
         <varve.simulation.seeds>200</varve.simulation.seeds>
+        <varve.access.seeds>6</varve.access.seeds>
         <varve.fuzz.requests>20000</varve.fuzz.requests>
       </properties>
     </profile>

@@ -24,12 +24,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a client repeats until it is answered happens once, whatever is lost on the way. */
+@Tag("system")
 final class ExactlyOnceIT {
   private static final int CLIENTS = 16;
   private static final int INCREMENTS = 2_000;

@@ -7,12 +7,14 @@ import io.varve.tracing.RequestSpans;
 import io.varve.web.Api;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** In the profile {@code json-logs} whatever the process writes is JSON, line by line. */
+@Tag("system")
 final class JsonLogsIT {
   /** Logged with a stack, since nothing listens there. */
   private static final String FAILED = "Failed to export spans";

@@ -22,15 +22,21 @@ public final class OncePerBuild {
    *
    * @param name of the work, and of a file in {@code target} that says which build has done it
    */
-  public static synchronized void run(String name, Runnable work) {
+  public static void run(String name, Runnable work) {
+    run(name, BUILD, work);
+  }
+
+  /** Runs {@code work}, unless any build has last done so for the same {@code input}. */
+  static synchronized void run(String name, String input, Runnable work) {
     Path done = Path.of("target", name + ".done");
     Path lock = Path.of("target", name + ".lock"); // Linux would unlock a file that is read
     try (FileChannel channel =
             FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock _ = channel.lock()) {
-      if (!Files.exists(done) || !Files.readString(done).equals(BUILD)) {
+      if (!Files.exists(done) || !Files.readString(done).equals(input)) {
+        Files.deleteIfExists(done);
         work.run();
-        Files.writeString(done, BUILD);
+        Files.writeString(done, input);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

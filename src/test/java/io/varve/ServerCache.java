@@ -5,50 +5,68 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.springframework.util.DigestUtils;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The classes of the server as the JVM has read and linked them in an earlier run. They halve the
- * time of a start, and the integration tests start more than a hundred servers.
+ * The executable jar, extracted as in the image, with an AOT cache of the JVM. The cache halves the
+ * time of a start, and the tests start more than a hundred servers. Both are kept until the jar or
+ * the JDK changes.
  */
 final class ServerCache {
-  private static final Path FILE = Path.of("target", "server.aot").toAbsolutePath();
-  private static final Path EXTRACTED = Path.of("target", "server").toAbsolutePath();
+  private static final Path DIRECTORY = Path.of("target", "server").toAbsolutePath();
+  private static final Path AOT_CACHE = DIRECTORY.resolve("server.aot");
 
-  private ServerCache() {}
+  private final Path executableJar;
+  private final String input;
 
-  /** Extracts the executable jar, as the image does, and returns the jar that names the others. */
-  static Path extract(String jar) {
-    OncePerBuild.run(
-        "server-jars",
-        () -> {
-          FileSystemUtils.deleteRecursively(EXTRACTED.toFile());
-          String java = ServerProcess.javaTool("java");
-          ProcessBuilder command =
-              new ProcessBuilder(
-                  java, "-Djarmode=tools", "-jar", jar, "extract", "--destination", "" + EXTRACTED);
-          try {
-            Process process = command.redirectErrorStream(true).start();
-            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-            assertThat(process.onExit().join().exitValue()).as(output).isZero();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
-    return EXTRACTED.resolve(Path.of(jar).getFileName());
+  ServerCache(Path executableJar) {
+    this.executableJar = executableJar;
+    try (InputStream bytes = Files.newInputStream(executableJar)) {
+      input = DigestUtils.md5DigestAsHex(bytes) + " " + Runtime.version() + " " + DIRECTORY;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  /** The options of a JVM that uses the cache. If it cannot, it only starts more slowly. */
-  static List<String> options() {
-    OncePerBuild.run("server-cache", ServerCache::make);
-    return List.of("-XX:AOTCache=" + FILE, "-Xlog:aot=off", "-Xlog:cds=off");
+  /** Returns the jar of the application, whose manifest names the libraries. */
+  Path jar() {
+    OncePerBuild.run("server-jars", input, this::extract);
+    return DIRECTORY.resolve(executableJar.getFileName());
   }
 
-  private static void make() {
+  /** Returns the options of a JVM that uses the cache. If it cannot, it only starts more slowly. */
+  List<String> options() {
+    OncePerBuild.run("server-cache", input, ServerCache::train);
+    return List.of("-XX:AOTCache=" + AOT_CACHE, "-Xlog:aot=off", "-Xlog:cds=off");
+  }
+
+  private void extract() {
+    List<String> command =
+        List.of(
+            ServerProcess.javaTool("java"),
+            "-Djarmode=tools",
+            "-jar",
+            executableJar.toString(),
+            "extract",
+            "--destination",
+            DIRECTORY.toString());
+    try {
+      FileSystemUtils.deleteRecursively(DIRECTORY);
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+      assertThat(process.onExit().join().exitValue()).as(output).isZero();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void train() {
     try {
       Path directory = Files.createTempDirectory("varve-training-");
       train(directory);
@@ -61,16 +79,20 @@ final class ServerCache {
     }
   }
 
-  /** Has a server answer some requests and end, which is when the JVM writes the cache. */
+  /**
+   * Has a server answer some requests and end, which is when the JVM writes the cache. It is a node
+   * of a cluster, so that the cache has the classes of Ratis too.
+   */
   private static void train(Path directory) throws IOException, InterruptedException {
     // As docker/bin/train-cache does; other collectors can read what this one writes.
-    List<String> options = List.of("-XX:+UseG1GC", "-XX:AOTCacheOutput=" + FILE);
+    List<String> options = List.of("-XX:+UseG1GC", "-XX:AOTCacheOutput=" + AOT_CACHE);
     List<String> command = ServerProcess.commandWithoutCache(options);
-    try (ServerProcess server = ServerProcess.run(directory, "server", command)) {
-      Api api = server.awaitStarted().api();
+    try (ServerProcess server =
+        ServerProcess.run(directory, "server", command, ServerProcess.groupOfOne())) {
+      server.awaitStarted().awaitLeader();
+      Api api = server.api();
       assertThat(api.put("/v1/kv/key", "value").status()).isEqualTo(201);
       assertThat(api.get("/v1/kv/key").status()).isEqualTo(200);
-      assertThat(api.get("/actuator/prometheus").status()).isEqualTo(200);
       server.terminate();
       var _ = server.awaitExit();
     }

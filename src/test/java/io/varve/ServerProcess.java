@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +28,10 @@ public final class ServerProcess implements AutoCloseable {
   private static final String PORT_SETTING = "--server.port=";
 
   /** The executable jar of this build; null without Maven, and then the classes are used. */
-  private static final @Nullable String JAR = System.getProperty("varve.server.jar");
+  private static final @Nullable ServerCache CACHE =
+      Optional.ofNullable(System.getProperty("varve.server.jar"))
+          .map(jar -> new ServerCache(Path.of(jar)))
+          .orElse(null);
 
   private static final Pattern PORT = Pattern.compile("Tomcat started on ports? (\\d+)");
 
@@ -89,8 +93,8 @@ public final class ServerProcess implements AutoCloseable {
   public static List<String> command(String... jvmArguments) {
     List<String> all = new ArrayList<>(List.of(jvmArguments));
     all.add("-XX:+UseSerialGC"); // starts sooner, too
-    if (JAR != null) { // the JVM keeps classes of jars alone
-      all.addAll(ServerCache.options());
+    if (CACHE != null) { // the JVM keeps classes of jars alone
+      all.addAll(CACHE.options());
     }
     return commandWithoutCache(all);
   }
@@ -133,8 +137,8 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Returns the libraries that are shipped; the server would pick up those of the tests. */
   static String classPath() {
-    if (JAR != null) {
-      return ServerCache.extract(JAR).toString();
+    if (CACHE != null) {
+      return CACHE.jar().toString();
     }
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(entry -> !Path.of(entry).endsWith("test-classes"))

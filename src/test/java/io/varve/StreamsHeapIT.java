@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  * it keeps does not depend on the length of either.
  */
 @Timeout(300)
+@Tag("system")
 final class StreamsHeapIT {
   private static final JsonMapper JSON = JsonMapper.builder().build();
   private static final int ENTRIES = 1_000_000;

@@ -9,12 +9,15 @@ import io.varve.web.Api.Answer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Stores that follow each other, as processes that are killed. */
 @Timeout(300)
+@Tag("system")
 final class SyncIT {
   private static final int ACCOUNTS = 8;
   private static final int FAULTS = 6;
@@ -109,7 +113,8 @@ final class SyncIT {
         if (!(e.getCause() instanceof IOException)) {
           throw e;
         }
-        Thread.onSpinWait(); // it was killed, and will be back
+        // It was killed. Trying again at once would take the processor from its start.
+        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
       }
     }
   }

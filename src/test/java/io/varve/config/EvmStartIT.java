@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.catalina.connector.Connector;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * group.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("system")
 final class EvmStartIT {
   private static final String DEV = "--spring.profiles.active=evm-dev";
 

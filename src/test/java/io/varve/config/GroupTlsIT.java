@@ -34,12 +34,14 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Nodes that show each other certificates, for the log of their group and for their API. */
+@Tag("system")
 final class GroupTlsIT {
   private static final int SIZE = 3;
   private static final Duration PATIENCE = Duration.ofSeconds(60);

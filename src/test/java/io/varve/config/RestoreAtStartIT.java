@@ -15,6 +15,7 @@ import io.varve.session.checkpoint.CheckpointService;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** The whole service with checkpoints: made by its timer, and restored by its start. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("system")
 final class RestoreAtStartIT {
   private static final String BROKEN = "MANIFEST-999999\n";
 

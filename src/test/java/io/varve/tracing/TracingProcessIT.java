@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What tracing does to a process as a whole, and what it does not do where it is off. */
+@Tag("system")
 final class TracingProcessIT {
   private static final String ENDPOINT = "--varve.tracing.endpoint=";
   private static final String EVERY = "--varve.tracing.sampling=1";

@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.annotation.DirtiesContext;
@@ -162,8 +164,13 @@ final class AccessPropertyIT {
     return given;
   }
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("varve.access.seeds", 6));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @MethodSource("seeds")
+  @Tag("seeded")
   void request_isLetThroughExactlyWhenEachOperationIsGranted(long seed) {
     Random random = new Random(seed);
     AccessRequests requests = new AccessRequests(random);

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A client that resumes as a browser does, at a server that is stopped and killed under writes. */
 @Timeout(300)
+@Tag("system")
 final class WatchRestartIT {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final int ROUNDS = 6;

@@ -103,7 +103,7 @@ final class ExamplesIT {
   @Test
   void cluster_goesOnWithoutItsLeader() throws Exception {
     String port = Integer.toString(FreePorts.find(6).getFirst()); // it takes six in a row
-    assertThat(run("cluster.sh", Map.of("PORT", port, "JAVA", ServerProcess.javaTool("java"))))
+    assertThat(run("cluster.sh", ownServers(port)))
         .endsWith(
             """
             Three nodes are a group.
@@ -117,12 +117,23 @@ final class ExamplesIT {
   @Test
   void evm_readsThePastAndMirrorsBalances() throws Exception {
     String port = Integer.toString(FreePorts.find(2).getFirst());
-    assertThat(run("evm.sh", Map.of("PORT", port, "JAVA", ServerProcess.javaTool("java"))))
+    assertThat(run("evm.sh", ownServers(port)))
         .containsSubsequence(
             "Ben has 150. Last week Ben had 100.",
             "The held block still says 100.",
             "missing state")
         .endsWith("In the mirror, Ben has 175.\n");
+  }
+
+  /** The environment of a script that starts servers itself; the options shorten their start. */
+  private static Map<String, String> ownServers(String firstPort) {
+    return Map.of(
+        "PORT",
+        firstPort,
+        "JAVA",
+        ServerProcess.javaTool("java"),
+        "JDK_JAVA_OPTIONS",
+        "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
   }
 
   private static String lastWord(String line) {

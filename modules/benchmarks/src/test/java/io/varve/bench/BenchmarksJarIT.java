@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /** The assembly names each library of {@code benchmarks.jar}, so it can miss one. */
 final class BenchmarksJarIT {
   /** The JDK, and annotations that only the compiler reads. */
-  private static final String NOT_NEEDED = "(java|javax|jdk|com\\.sun|com\\.google\\.errorprone)\\..*";
+  private static final String NOT_NEEDED =
+      "(java|javax|jdk|com\\.sun|com\\.google\\.errorprone)\\..*";
 
   @Test
   void jar_hasWhatItsClassesNeed() throws IOException {

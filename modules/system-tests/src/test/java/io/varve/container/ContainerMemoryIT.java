@@ -42,7 +42,7 @@ final class ContainerMemoryIT {
 
   @Test
   void limit_holdsUnderLoad() throws Exception {
-    try (HardenedContainer varve = HardenedContainer.start(volume);
+    try (HardenedContainer varve = HardenedContainer.startAsShipped(volume);
         VarveClient client = VarveClient.connect(varve.uri())) {
       try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
         List<Future<?>> work = new ArrayList<>();

@@ -40,6 +40,7 @@ final class HardenedContainer implements AutoCloseable {
   static final long MEMORY_BYTES = 512L << 20;
 
   private static final int PORT = 8080;
+  private static final String JAVA_OPTIONS = "VARVE_JAVA_OPTIONS";
   private static final HttpClient CLIENT =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
@@ -53,6 +54,8 @@ final class HardenedContainer implements AutoCloseable {
         new GenericContainer<>(DockerImageName.parse(image))
             .withImagePullPolicy(_ -> false)
             .withEnv("VARVE_SECURITY_ALLOWANONYMOUS", "true")
+            // A start takes less than half the processor time; see startAsShipped.
+            .withEnv(JAVA_OPTIONS, "-XX:TieredStopAtLevel=1")
             .withTmpFs(Map.of("/tmp", "rw,noexec,nosuid,nodev,size=64m"))
             .withCreateContainerCmdModifier(command -> harden(command, volume))
             // Started is started; whether it serves is for the test to wait for.
@@ -76,7 +79,16 @@ final class HardenedContainer implements AutoCloseable {
 
   /** Starts it and waits until it is ready. */
   static HardenedContainer start(DataVolume volume, String... settings) {
-    HardenedContainer started = launch(volume, settings);
+    return ready(launch(volume, settings));
+  }
+
+  /** Like {@link #start}, with both JIT compilers: for tests of memory and of the start itself. */
+  static HardenedContainer startAsShipped(DataVolume volume) {
+    return ready(
+        launch(VarveImage.name(), volume, container -> container.withEnv(JAVA_OPTIONS, "")));
+  }
+
+  private static HardenedContainer ready(HardenedContainer started) {
     try {
       return started.awaitReady();
     } catch (RuntimeException | Error e) {

@@ -22,7 +22,8 @@ import org.springframework.util.FileSystemUtils;
  */
 @VarveServer
 final class GeneratedClientsIT {
-  private static final Path SOURCES = Path.of("modules/system-tests/src/test/resources/generated-clients");
+  private static final Path SOURCES =
+      Path.of("modules/system-tests/src/test/resources/generated-clients");
   private static final Path TARGET = Path.of("target", "generated-clients");
   private static final Path HERE = Path.of("");
 

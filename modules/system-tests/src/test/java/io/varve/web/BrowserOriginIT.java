@@ -117,7 +117,8 @@ final class BrowserOriginIT {
 
   /** A web server for one page, which posts its results back. */
   private static final class Site implements AutoCloseable {
-    private static final Path PAGE = Path.of("modules/system-tests/src/test/resources/browser/page.html");
+    private static final Path PAGE =
+        Path.of("modules/system-tests/src/test/resources/browser/page.html");
 
     private final HttpServer server;
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();

@@ -19,7 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class NodeProject {
   static final String HARDHAT = "node_modules/.bin/hardhat";
 
-  private static final Path SOURCES = Path.of("modules/system-tests/src/test/resources/evm-clients");
+  private static final Path SOURCES =
+      Path.of("modules/system-tests/src/test/resources/evm-clients");
   private static final Path TARGET = Path.of("target", "evm-clients");
   private static final int PATIENCE_MINUTES = 30;
 
