@@ -99,7 +99,12 @@ final class Java17ProjectIT {
     assertThat(jars)
         .map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", ""))
         .containsExactlyInAnyOrder(
-            "varve-client", "jackson-databind", "jackson-core", "jackson-annotations", "jspecify");
+            "varve-client",
+            "jackson-databind",
+            "jackson-core",
+            "jackson-annotations",
+            "jspecify",
+            "error_prone_annotations");
     assertThat(jars.getFirst()).startsWith(REPOSITORY).hasSameBinaryContentAs(jar("client", ""));
   }
 
