@@ -154,10 +154,13 @@ final class Java17ProjectIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"-sources, VarveClient.java", "-javadoc, VarveClient.html"})
+  @CsvSource({
+    "-sources, io/varve/client/VarveClient.java",
+    "-javadoc, io.varve.client/io/varve/client/VarveClient.html"
+  })
   void client_hasSourcesAndJavadoc(String suffix, String file) throws IOException {
     try (var jar = new JarFile(jar("client", suffix).toFile())) {
-      assertThat(jar.getEntry("io/varve/client/" + file)).isNotNull();
+      assertThat(jar.getEntry(file)).isNotNull();
     }
   }
 
