@@ -1,6 +1,5 @@
 package io.varve.storage.rocksdb;
 
-import static io.varve.storage.ColumnFamily.META;
 import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +7,6 @@ import io.varve.storage.ColumnFamily;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,12 +136,7 @@ final class RocksDbOptionsFactoryTest {
       var options = new RocksDbOptionsFactory(RocksDbTestStore.settings(directory), handles);
       RocksDbDatabase database =
           RocksDbDatabase.open(
-              directory,
-              EnumSet.allOf(ColumnFamily.class),
-              options.database(true),
-              options,
-              handles,
-              false);
+              new RocksDbDirectory(directory), options.database(true), options, handles, false);
 
       assertThat(database.family(family).getName()).asString().isEqualTo(family.diskName());
     } finally {
@@ -158,12 +151,7 @@ final class RocksDbOptionsFactoryTest {
       var options = new RocksDbOptionsFactory(RocksDbTestStore.settings(directory), handles);
       RocksDbDatabase database =
           RocksDbDatabase.open(
-              directory,
-              EnumSet.of(VERSIONS, META),
-              options.database(false),
-              options,
-              handles,
-              false);
+              new RocksDbDirectory(directory), options.database(false), options, handles, false);
       ingestTwoRows(database);
       TableProperties ingested = propertiesOfOnlyFile(database);
 
