@@ -318,7 +318,7 @@
                   <rules>
                     <requireJavaVersion>
                       <version>[25,)</version>
-                      <message>The formatter needs Maven itself on a JDK 25. Set JAVA_HOME to one.</message>
+                      <message>Lint needs Maven itself on a JDK 25. Set JAVA_HOME to one.</message>
                     </requireJavaVersion>
                     <banDuplicatePomDependencyVersions/>
                     <requireUpperBoundDeps/>
@@ -357,23 +357,12 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <!-- Error Prone needs the -J options below, so javac runs in its own process. -->
-              <fork>true</fork>
+              <!-- .mvn/jvm.config opens javac to Error Prone. -->
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode ${error-prone.concurrency} ${error-prone.correctness} ${error-prone.portability} ${error-prone.tidiness} ${error-prone.off} ${nullaway.options} ${error-prone.module}</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

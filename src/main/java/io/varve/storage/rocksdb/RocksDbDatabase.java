@@ -66,8 +66,9 @@ record RocksDbDatabase(
 
     Map<ColumnFamily, ColumnFamilyHandle> families = new EnumMap<>(ColumnFamily.class);
     Map<ColumnFamily, RocksDbIngest.Target> targets = new EnumMap<>(ColumnFamily.class);
+    int index = 0;
     for (ColumnFamily family : ColumnFamily.values()) {
-      ColumnFamilyHandle handle = opened.get(family.ordinal());
+      ColumnFamilyHandle handle = opened.get(index++);
       families.put(family, handle);
       Options files = Objects.requireNonNull(fileOptions.get(family));
       targets.put(
