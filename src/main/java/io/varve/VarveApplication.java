@@ -2,18 +2,15 @@ package io.varve;
 
 import io.varve.cli.Cli;
 import io.varve.process.Carriers;
-import io.varve.process.GeneratedBeans;
 import io.varve.process.Termination;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration;
 import org.springframework.boot.tomcat.autoconfigure.metrics.TomcatMetricsAutoConfiguration;
 import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfiguration;
-import org.springframework.context.ApplicationListener;
 
 /** Starts the server, or runs a command of the command line. */
 @SpringBootApplication(
@@ -49,16 +46,6 @@ public final class VarveApplication {
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(
         context -> Termination.handleFor(context, status -> System.exit(status)));
-    application.addListeners(new WhenSettingsAreRead());
     application.run(args);
-  }
-
-  /** Has no order, so it comes after the listeners that read configuration files. */
-  private static final class WhenSettingsAreRead
-      implements ApplicationListener<ApplicationEnvironmentPreparedEvent> {
-    @Override
-    public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-      GeneratedBeans.useIfTheyFit(event.getEnvironment());
-    }
   }
 }

@@ -17,9 +17,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Objects;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -40,7 +38,6 @@ final class ContainerIT {
   private static final long MAX_COMPRESSED_BYTES = 250_000_000;
   private static final String TOKEN = "0f5e3c7a9b1d2e4f6a8c";
   private static final String SMOKE_TEST = "smoke-test http://127.0.0.1:8080 2>&1";
-  private static final String GENERATED = "Starting AOT-processed";
   private static final Path ALERTS = Path.of("docs", "alerts", "varve-alerts.yml");
 
   private final DataVolume volume = DataVolume.create();
@@ -118,25 +115,6 @@ final class ContainerIT {
     }
   }
 
-  @Test
-  void generatedBeans_serveWhatTheConfigurationDoes() {
-    List<String> generated;
-    try (HardenedContainer varve = HardenedContainer.start(volume)) {
-      assertThat(varve.log()).contains(GENERATED);
-      generated = served(varve.api());
-    }
-    // The default in another spelling. A variable with dots must reach the JVM too.
-    try (HardenedContainer varve =
-        HardenedContainer.launch(
-            VarveImage.name(),
-            volume,
-            container -> container.withEnv("server.shutdown", "GRACEFUL"))) {
-      varve.awaitReady();
-      assertThat(varve.log()).doesNotContain(GENERATED);
-      assertThat(served(varve.api())).isEqualTo(generated);
-    }
-  }
-
   /** A JVM does not start if its least heap is above its largest. */
   @ParameterizedTest
   @CsvSource({"'', true", "-Xmx300m, false"})
@@ -160,27 +138,15 @@ final class ContainerIT {
     }
   }
 
-  /** Returns what depends on the set of beans: the calls, pages, endpoints, checks and meters. */
-  private static List<String> served(Api api) {
-    JsonNode document = api.get("/v3/api-docs").json();
-    List<String> served = new ArrayList<>();
-    document.get("paths").forEachEntry((path, calls) -> served.add(path + " " + calls));
-    document.at("/components/schemas").forEachEntry((name, type) -> served.add(name + " " + type));
-    served.add(api.get("/swagger-ui/swagger-initializer.js").body());
-    served.add(api.get("/console/").body());
-    served.addAll(api.get("/actuator").json().get("_links").propertyNames());
-    served.addAll(api.get("/actuator/health").json().get("components").propertyNames());
-    for (JsonNode meter : api.get("/actuator/metrics").json().get("names")) {
-      if (!meter.asString().startsWith("jvm.gc.")) { // some come with the first collection
-        served.add(meter.asString());
-      }
-    }
-    return served.stream().sorted().toList();
-  }
-
   @Test
   void evm_loadsItsLibrariesFromTheImage() throws Exception {
-    try (HardenedContainer varve = HardenedContainer.start(volume, "--varve.evm.enabled=true")) {
+    // A variable with dots in its name must reach the JVM too.
+    try (HardenedContainer varve =
+        HardenedContainer.launch(
+            VarveImage.name(),
+            volume,
+            container -> container.withEnv("varve.evm.enabled", "true"))) {
+      varve.awaitReady();
       String twentySeven = "00".repeat(31) + "1b";
       String one = "00".repeat(31) + "01";
       assertThat(callPrecompile(varve, "01", one + twentySeven + one + one)).hasSize(2 + 64);
@@ -273,7 +239,7 @@ final class ContainerIT {
       assertThat(varve.run("sh", "-c", SMOKE_TEST + " || true")).contains("401");
       assertThat(varve.run("sh", "-c", "VARVE_TOKEN=" + TOKEN + " " + SMOKE_TEST))
           .endsWith("All is right.\n");
-      assertThat(varve.log()).contains(GENERATED).doesNotContain(TOKEN);
+      assertThat(varve.log()).doesNotContain(TOKEN);
     }
   }
 
