@@ -1,11 +1,10 @@
-# Builds the image for amd64 and arm64. It is pushed for a tag only; a pull request just proves that it builds.
+# Builds the image for amd64 and arm64. It tries the one for amd64, and pushes nothing: release.yml does that.
 name: image
 
 on:
-  push:
-    tags: ["v*"]
+  workflow_call:
   pull_request:
-    paths: [Dockerfile, .dockerignore, "docker/**", pom.xml, .github/workflows/image.yml]
+    paths: [Dockerfile, .dockerignore, "docker/**", packaging/build.xml, pom.xml, src/pom.xml, .github/workflows/image.yml]
   workflow_dispatch:
 
 permissions:
@@ -15,16 +14,10 @@ concurrency:
   group: image-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
-env:
-  IMAGE: ghcr.io/${{ github.repository }}
-
 jobs:
   image:
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    permissions:
-      contents: read
-      packages: write
     steps:
       - uses: actions/checkout@v4
         with:
@@ -39,14 +32,6 @@ jobs:
       # The image runs the service once to keep what the JVM learns of its classes, so another architecture is emulated.
       - uses: docker/setup-qemu-action@v3
       - uses: docker/setup-buildx-action@v3
-      - id: names
-        uses: docker/metadata-action@v5
-        with:
-          images: ${{ env.IMAGE }}
-          tags: |
-            type=semver,pattern={{version}}
-            type=semver,pattern={{major}}.{{minor}}
-            type=sha
       - name: Build for this machine and try it
         uses: docker/build-push-action@v6
         with:
@@ -63,28 +48,11 @@ jobs:
           docker exec varve smoke-test http://127.0.0.1:8080
           docker stop -t 75 varve
           test "$(docker inspect -f '{{.State.ExitCode}}' varve)" = 0
-      - name: Log in to the registry
-        if: startsWith(github.ref, 'refs/tags/v')
-        uses: docker/login-action@v3
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ secrets.GITHUB_TOKEN }}
       - name: Build for both architectures
-        id: build
         uses: docker/build-push-action@v6
         with:
           context: .
           platforms: linux/amd64,linux/arm64
-          push: ${{ startsWith(github.ref, 'refs/tags/v') }}
-          tags: ${{ steps.names.outputs.tags }}
-          labels: ${{ steps.names.outputs.labels }}
-          build-args: |
-            VERSION=${{ steps.names.outputs.version }}
-            REVISION=${{ github.sha }}
-          # Where it is pushed, the registry keeps what is in it and how it was built.
-          provenance: mode=max
-          sbom: true
           cache-from: type=gha
           cache-to: type=gha,mode=max
       - name: List what is in the image

@@ -1,0 +1,141 @@
+# Publishes a version for a tag such as v1.2.3: the jar, the archive, the chart and their checksums as a release of the
+# repository, and the image and the chart in GitHub's registry. Nothing is published before the tests have passed.
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions: {}
+
+concurrency:
+  group: release-${{ github.ref }}
+
+jobs:
+  build:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    outputs:
+      version: ${{ steps.version.outputs.version }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # Without a cache: a release is built only of what Maven Central serves.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - name: Refuse a tag that differs from the versions of the POM and the chart
+        id: version
+        run: |
+          pom=$(./mvnw -B -q -N help:evaluate -Dexpression=project.version -DforceStdout)
+          chart=$(yq .version helm/varve/Chart.yaml)
+          app=$(yq .appVersion helm/varve/Chart.yaml)
+          if [[ $GITHUB_REF_NAME != "v$pom" || $chart != "$pom" || $app != "$pom" ]]; then
+            echo "::error::The tag is $GITHUB_REF_NAME, but the POM has version $pom, and the chart version $chart and appVersion $app. Make them equal and tag again."
+            exit 1
+          fi
+          echo "version=$pom" >>"$GITHUB_OUTPUT"
+      - name: Build and test
+        run: ./mvnw -B -ntp verify
+      - name: Collect the files
+        env:
+          VERSION: ${{ steps.version.outputs.version }}
+        run: |
+          mkdir release
+          cp "target/varve-$VERSION.jar" "target/varve-$VERSION.tar.gz" release/
+          # The published chart uses the published image.
+          sed -i -e '/^image:/,/^$/s|^  registry: .*|  registry: ghcr.io|' \
+            -e "/^image:/,/^\$/s|^  repository: .*|  repository: ${GITHUB_REPOSITORY,,}|" helm/varve/values.yaml
+          helm package helm/varve
+          mv "varve-$VERSION.tgz" "release/varve-chart-$VERSION.tgz"
+          cd release
+          sha256sum varve-* >SHA256SUMS
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          path: release/
+          compression-level: 0
+          if-no-files-found: error
+
+  try-image:
+    uses: ./.github/workflows/image.yml
+    permissions:
+      contents: read
+
+  push:
+    needs: [build, try-image]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # The Dockerfile takes the jar from target/.
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+          path: target
+      # The build of the image runs the service once, so arm64 is emulated.
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
+      # Helm uses this login too.
+      - uses: docker/login-action@v3
+        with:
+          registry: ghcr.io
+          username: ${{ github.actor }}
+          password: ${{ secrets.GITHUB_TOKEN }}
+      - id: names
+        uses: docker/metadata-action@v5
+        with:
+          images: ghcr.io/${{ github.repository }}
+          tags: |
+            type=semver,pattern={{version}}
+            type=semver,pattern={{major}}.{{minor}}
+            type=sha
+      - name: Push the image
+        uses: docker/build-push-action@v6
+        with:
+          context: .
+          platforms: linux/amd64,linux/arm64
+          push: true
+          tags: ${{ steps.names.outputs.tags }}
+          labels: ${{ steps.names.outputs.labels }}
+          build-args: |
+            VERSION=${{ needs.build.outputs.version }}
+            REVISION=${{ github.sha }}
+          # The registry keeps what is in the image and how it was built.
+          provenance: mode=max
+          sbom: true
+          # The jar is reproducible, so these are the layers that try-image has built.
+          cache-from: type=gha
+      - name: Push the chart
+        run: helm push target/varve-chart-*.tgz "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
+
+  release:
+    needs: [build, push]
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
+          path: release
+      - name: Create the release
+        env:
+          GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}
+          GH_REPO: ${{ github.repository }}
+          VERSION: ${{ needs.build.outputs.version }}
+        run: |
+          prerelease=false
+          [[ $VERSION != *-* ]] || prerelease=true
+          gh release create "$GITHUB_REF_NAME" release/* --verify-tag --prerelease="$prerelease" --title "Varve $VERSION" \
+            --notes "The changes are in $GITHUB_SERVER_URL/$GH_REPO/blob/$GITHUB_REF_NAME/CHANGELOG.md."
