@@ -252,6 +252,30 @@
             <id>build-info</id>
             <goals><goal>build-info</goal></goals>
           </execution>
+          <execution>
+            <id>repackage</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/packaging</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Turns the repackaged jar into target/varve-VERSION.jar and target/varve-VERSION.tar.gz. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>jar-and-archive</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <ant antfile="${maven.multiModuleProjectDirectory}/packaging/build.xml">
+                  <property name="name" value="${project.build.finalName}"/>
+                </ant>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,10 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
 
   @Override
   protected @Nullable FailureAnalysis analyze(Throwable rootFailure, StoreException cause) {
-    String action = ACTIONS.get(cause.code());
+    String action =
+        cause.context().get(StoreErrors.REMEDY) instanceof String remedy
+            ? remedy
+            : ACTIONS.get(cause.code());
     return action == null ? null : new FailureAnalysis(cause.detail(), action, cause);
   }
 }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * other class words a {@link StoreException}.
  */
 public final class StoreErrors {
+  /** The context key of a remedy that is more specific than the one for the error code. */
+  public static final String REMEDY = "remedy";
+
   private static final String DAMAGED = "The store is damaged: ";
   private static final String TO_DO = " Restore a checkpoint.";
 
@@ -341,18 +344,36 @@ public final class StoreErrors {
         cause);
   }
 
+  /** The native library of RocksDB could not be unpacked into {@code directory}, or loaded. */
   public static StoreException libraryNotLoaded(String directory, Throwable cause) {
     return new StoreException(
         ErrorCode.STORAGE_IO,
-        "The library of RocksDB could not be loaded from "
-            + directory
-            + " ("
-            + cause
-            + "). It needs 20 MB in a directory that belongs to this user alone, on a file system"
-            + " that is not mounted with noexec. Correct that, or set -Djava.io.tmpdir to another"
-            + " directory.",
-        Map.of("directory", directory),
+        "The library of RocksDB could not be loaded from " + directory + " (" + cause + ").",
+        Map.of(
+            "directory",
+            directory,
+            REMEDY,
+            "The library needs 20 MB in a directory that belongs to this user alone, on a file"
+                + " system that is not mounted with noexec. Correct that, or set -Djava.io.tmpdir"
+                + " to another directory."),
         cause);
+  }
+
+  /** Varve does not include {@code file}, the native library of RocksDB for this platform. */
+  public static StoreException libraryNotIncluded(String file) {
+    return new StoreException(
+        ErrorCode.STORAGE_IO,
+        "This platform needs "
+            + file
+            + ", but Varve includes RocksDB only for Linux with glibc and macOS on x86-64 and"
+            + " ARM64, and for Windows on x86-64.",
+        Map.of(
+            REMEDY,
+            "Run Varve on one of these platforms, or in its container image. Or extract "
+                + file
+                + " from Maven Central's org.rocksdb:rocksdbjni, of the version that Varve has, and"
+                + " name its directory in -Djava.library.path."),
+        null);
   }
 
   /** Any other failure of the storage engine during {@code operation}. */

@@ -6,27 +6,67 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the script {@code packaging/varve} with the jar of this build. */
+/**
+ * Tests the script {@code packaging/varve} in this checkout, and as {@code bin/varve} in the
+ * archive.
+ */
 final class LauncherIT {
+  private static final String VERSION = System.getProperty("varve.version");
+  private static final Path SCRIPT = Path.of("packaging", "varve").toAbsolutePath();
+  private static final String THIS_JAVA = "JAVA_HOME=" + System.getProperty("java.home");
+
+  /** With this mode, the JVM refuses to start without a cache that fits. */
+  private static final String REQUIRE_CACHE =
+      "VARVE_JAVA_OPTIONS=-XX:AOTMode=on -XX:TieredStopAtLevel=1";
+
   @TempDir private Path directory;
 
   @Test
+  void archive_servesWithItsConfigurationAndRunsCommands() throws Exception {
+    Path home = unpackArchive();
+    Path commitLog = directory.resolve("log of the configuration");
+    replace(home.resolve("conf/application.yml"), "#varve.log.dir:", "varve.log.dir: " + commitLog);
+    Path link = Files.createDirectory(directory.resolve("on the path")).resolve("varve");
+    Files.createSymbolicLink(link, link.getParent().relativize(home.resolve("bin/varve")));
+    String cache = "VARVE_CACHE_DIR=" + directory.resolve("the cache");
+    List<String> command = List.of("env", THIS_JAVA, cache, REQUIRE_CACHE, link.toString());
+
+    try (ServerProcess server = ServerProcess.run(directory, "server", command)) {
+      String url = "VARVE_URL=http://127.0.0.1:" + awaitStarted(server).port();
+      assertThat(run(THIS_JAVA, url, link.toString(), "put", "a key", "a value").status()).isZero();
+      assertThat(run(THIS_JAVA, url, link.toString(), "get", "a key"))
+          .isEqualTo(new Result(0, "a value"));
+      server.terminate();
+      assertThat(server.awaitExit()).isZero();
+      assertThat(server.log())
+          .contains("Preparing ")
+          .doesNotContain("could not be made", "WARNING");
+    }
+    assertThat(commitLog).isNotEmptyDirectory();
+    assertThat(home.resolve("LICENSE")).hasSameBinaryContentAs(Path.of("LICENSE"));
+    assertThat(home.resolve("bin/varve")).hasSameBinaryContentAs(SCRIPT);
+    assertThat(home.resolve("systemd/varve.service"))
+        .content()
+        .contains("ExecStart=/opt/varve/bin/varve\n");
+  }
+
+  @Test
   void cacheDirectory_isPreparedOnceAndWithoutTheUsersStore() throws Exception {
-    String jar = System.getProperty("varve.server.jar").replace(".original", "");
     Path usersStore = directory.resolve("store of the environment");
     List<String> command =
         List.of(
             "env",
-            "JAVA_HOME=" + System.getProperty("java.home"),
-            "VARVE_JAR=" + jar,
+            THIS_JAVA,
+            "VARVE_JAR=target/varve-" + VERSION + ".jar",
             "VARVE_CACHE_DIR=" + directory.resolve("the cache"),
             "VARVE_LOG_DIR=" + usersStore,
-            // With this mode, the JVM refuses to start without a cache that fits.
-            "VARVE_JAVA_OPTIONS=-XX:AOTMode=on -XX:TieredStopAtLevel=1",
+            REQUIRE_CACHE,
             "packaging/varve");
 
     assertThat(serve("first", command)).contains("Preparing ").doesNotContain("could not be made");
@@ -34,16 +74,158 @@ final class LauncherIT {
     assertThat(usersStore).doesNotExist();
   }
 
+  @Test
+  void builtCheckout_printsItsVersionAndCreatesNothing() throws Exception {
+    Result result = run(THIS_JAVA, "VARVE_CACHE_DIR=cache", SCRIPT.toString(), "--version");
+
+    assertThat(result).isEqualTo(new Result(0, "varve " + VERSION));
+    assertThat(workingDirectory()).isEmptyDirectory();
+  }
+
+  @Test
+  void unbuiltCheckout_saysWhatToRun() throws Exception {
+    Path script = copyOfScript();
+    Files.createFile(directory.resolve("mvnw"));
+
+    assertFailsInOneLine(run(script.toString(), "--version"), "./mvnw -DskipTests package");
+  }
+
+  @Test
+  void platformWithoutItsLibrary_isExplained() throws Exception {
+    Result result =
+        run(
+            THIS_JAVA,
+            "VARVE_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 -Dos.name=Linux -Dos.arch=ppc64le",
+            SCRIPT.toString(),
+            "--server.port=0");
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.output())
+        .containsOnlyOnce("This platform needs librocksdbjni-linux-ppc64le.so")
+        .contains("-Djava.library.path")
+        .doesNotContain("\tat ");
+  }
+
+  @Test
+  void java_isTheFirstThatIsNewEnough() throws Exception {
+    Path old = fakeJava("old one", "17.0.15");
+    Path first = fakeJava("first one", "99");
+    Path second = fakeJava("second one", "100.0.1");
+    Path shim = fakeJava("shim", "99.0.1");
+    Files.delete(shim.resolve("release"));
+
+    assertThat(chooseJava(first, second)).isEqualTo(new Result(0, "first one"));
+    assertThat(chooseJava(old, second)).isEqualTo(new Result(0, "second one"));
+    assertThat(chooseJava(old, shim)).isEqualTo(new Result(0, "shim"));
+    fakeJava(".sdkman/candidates/java/99-tem", "99");
+    assertThat(chooseJava(old, old)).isEqualTo(new Result(0, ".sdkman/candidates/java/99-tem"));
+  }
+
+  @Test
+  void javaThatIsTooOld_isRefusedInOneLine() throws Exception {
+    assertFailsInOneLine(
+        chooseJava(fakeJava("8", "1.8.0_452"), fakeJava("17", "17.0.15")),
+        "Varve needs Java 99 or newer");
+  }
+
+  /** Runs a script that needs Java 99, so that no Java of this machine is chosen. */
+  private Result chooseJava(Path javaHome, Path onPath) throws Exception {
+    Path script = copyOfScript();
+    replace(script, "required_java=25\n", "required_java=99\n");
+    return run(
+        "HOME=" + directory,
+        "SDKMAN_DIR=",
+        "JAVA_HOME=" + javaHome,
+        "PATH=" + onPath.resolve("bin") + ":" + System.getenv("PATH"),
+        "VARVE_JAR=" + script,
+        script.toString(),
+        "status");
+  }
+
+  /**
+   * Creates a Java home whose {@code java} prints its version if asked to, and otherwise its name.
+   */
+  private Path fakeJava(String name, String version) throws IOException {
+    Path home = directory.resolve(name);
+    Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+    Files.writeString(
+        java,
+        """
+        #!/bin/sh
+        if [ "$1" = -version ]; then echo 'openjdk version "%s"' >&2; else echo '%s'; fi
+        """
+            .formatted(version, name));
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    return home;
+  }
+
+  private Path copyOfScript() throws IOException {
+    Path copy = Files.createDirectories(directory.resolve("packaging")).resolve("varve");
+    Files.deleteIfExists(copy);
+    return Files.copy(SCRIPT, copy);
+  }
+
+  private Path unpackArchive() throws Exception {
+    Path archive = Path.of("target", "varve-" + VERSION + ".tar.gz").toAbsolutePath();
+    Path parent = Files.createDirectory(directory.resolve("my programs"));
+    assertThat(run("tar", "-xzf", archive.toString(), "-C", parent.toString()))
+        .isEqualTo(new Result(0, ""));
+    return parent.resolve("varve-" + VERSION);
+  }
+
+  private static void replace(Path file, String text, String replacement) throws IOException {
+    String content = Files.readString(file);
+    assertThat(content).contains(text);
+    Files.writeString(file, content.replace(text, replacement));
+  }
+
+  private static void assertFailsInOneLine(Result result, String message) {
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.output()).hasLineCount(1).contains(message);
+  }
+
   /** Starts a server, writes a key, and returns its log. */
   private String serve(String name, List<String> command) throws IOException {
     Path home = Files.createDirectory(directory.resolve(name));
     String log = "--varve.log.dir=" + home.resolve("log");
     try (ServerProcess server = ServerProcess.run(home, name, command, log)) {
-      await()
-          .atMost(ServerProcess.PATIENCE.multipliedBy(4))
-          .until(() -> server.log().contains("Starting VarveApplication"));
-      assertThat(server.awaitStarted().api().put("/v1/kv/key", "value").status()).isEqualTo(201);
+      assertThat(awaitStarted(server).api().put("/v1/kv/key", "value").status()).isEqualTo(201);
       return server.log();
     }
   }
+
+  /** Waits for a server that may prepare a cache first. */
+  private static ServerProcess awaitStarted(ServerProcess server) {
+    await()
+        .atMost(ServerProcess.PATIENCE.multipliedBy(4))
+        .until(() -> server.log().contains("Starting VarveApplication"));
+    return server.awaitStarted();
+  }
+
+  /** Runs {@code env} with these variables and a command, outside of the checkout. */
+  private Result run(String... arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("env"));
+    command.addAll(List.of(arguments));
+    Path output = directory.resolve("output");
+    Process process =
+        new ProcessBuilder(command)
+            .directory(workingDirectory().toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(process.waitFor(ServerProcess.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      return new Result(process.exitValue(), Files.readString(output).strip());
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private Path workingDirectory() throws IOException {
+    return Files.createDirectories(directory.resolve("working directory"));
+  }
+
+  /** The exit status of a command, and what it wrote to standard output and standard error. */
+  private record Result(int status, String output) {}
 }

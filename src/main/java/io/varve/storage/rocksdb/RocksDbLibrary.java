@@ -3,6 +3,7 @@ package io.varve.storage.rocksdb;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.OwnDirectory;
 import io.varve.model.StoreErrors;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -49,19 +50,32 @@ public final class RocksDbLibrary {
   /**
    * Loads the library unless it is loaded. If the variable {@code ROCKSDB_SHAREDLIB_DIR} is set, or
    * the jar does not contain the library, RocksDB looks for it itself. Throws {@code STORAGE_IO} if
-   * it cannot be unpacked or loaded.
+   * it is neither in the jar nor on {@code java.library.path}, or cannot be unpacked or loaded.
    */
   public static synchronized void load() {
     if (loaded) {
       return;
     }
     boolean carried = RocksDB.class.getClassLoader().getResource(IN_JAR) != null;
+    if (!carried && !isOnLibraryPath()) {
+      throw StoreErrors.libraryNotIncluded(IN_JAR);
+    }
     if (carried && OwnDirectory.isSupported() && System.getenv("ROCKSDB_SHAREDLIB_DIR") == null) {
       load(OwnDirectory.path());
     } else {
       RocksDB.loadLibrary();
     }
     loaded = true;
+  }
+
+  /** Whether {@code java.library.path} has the library, under a name that RocksDB tries. */
+  private static boolean isOnLibraryPath() {
+    List<String> names =
+        List.of(
+            System.mapLibraryName(Environment.getSharedLibraryName("rocksdb")),
+            System.mapLibraryName(Environment.getJniLibraryName("rocksdb")));
+    return Arrays.stream(System.getProperty("java.library.path", "").split(File.pathSeparator, -1))
+        .anyMatch(directory -> names.stream().anyMatch(name -> new File(directory, name).isFile()));
   }
 
   /** Unpacks the library into a directory unless it is there, and loads it. */

@@ -51,7 +51,7 @@ public final class Cli {
           AdminCommands.class,
           Cli.class);
 
-  private static final Set<String> HELP = Set.of("-h", "--help");
+  private static final Set<String> OPTIONS = Set.of("-h", "--help", "--version");
 
   private final Session session;
 
@@ -61,7 +61,8 @@ public final class Cli {
 
   /** Whether these arguments of the jar are a command, and not settings of the server. */
   public static boolean isCommand(String[] arguments) {
-    return arguments.length > 0 && (!arguments[0].startsWith("-") || HELP.contains(arguments[0]));
+    return arguments.length > 0
+        && (!arguments[0].startsWith("-") || OPTIONS.contains(arguments[0]));
   }
 
   /** In place of bytes that Java could not read in an argument. */
@@ -120,7 +121,7 @@ public final class Cli {
                 : CommandLine.defaultFactory().create(type);
           }
         };
-    CommandLine root = withHelp(new CommandLine(new Cli(session), factory));
+    CommandLine root = withVersion(withHelp(new CommandLine(new Cli(session), factory)));
     for (Class<?> group : COMMANDS) {
       for (Method method : CommandLine.getCommandMethods(group, null)) {
         String name = method.getAnnotation(Command.class).name();
@@ -140,6 +141,17 @@ public final class Cli {
     OptionSpec help =
         OptionSpec.builder("-h", "--help").usageHelp(true).description("Shows this.").build();
     command.getCommandSpec().addOption(help);
+    return command;
+  }
+
+  private static CommandLine withVersion(CommandLine command) {
+    OptionSpec option =
+        OptionSpec.builder("--version").versionHelp(true).description("Shows the version.").build();
+    String version = Cli.class.getPackage().getImplementationVersion(); // null outside of a jar
+    command
+        .getCommandSpec()
+        .addOption(option)
+        .version("varve " + (version == null ? "(unpackaged)" : version));
     return command;
   }
 

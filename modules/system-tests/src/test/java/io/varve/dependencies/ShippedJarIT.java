@@ -9,60 +9,98 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 
-/** The jar that is shipped holds the libraries that its list of materials names, and no others. */
+/** Tests the contents and the size of the executable jar. */
 final class ShippedJarIT {
+  private static final Path JAR =
+      Path.of("target", "varve-" + System.getProperty("varve.version") + ".jar");
   private static final String LIBRARIES = "BOOT-INF/lib/";
 
   /**
-   * Spring Boot's Maven plugin adds it after the list was made: it unpacks the jar for the image.
+   * Spring Boot's Maven plugin adds it after the SBOM is made: it unpacks the jar for the image.
    */
   private static final String ADDED =
       "spring-boot-jarmode-tools-" + SpringBootVersion.getVersion() + ".jar";
 
-  private static List<String> held = List.of();
-  private static byte @Nullable [] list;
-
-  @BeforeAll
-  static void readJar() throws IOException {
-    try (var jar = new JarFile(jar().toFile())) {
-      held =
-          jar.stream()
-              .map(entry -> entry.getName())
-              .filter(name -> name.startsWith(LIBRARIES) && name.endsWith(".jar"))
-              .map(name -> name.substring(LIBRARIES.length()))
-              .toList();
-      var entry = jar.getJarEntry(Sbom.PATH);
-      if (entry != null) {
-        try (InputStream in = jar.getInputStream(entry)) {
-          list = in.readAllBytes();
-        }
-      }
-    }
-  }
-
-  private static Path jar() throws IOException {
+  @Test
+  void jar_isTheOnlyOneThatTheDockerfileMatches() throws IOException {
     List<Path> found = new ArrayList<>();
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of("target"), "varve-*.jar")) {
       jars.forEach(found::add);
     }
-    assertThat(found)
-        .filteredOn(jar -> !jar.toString().endsWith("-client.jar"))
-        .as("the jar that the build has made, and none of an older version: ./mvnw clean verify")
-        .hasSize(1);
-    found.removeIf(jar -> jar.toString().endsWith("-client.jar"));
-    return found.getFirst();
+    assertThat(found).containsExactly(JAR);
   }
 
   @Test
-  void jar_holdsWhatItsListNames() {
-    List<String> expected = new ArrayList<>(List.of(ADDED));
-    Sbom.require(list).shipped().forEach(library -> expected.add(library.fileName()));
-    assertThat(held).containsExactlyInAnyOrderElementsOf(expected);
+  void jar_holdsWhatItsListNames() throws IOException {
+    try (var jar = new JarFile(JAR.toFile())) {
+      List<String> expected = new ArrayList<>(List.of(LIBRARIES + ADDED));
+      for (Library library : Sbom.require(sbom(jar)).shipped()) {
+        expected.add(LIBRARIES + library.fileName());
+      }
+      assertThat(libraries(jar))
+          .extracting(JarEntry::getName)
+          .containsExactlyInAnyOrderElementsOf(expected);
+    }
+  }
+
+  /** Spring Boot reads them in place. */
+  @Test
+  void libraries_areStoredWithoutCompression() throws IOException {
+    try (var jar = new JarFile(JAR.toFile())) {
+      assertThat(libraries(jar)).extracting(JarEntry::getMethod).containsOnly(ZipEntry.STORED);
+    }
+  }
+
+  @Test
+  void jar_hasRocksDbForFivePlatformsAndAtMost105Megabytes() throws IOException {
+    assertThat(nativeLibrariesOfRocksDb())
+        .containsExactlyInAnyOrder(
+            "librocksdbjni-linux64.so",
+            "librocksdbjni-linux-aarch64.so",
+            "librocksdbjni-osx-x86_64.jnilib",
+            "librocksdbjni-osx-arm64.jnilib",
+            "librocksdbjni-win64.dll");
+    assertThat(Files.size(JAR)).isLessThanOrEqualTo(105_000_000);
+  }
+
+  private static List<String> nativeLibrariesOfRocksDb() throws IOException {
+    List<String> names = new ArrayList<>();
+    try (var jar = new JarFile(JAR.toFile())) {
+      JarEntry rocksDb =
+          libraries(jar).stream()
+              .filter(library -> library.getName().startsWith(LIBRARIES + "rocksdbjni-"))
+              .findAny()
+              .orElseThrow();
+      try (var in = new ZipInputStream(jar.getInputStream(rocksDb))) {
+        for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+          names.add(entry.getName());
+        }
+      }
+    }
+    return names.stream().filter(name -> name.startsWith("librocksdbjni")).toList();
+  }
+
+  private static List<JarEntry> libraries(JarFile jar) {
+    return jar.stream()
+        .filter(entry -> entry.getName().startsWith(LIBRARIES) && !entry.isDirectory())
+        .toList();
+  }
+
+  private static byte @Nullable [] sbom(JarFile jar) throws IOException {
+    JarEntry entry = jar.getJarEntry(Sbom.PATH);
+    if (entry == null) {
+      return null;
+    }
+    try (InputStream in = jar.getInputStream(entry)) {
+      return in.readAllBytes();
+    }
   }
 }

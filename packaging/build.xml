@@ -1,0 +1,89 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!--
+  Makes target/varve-VERSION.jar and target/varve-VERSION.tar.gz of the jar that Spring Boot has repackaged. Maven runs
+  this in the phase "package", see src/pom.xml. All times are fixed, so that two builds are byte for byte equal.
+-->
+<project name="packaging" default="all">
+  <dirname property="packaging" file="${ant.file.packaging}"/>
+  <property name="target" location="${project.build.directory}"/>
+  <property name="work" location="${target}/packaging"/>
+  <property name="repackaged" location="${work}/${name}.jar"/>
+  <property name="home" location="${work}/archive/${name}"/>
+  <property name="rocksdb" value="rocksdbjni-${rocksdb.version}.jar"/>
+
+  <!-- A zip file has local times. Ant reads this format as a local time, so it writes the same time in every zone. -->
+  <loadresource property="zip.time">
+    <propertyresource name="project.build.outputTimestamp"/>
+    <filterchain><replaceregex pattern="(\d+)-(\d+)-(\d+)T.*" replace="\2/\3/\1 12:00 AM"/></filterchain>
+  </loadresource>
+
+  <target name="all" depends="clean, rocksdb, jar, archive">
+    <delete dir="${work}"/>
+  </target>
+
+  <!-- Other versions go too: the Dockerfile and packaging/varve take whatever matches target/varve-*.jar. -->
+  <target name="clean">
+    <delete dir="${work}/archive"/>
+    <delete><fileset dir="${target}" includes="varve-*.jar varve-*.tar.gz"/></delete>
+  </target>
+
+  <!-- RocksDB with five of its fifteen native libraries. Level 1 is three times as fast as the default, for 2 MB. -->
+  <target name="rocksdb">
+    <zip destfile="${home}/lib/${rocksdb}" level="1" zip64Mode="never" modificationtime="${zip.time}">
+      <zipfileset src="${org.rocksdb:rocksdbjni:jar}">
+        <include name="META-INF/"/>
+        <include name="org/"/>
+        <include name="librocksdbjni-linux64.so"/>
+        <include name="librocksdbjni-linux-aarch64.so"/>
+        <include name="librocksdbjni-osx-x86_64.jnilib"/>
+        <include name="librocksdbjni-osx-arm64.jnilib"/>
+        <include name="librocksdbjni-win64.dll"/>
+      </zipfileset>
+    </zip>
+  </target>
+
+  <!-- The repackaged jar with that RocksDB. Spring Boot reads nested jars in place, so they are not compressed. -->
+  <target name="jar">
+    <zip destfile="${target}/${name}.jar" compress="false" keepcompression="true" zip64Mode="never"
+         modificationtime="${zip.time}">
+      <zipfileset src="${repackaged}" includes="META-INF/MANIFEST.MF"/>
+      <zipfileset src="${repackaged}" excludes="META-INF/MANIFEST.MF BOOT-INF/lib/${rocksdb}"/>
+      <zipfileset file="${home}/lib/${rocksdb}" prefix="BOOT-INF/lib"/>
+    </zip>
+  </target>
+
+  <!-- lib/varve.jar is the plain jar, with the libraries beside it on its class path. -->
+  <target name="lib">
+    <unzip src="${repackaged}" dest="${home}/lib">
+      <patternset includes="BOOT-INF/lib/*.jar" excludes="**/${rocksdb} **/spring-boot-jarmode-tools-*"/>
+      <flattenmapper/>
+    </unzip>
+    <loadresource property="class.path">
+      <zipentry zipfile="${repackaged}" name="BOOT-INF/classpath.idx"/>
+      <filterchain>
+        <linecontains negate="true"><contains value="spring-boot-jarmode-tools-"/></linecontains>
+        <replaceregex pattern='- "BOOT-INF/lib/(.*)"' replace="\1 "/>
+        <striplinebreaks/>
+      </filterchain>
+    </loadresource>
+    <jar destfile="${home}/lib/varve.jar" filesetmanifest="merge" modificationtime="${zip.time}">
+      <zipfileset src="${target}/plain/${name}.jar"/>
+      <manifest><attribute name="Class-Path" value="${class.path}"/></manifest>
+    </jar>
+  </target>
+
+  <target name="archive" depends="lib">
+    <copy file="${packaging}/varve" todir="${home}/bin"/>
+    <copy file="${packaging}/conf/application.yml" todir="${home}/conf"/>
+    <copy file="${packaging}/systemd/varve.service" todir="${home}/systemd"/>
+    <copy file="${packaging}/../LICENSE" todir="${home}"/>
+    <touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX">
+      <fileset dir="${home}"/>
+      <dirset dir="${home}"/>
+    </touch>
+    <tar destfile="${target}/${name}.tar.gz" compression="gzip" longfile="posix">
+      <tarfileset dir="${work}/archive" excludes="*/bin/varve" username="root" group="root"/>
+      <tarfileset dir="${work}/archive" includes="*/bin/varve" username="root" group="root" filemode="755"/>
+    </tar>
+  </target>
+</project>
