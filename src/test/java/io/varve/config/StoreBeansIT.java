@@ -46,6 +46,7 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** {@link StorageService} and {@link MvccTransactionManager} as beans that other code injects. */
 @Timeout(120)
+@SuppressWarnings("NullAway.Init") // each test calls start() with its own settings
 final class StoreBeansIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Key KEY = Key.of("k");
@@ -241,7 +242,7 @@ final class StoreBeansIT {
   private String get() {
     Entry entry = transactions.read(ReadPoint.LATEST, view -> view.get(KEY));
     assertThat(entry).isNotNull();
-    return entry.value().utf8();
+    return new String(entry.value().array(), US_ASCII);
   }
 
   private String storeId() {

@@ -32,8 +32,9 @@ final class LauncherIT {
     Path home = unpackArchive();
     Path commitLog = directory.resolve("log of the configuration");
     replace(home.resolve("conf/application.yml"), "#varve.log.dir:", "varve.log.dir: " + commitLog);
-    Path link = Files.createDirectory(directory.resolve("on the path")).resolve("varve");
-    Files.createSymbolicLink(link, link.getParent().relativize(home.resolve("bin/varve")));
+    Path onPath = Files.createDirectory(directory.resolve("on the path"));
+    Path link = onPath.resolve("varve");
+    Files.createSymbolicLink(link, onPath.relativize(home.resolve("bin/varve")));
     String cache = "VARVE_CACHE_DIR=" + directory.resolve("the cache");
     List<String> command = List.of("env", THIS_JAVA, cache, REQUIRE_CACHE, link.toString());
 
