@@ -1,6 +1,7 @@
 package io.varve.cluster;
 
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -254,7 +255,7 @@ final class RaftNode implements AutoCloseable {
   void change(List<RaftPeer> members) {
     SetConfigurationRequest.Arguments changed =
         SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(members).build();
-    done(
+    reconfigure(
         "change the members",
         () ->
             server.setConfiguration(
@@ -269,7 +270,7 @@ final class RaftNode implements AutoCloseable {
             .filter(peer -> Member.idOf(peer).equals(to))
             .findFirst()
             .orElse(null);
-    done(
+    reconfigure(
         "hand the lead over",
         () ->
             server.transferLeadership(
@@ -279,6 +280,15 @@ final class RaftNode implements AutoCloseable {
 
   private long next() {
     return calls.incrementAndGet();
+  }
+
+  /** Ratis also reports a failure when it stops waiting, and the change may still take effect. */
+  private static void reconfigure(String operation, Call<RaftClientReply> call) {
+    try {
+      done(operation, call);
+    } catch (StoreException e) {
+      throw e.withUnknownOutcome();
+    }
   }
 
   private static void done(String operation, Call<RaftClientReply> call) {

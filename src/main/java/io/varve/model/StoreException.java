@@ -37,6 +37,16 @@ public final class StoreException extends RuntimeException {
     return message == null ? code.title() : message;
   }
 
+  /**
+   * Returns this error with {@code outcome: unknown}, for a call that may have taken effect.
+   * Without that, a 503 tells clients that they can repeat the call.
+   */
+  public StoreException withUnknownOutcome() {
+    Map<String, Object> marked = new LinkedHashMap<>(context);
+    marked.put("outcome", "unknown");
+    return new StoreException(code, detail(), marked, this);
+  }
+
   @Override
   @SuppressWarnings("OverrideThrowableToString") // the message is for users, the context for logs
   public String toString() {

@@ -341,7 +341,7 @@ public final class StoreSessions implements AutoCloseable {
    * Closes the store, lets {@code work} change its directory, and opens the store that is there
    * afterwards. All calls are refused meanwhile. Throws what {@code work} throws, once the store is
    * open again. Throws STORE_UNAVAILABLE if the store does not open; opening is then retried in the
-   * background.
+   * background. That error and STORAGE_IO have an unknown outcome: the store may be replaced.
    *
    * @param work receives the highest revision that was given out
    */
@@ -354,11 +354,13 @@ public final class StoreSessions implements AutoCloseable {
     T result;
     try {
       result = work.apply(latest().store().handedOut().value());
+    } catch (StoreException e) {
+      throw e.code() == ErrorCode.STORAGE_IO ? e.withUnknownOutcome() : e;
     } finally {
       opened = openNext(StoreState.RESTORING, false);
     }
     if (!opened) {
-      throw StoreErrors.of(ErrorCode.STORE_UNAVAILABLE, stateReason());
+      throw StoreErrors.unavailable(stateReason()).withUnknownOutcome();
     }
     return result;
   }

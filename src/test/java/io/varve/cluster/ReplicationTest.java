@@ -187,6 +187,21 @@ final class ReplicationTest {
     }
   }
 
+  /** A client would repeat the call, and could move the lead twice. */
+  @Test
+  void transfer_thatRatisGivesUp_hasAnUnknownOutcome() {
+    try (TestGroup group = TestGroup.start(directory, 3)) {
+      TestGroup.Node leader = group.leader();
+      TestGroup.Node dead =
+          group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+      dead.kill();
+      StoreException failure =
+          StoreFailure.expect(
+              ErrorCode.STORE_UNAVAILABLE, () -> leader.member().transfer(dead.asMember().id()));
+      assertThat(failure.context()).containsEntry("outcome", "unknown");
+    }
+  }
+
   private static long silentMs(GroupMember leader, TestGroup.Node node) {
     return leader.status().members().stream()
         .filter(each -> each.member().id().equals(node.asMember().id()))

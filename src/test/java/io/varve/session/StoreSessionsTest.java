@@ -376,16 +376,29 @@ final class StoreSessionsTest {
   void whileClosed_thatThrows_leavesTheStoreOpen() {
     StoreSessions all = open(Durability.SYNC_ON_COMMIT);
     put("1");
-    StoreFailure.expect(
-        ErrorCode.STORAGE_IO,
-        () ->
-            all.whileClosed(
-                _ -> {
-                  throw StoreErrors.io("copy", "the test says so", null);
-                }));
+    StoreException failure =
+        StoreFailure.expect(
+            ErrorCode.STORAGE_IO,
+            () ->
+                all.whileClosed(
+                    _ -> {
+                      throw StoreErrors.io("copy", "the test says so", null);
+                    }));
+    assertThat(failure.context()).containsEntry("outcome", "unknown");
     assertThat(read()).isEqualTo("1");
     put("2");
     assertThat(read()).isEqualTo("2");
+  }
+
+  /** A client would repeat the restore, and be told that it was refused. */
+  @Test
+  void whileClosed_whoseStoreDoesNotOpen_hasAnUnknownOutcome() {
+    StoreSessions all = open(Durability.SYNC_ON_COMMIT);
+    openingsThatFail.set(1);
+    StoreException failure =
+        StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, () -> all.whileClosed(given -> given));
+    assertThat(failure.context()).containsEntry("outcome", "unknown");
+    await().until(() -> all.state() == StoreState.OPEN);
   }
 
   /** What an operator must decide is not decided by opening the store again. */
