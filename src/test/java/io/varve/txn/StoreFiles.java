@@ -83,10 +83,11 @@ final class StoreFiles {
     return files(directory).stream().filter(file -> file.toString().endsWith(ending)).toList();
   }
 
+  /** Counts a file as empty if the engine deletes it between listing and measuring. */
   static long bytes(Path directory) throws IOException {
     long bytes = 0;
     for (Path file : files(directory)) {
-      bytes += Files.size(file);
+      bytes += file.toFile().length();
     }
     return bytes;
   }

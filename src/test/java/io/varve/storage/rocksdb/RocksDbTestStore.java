@@ -91,7 +91,7 @@ final class RocksDbTestStore {
   static long bytesOnDisk(Path directory, String ending) throws IOException {
     long bytes = 0;
     for (Path file : files(directory, ending)) {
-      bytes += Files.size(file);
+      bytes += file.toFile().length(); // 0 if a compaction has just deleted it
     }
     return bytes;
   }
