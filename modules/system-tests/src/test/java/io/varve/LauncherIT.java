@@ -38,7 +38,11 @@ final class LauncherIT {
     String cache = "VARVE_CACHE_DIR=" + directory.resolve("the cache");
     List<String> command = List.of("env", THIS_JAVA, cache, REQUIRE_CACHE, link.toString());
 
-    try (ServerProcess server = ServerProcess.run(directory, "server", command)) {
+    Path other =
+        Files.writeString(directory.resolve("other.yml"), "spring.application.name: other");
+    String location = "--spring.config.additional-location=file:" + other;
+
+    try (ServerProcess server = ServerProcess.run(directory, "server", command, location)) {
       String url = "VARVE_URL=http://127.0.0.1:" + awaitStarted(server).port();
       assertThat(run(THIS_JAVA, url, link.toString(), "put", "a key", "a value").status()).isZero();
       assertThat(run(THIS_JAVA, url, link.toString(), "get", "a key"))
@@ -46,7 +50,7 @@ final class LauncherIT {
       server.terminate();
       assertThat(server.awaitExit()).isZero();
       assertThat(server.log())
-          .contains("Preparing ")
+          .contains("Preparing ", "[other]")
           .doesNotContain("could not be made", "WARNING");
     }
     assertThat(commitLog).isNotEmptyDirectory();
