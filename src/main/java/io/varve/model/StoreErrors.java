@@ -258,7 +258,7 @@ public final class StoreErrors {
   public static StoreException unknownFormat(int found, int known) {
     String remedy =
         isUpgradable(found)
-            ? "Open it once with Varve 0.2.0, which upgrades it."
+            ? "Open it once with Varve 0.2.0 built from commit 43d0736, which upgrades it."
             : "Run the version of Varve that wrote it.";
     return error(
         ErrorCode.UNKNOWN_FORMAT,
@@ -271,7 +271,8 @@ public final class StoreErrors {
   public static StoreException unknownCheckpointFormat(String id, int found, int known) {
     String remedy =
         isUpgradable(found)
-            ? "Restore it with Varve 0.2.0, which upgrades the restored store."
+            ? "Restore it with Varve 0.2.0 built from commit 43d0736, which upgrades the restored"
+                + " store."
             : "Restore it with the version of Varve that wrote it.";
     return error(
         ErrorCode.UNKNOWN_FORMAT,
