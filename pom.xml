@@ -262,6 +262,15 @@
       </modules>
     </profile>
 
+    <!-- target/ belongs to the service. If this POM shared it, it would run and delete the classes there. -->
+    <profile>
+      <id>parent-only</id>
+      <activation><file><exists>mvnw</exists></file></activation>
+      <build>
+        <directory>${project.basedir}/target/parent</directory>
+      </build>
+    </profile>
+
     <!-- A test that is asked for by name runs whatever its tier. -->
     <profile>
       <id>named-test</id>
@@ -278,12 +287,12 @@
         <test>no-unit-test</test>
       </properties>
     </profile>
-    <!-- Maven deals the tests out, and can read their classes only when it runs on 25 itself. -->
+    <!-- Many tests wait, so three keep two cores busy. Maven can deal them out only when it runs on 25 itself. -->
     <profile>
       <id>parallel-tests</id>
       <activation><jdk>[25,)</jdk></activation>
       <properties>
-        <varve.test.processes>2</varve.test.processes>
+        <varve.test.processes>3</varve.test.processes>
       </properties>
     </profile>
 

@@ -39,8 +39,8 @@ jobs:
             exit 1
           fi
           echo "version=$pom" >>"$GITHUB_OUTPUT"
-      - name: Build and test
-        run: ./mvnw -B -ntp verify
+      - name: Build
+        run: ./mvnw -B -ntp -DskipTests package
       - name: Collect the files
         env:
           VERSION: ${{ steps.version.outputs.version }}
@@ -61,13 +61,18 @@ jobs:
           compression-level: 0
           if-no-files-found: error
 
+  verify:
+    uses: ./.github/workflows/verify.yml
+    permissions:
+      contents: read
+
   try-image:
     uses: ./.github/workflows/image.yml
     permissions:
       contents: read
 
   push:
-    needs: [build, try-image]
+    needs: [build, verify, try-image]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions:

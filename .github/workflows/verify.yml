@@ -1,4 +1,4 @@
-# Runs the tiers of tests as parallel jobs, and the lab each night. What a tier checks is decided in .ci/run.
+# Runs lint and the tiers of tests as parallel jobs, and the lab each night. What they check is decided in .ci/run.
 name: verify
 
 on:
@@ -8,6 +8,7 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -18,16 +19,16 @@ concurrency:
 
 jobs:
   verify:
-    name: ${{ matrix.tier }}
+    name: ${{ matrix.part }}
     runs-on: ubuntu-latest
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        tier: >-
+        part: >-
           ${{ fromJSON(github.event_name == 'schedule' && '["lab"]'
-          || github.event_name == 'workflow_dispatch' && '["default", "system", "lab"]'
-          || '["default", "system"]') }}
+          || github.event_name == 'workflow_dispatch' && '["lint", "default", "system", "lab"]'
+          || '["lint", "default", "system"]') }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -46,27 +47,27 @@ jobs:
           path: ~/.m2/wrapper
           key: maven-wrapper-${{ hashFiles('.mvn/wrapper/maven-wrapper.properties') }}
       - name: Install micromamba, which fetches actionlint
-        if: matrix.tier == 'system'
+        if: matrix.part == 'lint'
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - name: Run the tier
-        if: matrix.tier != 'lab'
-        run: JAVA17_HOME=$JAVA_HOME_17_X64 .ci/run ${{ matrix.tier }}
+      - name: Run the part
+        if: matrix.part != 'lab'
+        run: JAVA17_HOME=$JAVA_HOME_17_X64 .ci/run ${{ matrix.part }}
       - name: Run the lab as root
-        if: matrix.tier == 'lab'
+        if: matrix.part == 'lab'
         run: sudo --preserve-env=JAVA_HOME .ci/run lab
       - name: Keep the times by class
-        if: always()
+        if: always() && matrix.part != 'lint'
         uses: actions/upload-artifact@v4
         with:
-          name: test-times-${{ matrix.tier }}
+          name: test-times-${{ matrix.part }}
           path: target/test-times.csv
       - name: Keep the reports of a failed build
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports-${{ matrix.tier }}
+          name: test-reports-${{ matrix.part }}
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports

@@ -45,6 +45,8 @@
           <execution>
             <id>test-jar</id>
             <goals><goal>test-jar</goal></goals>
+            <!-- Also with -Dmaven.test.skip, since other modules depend on it. -->
+            <configuration><skip>false</skip></configuration>
           </execution>
         </executions>
       </plugin>

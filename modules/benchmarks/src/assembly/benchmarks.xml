@@ -37,6 +37,8 @@
       </includes>
       <unpackOptions>
         <excludes>
+          <!-- The platforms that the jar of the service leaves out. -->
+          <exclude>%regex[librocksdbjni-linux(32|-ppc|-riscv|-s390|.*-musl).*]</exclude>
           <exclude>**/module-info.class</exclude>
           <exclude>META-INF/MANIFEST.MF</exclude>
           <exclude>META-INF/*.SF</exclude>

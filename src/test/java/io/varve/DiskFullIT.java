@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that is really full: a file system of 64 MiB. Skipped where none can be mounted. */
+/** A disk that is really full: a file system of 64 MiB. */
 @Timeout(300)
 @Tag("lab")
 final class DiskFullIT {

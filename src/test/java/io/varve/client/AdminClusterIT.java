@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The admin calls that change the members of a cluster. */
 @Tag("system")
-@Tag("system")
 final class AdminClusterIT {
   private final List<Integer> ports = FreePorts.find(6);
   private final ClusterInfo.Member n1 = member("n1", ports.get(0), ports.get(1));

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAnnotation;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Tags;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.platform.commons.annotation.Testable;
@@ -56,17 +58,23 @@ final class TestRulesTest {
 
   @Test
   void tags_nameATier() {
-    assertThat(
+    Stream<Set<? extends JavaAnnotation<?>>> annotations =
+        Stream.concat(
+            tests.stream().map(JavaClass::getAnnotations),
             tests.stream()
-                .flatMap(
-                    type ->
-                        Stream.concat(
-                            type.tryGetAnnotationOfType(Tag.class).stream(),
-                            type.getMethods().stream()
-                                .flatMap(test -> test.tryGetAnnotationOfType(Tag.class).stream())))
-                .map(Tag::value))
+                .flatMap(type -> type.getMethods().stream())
+                .map(JavaMethod::getAnnotations));
+    assertThat(annotations.flatMap(Set::stream).flatMap(TestRulesTest::tags).map(Tag::value))
         .as("a misspelled tag would put its test into the default tier")
         .hasSameElementsAs(TAGS);
+  }
+
+  private static Stream<Tag> tags(JavaAnnotation<?> annotation) {
+    JavaClass type = annotation.getRawType();
+    if (type.isEquivalentTo(Tags.class)) {
+      return Stream.of(annotation.as(Tags.class).value());
+    }
+    return type.isEquivalentTo(Tag.class) ? Stream.of(annotation.as(Tag.class)) : Stream.empty();
   }
 
   @Test

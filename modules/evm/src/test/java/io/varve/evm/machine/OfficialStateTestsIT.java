@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs Ethereum's official state tests, which are not part of this repository. {@code
  * -Dvarve.evm.tests=DIR} names a directory with archives or JSON files, see {@link StateSuite}.
  */
+@Tag("system")
 final class OfficialStateTestsIT {
   /** Some tests have a trillion gas, and spend it on memory. */
   private static final int HEAP_MEGABYTES = 4096;
