@@ -59,6 +59,7 @@
 
     <!-- The default tier of tests. The profiles "system" and "lab" select the others. -->
     <varve.tier/>
+    <varve.tier.processes>3</varve.tier.processes>
     <varve.tags>!system &amp; !lab</varve.tags>
     <varve.tags.system>system | seeded</varve.tags.system>
     <varve.simulation.seeds>20</varve.simulation.seeds>
@@ -236,6 +237,7 @@
       </modules>
       <properties>
         <varve.tier>system</varve.tier>
+        <varve.tier.processes>2</varve.tier.processes>
         <varve.tags>${varve.tags.system}</varve.tags>
         <varve.simulation.seeds>200</varve.simulation.seeds>
         <varve.access.seeds>6</varve.access.seeds>
@@ -251,6 +253,7 @@
       </modules>
       <properties>
         <varve.tier>lab</varve.tier>
+        <varve.tier.processes>2</varve.tier.processes>
         <varve.tags>lab</varve.tags>
       </properties>
     </profile>
@@ -287,12 +290,12 @@
         <test>no-unit-test</test>
       </properties>
     </profile>
-    <!-- Many tests wait, so three keep two cores busy. Maven can deal them out only when it runs on 25 itself. -->
+    <!-- Maven deals the tests out, and can read their classes only when it runs on 25 itself. -->
     <profile>
       <id>parallel-tests</id>
       <activation><jdk>[25,)</jdk></activation>
       <properties>
-        <varve.test.processes>3</varve.test.processes>
+        <varve.test.processes>${varve.tier.processes}</varve.test.processes>
       </properties>
     </profile>
 

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of transactions, and of the answers kept under idempotency keys, in a restart. */
+@Tag("system")
 final class TransactionsRestartIT {
   private static final String JSON = "application/json";
 

@@ -21,11 +21,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of a chain on the log of a group, which bounds the size of a commit. */
+@Tag("system")
 final class ChainInGroupTest {
   private static final long GAS = 300_000_000;
   private static final String LOG_ONE_MEGABYTE = "621000005fa0";

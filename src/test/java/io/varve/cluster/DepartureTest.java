@@ -14,6 +14,7 @@ import io.varve.txn.TransactionOptions;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests of stores that leave their group. */
 @NullMarked
 @Timeout(120)
+@Tag("system")
 final class DepartureTest {
   @TempDir private Path directory;
 

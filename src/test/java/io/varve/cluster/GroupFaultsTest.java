@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NullMarked
 @Timeout(3600)
+@Tag("system")
 final class GroupFaultsTest {
   /** Ids that share some lists; the next ones go on in others, so that values stay small. */
   private static final int IDS_TOGETHER = 200;

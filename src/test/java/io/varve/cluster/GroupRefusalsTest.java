@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What does not fit a group is kept out of it, is told why, and harms nothing. */
+@Tag("system")
 final class GroupRefusalsTest {
   private static final Logger LOGGER =
       (Logger) LoggerFactory.getLogger(Formation.class.getPackageName());

@@ -59,7 +59,8 @@ import tools.jackson.databind.JsonNode;
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("seeded")
 final class FuzzIT {
-  private static final int REQUESTS = Integer.getInteger("varve.fuzz.requests", 20_000);
+  private static final int FULL_SIZE = 20_000;
+  private static final int REQUESTS = Integer.getInteger("varve.fuzz.requests", FULL_SIZE);
   private static final int CLIENTS = 8;
   private static final int MAX_FAILURES = 25;
   private static final int PATIENCE_MS = 30_000;
@@ -98,7 +99,10 @@ final class FuzzIT {
       client.get();
     }
     assertThat(failures).isEmpty();
-    assertThat(outcomes).as("there is something to it").containsKeys("200", "400", "404", "412");
+    assertThat(outcomes).as("there is something to it").containsKeys("200", "400", "404");
+    if (REQUESTS >= FULL_SIZE) { // it is rare, and depends on what the other clients wrote
+      assertThat(outcomes).containsKey("412");
+    }
     assertNothingIsLeft();
     assertThat(output.getAll()).doesNotContain(" ERROR ");
   }
