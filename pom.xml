@@ -188,6 +188,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <varve.simulation.seeds>${varve.simulation.seeds}</varve.simulation.seeds>
+            <varve.tier>${varve.tier}</varve.tier>
             <varve.access.seeds>${varve.access.seeds}</varve.access.seeds>
             <varve.fuzz.requests>${varve.fuzz.requests}</varve.fuzz.requests>
             <varve.version>${project.version}</varve.version>

@@ -93,7 +93,8 @@ public final class ServerProcess implements AutoCloseable {
   public static List<String> command(String... jvmArguments) {
     List<String> all = new ArrayList<>(List.of(jvmArguments));
     all.add("-XX:+UseSerialGC"); // starts sooner, too
-    if (CACHE != null) { // the JVM keeps classes of jars alone
+    // The cache pays for itself only in a tier that starts many servers.
+    if (CACHE != null && "system".equals(System.getProperty("varve.tier"))) {
       all.addAll(CACHE.options());
     }
     return commandWithoutCache(all);
