@@ -2,6 +2,7 @@ package io.varve;
 
 import io.varve.cli.Cli;
 import io.varve.process.Carriers;
+import io.varve.process.NameCache;
 import io.varve.process.Termination;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
@@ -43,6 +44,7 @@ public final class VarveApplication {
       System.exit(Cli.run(args));
     }
     Carriers.setUp(Runtime.getRuntime().availableProcessors());
+    NameCache.setUp();
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(
         context -> Termination.handleFor(context, status -> System.exit(status)));

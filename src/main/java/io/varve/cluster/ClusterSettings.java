@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param directory the directory for the log of the group, which is in a subdirectory of its own
  * @param electionTimeout how long a follower hears nothing from its leader before it starts an
  *     election; up to twice as long, so that two followers seldom start one at once
+ * @param maxLag how far a follower may be behind its leader, and still be ready
+ * @param usesLeaderLease whether the leader reuses the confirmation of a majority for a moment,
+ *     which relies on the rates of the clocks; otherwise each read waits for a new one
  * @param tls authenticates the nodes on both sides of each connection; null for unencrypted
  *     connections
  */
@@ -31,6 +34,8 @@ public record ClusterSettings(
     int port,
     Path directory,
     Duration electionTimeout,
+    Duration maxLag,
+    boolean usesLeaderLease,
     @Nullable Tls tls) {
   /**
    * Certificates of the nodes.

@@ -1,5 +1,6 @@
 package io.varve.cluster;
 
+import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.io.IOException;
@@ -23,6 +24,9 @@ final class Formation {
    * group might lose writes that it has acknowledged. So a node without a group never begins one
    * unless all others answer that they have none either, and it never makes itself a member: it
    * waits until it is made one.
+   *
+   * Ratis takes the whole list of members with each change. So changes are made under the lock of
+   * this object: otherwise one could undo another.
    */
   private static final Logger log = LoggerFactory.getLogger(Formation.class);
 
@@ -51,8 +55,17 @@ final class Formation {
     return Files.exists(settings.directory().resolve(UNFINISHED));
   }
 
+  /** Takes the next step of a node that has no members yet. */
+  void join() {
+    if (node.division() == null) {
+      begin();
+    } else if (isVoid()) {
+      node.forget(); // and begin it anew
+    }
+  }
+
   /** Begins the group if this node is the first member, and all others answer and fit. */
-  void begin() {
+  private void begin() {
     boolean isFirst = settings.members().getFirst().id().equals(settings.nodeId());
     for (Member other : others()) {
       try {
@@ -102,7 +115,7 @@ final class Formation {
    * Whether the group was begun here and its first entry, which has this node as a member, did not
    * reach the disk: the group has no members, and can never decide anything.
    */
-  boolean isVoid() {
+  private boolean isVoid() {
     return Files.exists(unfinished) && node.knowsNobody();
   }
 
@@ -119,8 +132,26 @@ final class Formation {
     }
   }
 
-  /** Adds the next member of the settings, if this node has begun the group. */
+  /** Adds the next member of the settings, if this node has begun the group. Thread-safe. */
   void goOn() {
+    if (Files.exists(unfinished)) {
+      addNextOrFinish();
+    }
+  }
+
+  /**
+   * Throws {@code STORE_UNAVAILABLE} unless the forming is over or can be ended now. Until then
+   * this node has priority, and no other can lead.
+   */
+  void requireFinished() {
+    goOn();
+    if (Files.exists(unfinished)) {
+      throw StoreErrors.unavailable(
+          "The cluster is still taking in its first members. Try again when it has them all.");
+    }
+  }
+
+  private synchronized void addNextOrFinish() {
     if (!Files.exists(unfinished)) {
       return;
     }
@@ -174,6 +205,20 @@ final class Formation {
     members.add(joining);
     node.change(members);
     log.info("Node {} is a member of the group", member.id());
+  }
+
+  /** Removes a member; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
+  synchronized void remove(String id) {
+    List<RaftPeer> rest = new ArrayList<>(node.members());
+    if (!rest.removeIf(peer -> Member.idOf(peer.getId()).equals(id))) {
+      throw noSuchMember();
+    }
+    node.change(rest);
+    log.info("Node {} is no member of the group any more", id);
+  }
+
+  static StoreException noSuchMember() {
+    return StoreErrors.of(ErrorCode.NOT_FOUND, "The group has no such member.");
   }
 
   private static boolean isSame(RaftPeer one, RaftPeer other) {

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     each other in different ways
  * @param aheadMs how far its clock is ahead of that of the asking node, beyond what the delay of
  *     the request explains; negative if it is behind
+ * @param state its state; null if its version does not tell, or tells one that is unknown here
+ * @param oldestRead the oldest revision that it reads, or may begin to read
  */
 record Greeting(
     int format,
@@ -31,7 +34,9 @@ record Greeting(
     String process,
     boolean isInGroup,
     List<String> members,
-    long aheadMs) {
+    long aheadMs,
+    @Nullable MemberState state,
+    long oldestRead) {
   /** Raised with every change that another version of Varve could not read. */
   static final int FORMAT = 1;
 
@@ -39,6 +44,20 @@ record Greeting(
   static final long MAX_APART_MS = 10_000;
 
   private static final String BETWEEN = " ";
+
+  Greeting with(MemberState now, long oldestReadNow) {
+    return new Greeting(
+        format,
+        group,
+        nodeId,
+        incarnation,
+        process,
+        isInGroup,
+        members,
+        aheadMs,
+        now,
+        oldestReadNow);
+  }
 
   /** Encodes the greeting; {@code timeMs} is the time on the clock of this node. */
   byte[] encode(long timeMs) {
@@ -52,6 +71,8 @@ record Greeting(
       target.writeUTF(process);
       target.writeBoolean(isInGroup);
       target.writeUTF(String.join(BETWEEN, members));
+      target.writeUTF(state == null ? "" : state.name());
+      target.writeLong(oldestRead);
       // Later versions may add fields here: this one ignores them.
     } catch (IOException e) {
       throw new IllegalStateException("a greeting is too long", e);
@@ -76,8 +97,17 @@ record Greeting(
           source.readUTF(),
           source.readBoolean(),
           List.of(source.readUTF().split(BETWEEN, -1)),
-          aheadMs);
+          aheadMs,
+          source.available() == 0 ? null : stateOf(source.readUTF()),
+          source.available() == 0 ? Long.MAX_VALUE : source.readLong());
     }
+  }
+
+  private static @Nullable MemberState stateOf(String name) {
+    return Arrays.stream(MemberState.values())
+        .filter(each -> each.name().equals(name))
+        .findFirst()
+        .orElse(null);
   }
 
   boolean isClockApart() {

@@ -6,19 +6,14 @@ import io.varve.model.StoreException;
 import io.varve.session.StoreSessions;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,10 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class GroupMember implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GroupMember.class);
 
-  private static final RaftClientRequest.Type WRITE = RaftClientRequest.writeRequestType();
-  private static final RaftClientRequest.Type READ =
-      RaftClientRequest.readRequestType(false, false, true);
-
   private static final long TEND_EVERY_MS = 200;
 
   /**
@@ -38,8 +29,11 @@ public final class GroupMember implements AutoCloseable {
    */
   private static final long REJOIN_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** The most entries that the next leader may lack: writes wait until it has them. */
-  private static final long MISSING_TO_LEAD = 1_000;
+  /** How long the store of an elected node may take to accept writes. */
+  private static final Duration ELECTED_TIMEOUT = Duration.ofMillis(400);
+
+  /** How long a read waits for its read index, and for the entries up to it. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
   private final ClusterSettings settings;
   private final ReplicatedStore store;
@@ -48,26 +42,18 @@ public final class GroupMember implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-group").daemon().factory());
 
+  private final MemberLifecycle lifecycle = new MemberLifecycle();
+
   /** Null until it is started. */
   private volatile @Nullable Running running;
-
-  /** Whether the group's log could not be written here, so that no more entries arrive. */
-  private volatile boolean isLogBroken;
-
-  /** Whether the store has lost entries that it had applied. */
-  private volatile boolean isBehind;
 
   /** When this node last joined its group again. Used by one thread. */
   private long rejoinedNanos = System.nanoTime() - REJOIN_EVERY_NANOS;
 
-  /** Whether the last check found this node elected, but not leading. Used by one thread. */
-  private boolean isIdle;
-
   /** The last problem of the group, which is logged once. Used by one thread. */
   private String told = "";
 
-  private record Running(
-      RaftNode node, Formation formation, GroupWatch watch, ReadLease lease, NodeChecks checks) {}
+  private record Running(ClusterParts parts, MemberMonitor monitor) {}
 
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
@@ -89,22 +75,11 @@ public final class GroupMember implements AutoCloseable {
       throw StoreErrors.unavailable(isDouble());
     }
     store.start(sessions);
-    RaftNode node = new RaftNode(settings, others, this::newStateMachine);
-    Formation formation = new Formation(settings, node, others, store);
-    ReadLease lease =
-        new ReadLease(
-            () -> succeeds(node.submit(READ, Message.EMPTY)),
-            () -> succeeds(node.submit(WRITE, GroupEntry.BARRIER)),
-            settings.electionTimeout(),
-            clock,
-            System::nanoTime);
-    running =
-        new Running(
-            node,
-            formation,
-            new GroupWatch(settings, node, store),
-            lease,
-            new NodeChecks(settings, node, others));
+    RaftNode node = new RaftNode(settings, this::newStateMachine);
+    ClusterParts parts = ClusterParts.of(settings, node, others, store, lifecycle);
+    MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle);
+    running = new Running(parts, monitor);
+    monitor.start();
     var _ =
         tending.scheduleWithFixedDelay(
             this::tend, TEND_EVERY_MS, TEND_EVERY_MS, TimeUnit.MILLISECONDS);
@@ -117,43 +92,39 @@ public final class GroupMember implements AutoCloseable {
   }
 
   private GroupStateMachine newStateMachine() {
-    isLogBroken = false;
-    isBehind = false;
     return new GroupStateMachine(
-        store, this::lead, () -> isLogBroken = true, () -> Formation.isUnfinished(settings));
+        store, this::lead, this::fail, () -> Formation.isUnfinished(settings));
   }
 
-  private Running running() {
+  private void fail() {
+    lifecycle.enter(MemberState.FAILED);
+  }
+
+  private ClusterParts parts() {
     Running now = running;
     if (now == null) {
       throw StoreErrors.unavailable("This node has not joined its group yet.");
     }
-    return now;
+    return now.parts;
   }
 
-  /** Keeps the node running and in its group, and completes the members of the group. */
+  /** Does what the state of the node calls for. May wait for the disk and for other nodes. */
   private void tend() {
-    RaftNode node = running().node;
+    ClusterParts parts = parts();
     try {
-      RaftServer.Division division = node.division();
-      if (running().checks.isDouble()) {
-        leave(node);
-      } else if (hasFailed()) {
-        rejoin(node);
-      } else if (division == null) {
-        running().formation.begin();
-      } else if (running().formation.isVoid()) {
-        node.forget(); // and begin it anew
-      } else if (isLeader() && running().checks.isClockWrong()) {
-        node.transfer(successor());
-      } else if (isLeader()) {
-        isIdle = false;
-        running().formation.goOn();
-        store.raiseFloor();
-      } else if (division.getInfo().isLeaderReady()) {
-        handOver(node);
+      if (parts.checks().isDouble()) {
+        lifecycle.enter(MemberState.DUPLICATE);
+      } else if (parts.node().hasEnded()) {
+        fail();
       }
-      running().watch.look();
+      switch (lifecycle.state()) {
+        case DUPLICATE -> leave(parts.node());
+        case FAILED -> rejoin(parts);
+        case JOINING -> parts.formation().join();
+        case ELECTED -> handOverIfIdle(parts);
+        case LEADER -> maintain(parts);
+        case STARTING, CANDIDATE, FOLLOWER, LAGGING, REMOVED, STALLED, REPAIRING, CLOSED -> {}
+      }
       told = "";
     } catch (RuntimeException e) {
       String problem = String.valueOf(e.getMessage());
@@ -173,43 +144,57 @@ public final class GroupMember implements AutoCloseable {
   }
 
   /** Restarts the node from what is on disk, unless the last attempt was a moment ago. */
-  private void rejoin(RaftNode node) {
-    if (System.nanoTime() - rejoinedNanos >= REJOIN_EVERY_NANOS && !node.isEnding()) {
-      if (!running().checks.isRemoved()) {
+  private void rejoin(ClusterParts parts) {
+    if (System.nanoTime() - rejoinedNanos >= REJOIN_EVERY_NANOS && !parts.node().isEnding()) {
+      if (!parts.checks().isRemoved()) {
         log.warn("This node could not go on in its group, and joins it again: see the lines above");
       }
       rejoinedNanos = System.nanoTime();
       store.position().rewind();
-      node.restart();
+      parts.node().restart(() -> lifecycle.enter(MemberState.STARTING));
     }
   }
 
   /** Transfers the lead if this node was elected, but its store still takes no writes. */
-  private void handOver(RaftNode node) {
-    if (isIdle) {
+  private void handOverIfIdle(ClusterParts parts) {
+    if (lifecycle.hasBeen(MemberState.ELECTED, ELECTED_TIMEOUT) && !isLeader()) {
       log.warn("The store here takes no writes, so another node should lead the group");
-      node.transfer(successor());
+      parts.transfer().toAny();
     }
-    isIdle = !isIdle; // at first the store may be about to lead
+  }
+
+  /** Does the periodic work of a leader. */
+  private void maintain(ClusterParts parts) {
+    if (!isLeader()) {
+      return; // the state is a moment old
+    }
+    if (parts.checks().isClockWrong()) {
+      parts.transfer().toAny();
+    } else {
+      parts.formation().goOn();
+      store.raiseFloor(parts.watch().oldestReadOfFollowers());
+    }
   }
 
   private void lead(long term, BooleanSupplier isElected) {
-    if (running != null && running().checks.isClockWrong()) {
+    if (running != null && parts().checks().isClockWrong()) {
       return; // it hands over before long
     }
     try {
       store.lead(new RaftCommitLog.Leadership(term, this::propose), isElected);
     } catch (StoreException e) {
       log.warn("The store here cannot lead the group", e); // it hands over before long
-      isBehind = e.code() == ErrorCode.STORAGE_CORRUPTED; // or gets the entries again
+      if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
+        fail(); // it gets the entries again
+      }
     }
   }
 
   private void propose(Proposal proposal) {
     var _ =
-        running()
-            .node
-            .submit(WRITE, proposal)
+        parts()
+            .node()
+            .submit(RaftClientRequest.writeRequestType(), proposal)
             .whenComplete(
                 (reply, error) -> {
                   if (reply == null || !reply.isSuccess()) {
@@ -231,39 +216,60 @@ public final class GroupMember implements AutoCloseable {
   /** The node that leads; null if none is known, or it is this one and not ready. */
   public @Nullable Member leader() {
     Running now = running;
-    return now == null ? null : now.watch.leader();
+    return now == null ? null : now.parts.watch().leader();
   }
 
-  /**
-   * Whether this node takes in no entries after an error, or has lost some. It rejoins its group
-   * before long.
-   */
-  public boolean hasFailed() {
+  /** The state of this node. Its role is up to a tenth of a second old. */
+  public MemberState state() {
+    return lifecycle.state();
+  }
+
+  /** Whether clients should use this node: it knows a leader, keeps up, and is in service. */
+  public boolean isReady() {
     Running now = running;
-    return now != null && (isLogBroken || isBehind || now.node.hasEnded());
+    return now != null
+        && !state().isOutOfService()
+        && !now.parts.node().hasEnded()
+        && now.parts.watch().leader() != null
+        && !now.parts.watch().isLagging();
+  }
+
+  /** How often the entries of this node have stopped committing while it led. */
+  public long stalls() {
+    Running now = running;
+    return now == null ? 0 : now.monitor.stalls();
   }
 
   /** The state of the group, as far as this node knows. */
   public GroupStatus status() {
     Running now = running;
     return now == null
-        ? new GroupStatus(settings.group(), nodeId(), 0, null, Long.MAX_VALUE, List.of())
-        : now.watch.status();
+        ? new GroupStatus(settings.group(), nodeId(), state(), 0, null, Long.MAX_VALUE, List.of())
+        : now.parts.watch().status();
   }
 
   /**
-   * Returns true once a read here sees everything that any node acknowledged before this call;
-   * false if this node does not lead.
+   * Waits until a read of the store here is linearizable: it sees every write that any node had
+   * acknowledged or shown before this call. Works on the leader and on followers.
+   *
+   * @return false if that cannot be made sure within a second, as on a node that is cut off, is far
+   *     behind or out of service
    */
-  public boolean isReadable() {
-    return running().lease.isGood();
-  }
-
-  private static boolean succeeds(CompletableFuture<RaftClientReply> asked) {
+  public boolean awaitCurrent() throws InterruptedException {
+    ClusterParts parts = parts();
+    boolean mayRead =
+        isLeader()
+            ? state() != MemberState.REPAIRING
+            : !state().isOutOfService() && parts.watch().isCaughtUp();
+    if (!mayRead) {
+      return false;
+    }
+    long deadlineNanos = System.nanoTime() + READ_TIMEOUT.toNanos();
     try {
-      return asked.join().isSuccess();
-    } catch (CompletionException e) {
-      log.debug("The group did not confirm that this node leads", e);
+      long index = parts.reads().next().get(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      return index != PeerCall.NONE && store.awaitApplied(index, deadlineNanos);
+    } catch (ExecutionException | TimeoutException e) {
+      log.debug("No leader has confirmed a read index", e);
       return false;
     }
   }
@@ -275,77 +281,33 @@ public final class GroupMember implements AutoCloseable {
    */
   public void add(Member member) {
     requireLeader();
-    running().formation.add(member);
+    parts().formation().add(member);
   }
 
   /** Removes a node from the group. Throws {@code NOT_FOUND}, and as {@link #add} does. */
   public void remove(String id) {
     requireLeader();
-    List<RaftPeer> rest = new ArrayList<>(running().node.members());
-    if (!rest.removeIf(peer -> Member.idOf(peer.getId()).equals(id))) {
-      throw noSuchMember();
-    }
-    requireMajority(rest);
-    running().node.change(rest);
-    log.info("Node {} is no member of the group any more", id);
-  }
-
-  /** Refuses a change that the group could neither make nor take back. */
-  private void requireMajority(List<RaftPeer> members) {
-    List<String> ids = members.stream().map(peer -> Member.idOf(peer.getId())).toList();
-    long answering =
-        status().members().stream()
-            .filter(each -> ids.contains(each.member().id()) && answers(each))
-            .count();
-    if (answering <= members.size() / 2) {
+    if (!parts().transfer().hearsMajorityWithout(id)) { // it could neither be made nor taken back
       throw StoreErrors.unavailable(
           "Most of the nodes that would be left do not answer, so no write could be confirmed any"
               + " more. Start them first.");
     }
-  }
-
-  private boolean answers(GroupStatus.MemberStatus member) {
-    Long silentMs = member.silentMs();
-    return silentMs == null // as it is for this node
-        || silentMs < settings.electionTimeout().toMillis();
+    parts().formation().remove(id);
   }
 
   /**
    * Transfers the lead to the node {@code to}, or to one of the group's choice if it is null.
-   * Throws {@code NOT_FOUND}, and {@code STORE_UNAVAILABLE} if that node is too far behind, or as
-   * {@link #add} does.
+   * Throws {@code NOT_FOUND}, and {@code STORE_UNAVAILABLE} if that node cannot lead at the moment,
+   * or as {@link #add} does.
    */
   public void transfer(@Nullable String to) {
     requireLeader();
-    if (to != null) {
-      GroupStatus.MemberStatus next =
-          status().members().stream()
-              .filter(each -> each.member().id().equals(to))
-              .findFirst()
-              .orElseThrow(GroupMember::noSuchMember);
-      if (next.missing() != null && next.missing() > MISSING_TO_LEAD) {
-        throw StoreErrors.unavailable(
-            "Node " + to + " lacks " + next.missing() + " entries. Try again when it has them.");
-      }
+    parts().formation().requireFinished();
+    if (to == null) {
+      parts().transfer().toAny();
+    } else {
+      parts().transfer().to(to);
     }
-    running().node.transfer(to == null ? successor() : to);
-  }
-
-  /** Returns a node that can lead at once, or null to leave the choice to the group. */
-  private @Nullable String successor() {
-    return status().members().stream()
-        .filter(this::canLead)
-        .map(each -> each.member().id())
-        .findFirst()
-        .orElse(null);
-  }
-
-  private boolean canLead(GroupStatus.MemberStatus other) {
-    Long silentMs = other.silentMs();
-    Long missing = other.missing();
-    return silentMs != null // it is null for this node
-        && silentMs < settings.electionTimeout().toMillis()
-        && (missing == null || missing <= MISSING_TO_LEAD);
   }
 
   /**
@@ -353,18 +315,14 @@ public final class GroupMember implements AutoCloseable {
    * are sent to the new leader.
    */
   public void stepAside() {
-    if (!isLeader() || running().node.members().size() == 1) {
+    if (!isLeader() || parts().node().members().size() == 1) {
       return;
     }
     try {
-      running().node.transfer(successor());
+      parts().transfer().toAny();
     } catch (RuntimeException e) {
       log.info("No other node could take the lead: {}", e.getMessage());
     }
-  }
-
-  private static RuntimeException noSuchMember() {
-    return StoreErrors.of(ErrorCode.NOT_FOUND, "The group has no such member.");
   }
 
   private void requireLeader() {
@@ -384,11 +342,14 @@ public final class GroupMember implements AutoCloseable {
     if (now == null) {
       return;
     }
-    now.checks.close();
+    now.parts.checks().close();
     stepAside();
+    lifecycle.enter(MemberState.CLOSED);
+    now.monitor.close();
+    now.parts.peers().close();
     store.end();
     try {
-      now.node.close();
+      now.parts.node().close();
     } finally {
       store.close();
     }

@@ -2,6 +2,7 @@ package io.varve.cluster;
 
 import io.varve.model.StoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,12 @@ final class GroupStateMachine extends BaseStateMachine {
       super(message);
     }
   }
+
+  private final LeaseExpiry leases =
+      new LeaseExpiry(
+          () -> division().getInfo().getCurrentTerm(),
+          () -> division().getRaftLog().getLastCommittedIndex(),
+          LeaseExpiry::sleep);
 
   private volatile boolean isPaused;
 
@@ -161,6 +168,7 @@ final class GroupStateMachine extends BaseStateMachine {
     Proposal own =
         transaction.getStateMachineContext() instanceof Proposal proposal ? proposal : null;
     try {
+      leases.await(place.getTerm(), place.getIndex());
       if (own == null && GroupEntry.isBarrier(entry.getStateMachineLogEntry().getLogData())) {
         store.position().pass(place);
       } else {
@@ -184,6 +192,7 @@ final class GroupStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+    leases.await(term, index);
     startedTerm = term;
   }
 
@@ -191,6 +200,15 @@ final class GroupStateMachine extends BaseStateMachine {
   public void notifyLeaderReady() {
     long term = startedTerm;
     onLeading.lead(term, () -> isElectedIn(term));
+  }
+
+  /** The group of this state machine. A node forgets its group only while that has no entries. */
+  private RaftServer.Division division() {
+    try {
+      return getServer().join().getDivision(getGroupId());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Takes no lock of Ratis, which holds some while it waits for this thread to end. */

@@ -20,7 +20,9 @@ final class GroupWatch {
 
   private final ClusterSettings settings;
   private final RaftNode node;
+  private final Peers peers;
   private final ReplicatedStore store;
+  private final MemberLifecycle lifecycle;
 
   /** The assumed age of the state here at first, when its age is unknown. */
   private static final long LONG_AGO_NANOS = Duration.ofDays(1).toNanos();
@@ -39,10 +41,17 @@ final class GroupWatch {
   /** The state that it must reach next. Used by one thread. */
   private Decided next = here;
 
-  GroupWatch(ClusterSettings settings, RaftNode node, ReplicatedStore store) {
+  GroupWatch(
+      ClusterSettings settings,
+      RaftNode node,
+      Peers peers,
+      ReplicatedStore store,
+      MemberLifecycle lifecycle) {
     this.settings = settings;
     this.node = node;
+    this.peers = peers;
     this.store = store;
+    this.lifecycle = lifecycle;
   }
 
   /** Updates the state of the group. Must be called several times a second, by one thread. */
@@ -116,15 +125,40 @@ final class GroupWatch {
     return Member.idOf(id).equals(settings.nodeId());
   }
 
+  /** How old the newest state here may be. */
+  private long lagMs() {
+    return store.isLeading() ? 0 : (System.nanoTime() - here.nanos) / NANOS_PER_MS;
+  }
+
+  /** Whether this node is further behind than the settings allow. */
+  boolean isLagging() {
+    return lagMs() > settings.maxLag().toMillis();
+  }
+
+  /** Whether this node is no more than a second behind the last heartbeat that was due. */
+  boolean isCaughtUp() {
+    return lagMs() <= settings.electionTimeout().plusSeconds(1).toMillis();
+  }
+
+  /** The oldest revision that a follower in service reads, or may begin to read. */
+  long oldestReadOfFollowers() {
+    return peers.greetings().stream()
+        .filter(greeting -> greeting.state() == MemberState.FOLLOWER)
+        .mapToLong(Greeting::oldestRead)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
   GroupStatus status() {
     Member leader = leader();
     RaftServer.Division division = node.division();
     return new GroupStatus(
         settings.group(),
         settings.nodeId(),
+        lifecycle.state(),
         division == null ? 0 : division.getInfo().getCurrentTerm(),
         leader == null ? null : leader.id(),
-        store.isLeading() ? 0 : (System.nanoTime() - here.nanos) / NANOS_PER_MS,
+        lagMs(),
         division == null || division.getInfo().getCurrentRole() == null
             ? List.of()
             : members(division));
@@ -140,13 +174,24 @@ final class GroupWatch {
     }
     long decided = division.getRaftLog().getLastCommittedIndex();
     return node.members().stream()
-        .map(Member::of)
         .map(
-            member -> {
+            peer -> {
+              Member member = Member.of(peer);
               Long index = confirmed.get(member.id());
               Long missing = index == null ? null : Math.max(0, decided - index);
-              return new MemberStatus(member, missing, silentMs.get(member.id()));
+              Peer other = peers.get(peer.getId());
+              return new MemberStatus(
+                  member,
+                  missing,
+                  silentMs.get(member.id()),
+                  isHere(peer.getId()) ? lifecycle.state() : stateOf(other),
+                  other == null || other.isReachable());
             })
         .toList();
+  }
+
+  private static @Nullable MemberState stateOf(@Nullable Peer other) {
+    Greeting greeting = other == null ? null : other.greeting();
+    return greeting == null ? null : greeting.state();
   }
 }

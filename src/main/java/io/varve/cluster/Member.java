@@ -3,7 +3,6 @@ package io.varve.cluster;
 import java.net.InetSocketAddress;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.util.NetUtils;
 
 /**
  * A node of a group, as the others reach it.
@@ -40,10 +39,14 @@ public record Member(String id, InetSocketAddress address, String http) {
         .build();
   }
 
+  /** Leaves the address unresolved: it may change, and a name server may not answer. */
   static Member of(RaftPeer peer) {
+    String address = peer.getAddress();
+    int colon = address.lastIndexOf(':');
     return new Member(
         idOf(peer.getId()),
-        NetUtils.createSocketAddr(peer.getAddress()),
+        InetSocketAddress.createUnresolved(
+            address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
         peer.getDataStreamAddress());
   }
 

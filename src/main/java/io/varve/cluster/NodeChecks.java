@@ -8,28 +8,35 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks every few seconds whether this node still fits its group. Thread-safe. */
+/** Checks twice a second whether this node still fits its group. Thread-safe. */
 final class NodeChecks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeChecks.class);
 
-  private static final long EVERY_MS = 5_000;
+  private static final long EVERY_MS = 500;
+
+  /** The check for another process with this id needs a connection of its own. */
+  private static final long DOUBLE_EVERY_MS = 5_000;
 
   private final ClusterSettings settings;
   private final RaftNode node;
+  private final Peers peers;
   private final OtherNodes others;
   private final ScheduledExecutorService looking =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("varve-group-check").daemon().factory());
+      Executors.newScheduledThreadPool(2, Thread.ofVirtual().name("varve-group-check").factory());
 
   private volatile boolean isDouble;
   private volatile boolean isClockWrong;
   private volatile boolean isRemoved;
 
-  NodeChecks(ClusterSettings settings, RaftNode node, OtherNodes others) {
+  NodeChecks(ClusterSettings settings, RaftNode node, Peers peers, OtherNodes others) {
     this.settings = settings;
     this.node = node;
+    this.peers = peers;
     this.others = others;
     var _ = looking.scheduleWithFixedDelay(this::look, 0, EVERY_MS, TimeUnit.MILLISECONDS);
+    var _ =
+        looking.scheduleWithFixedDelay(
+            this::lookForDouble, 0, DOUBLE_EVERY_MS, TimeUnit.MILLISECONDS);
   }
 
   /** Whether another process runs as this node, and the others reach that one. */
@@ -47,22 +54,10 @@ final class NodeChecks implements AutoCloseable {
   }
 
   private void look() {
-    List<Member> members = node.members().stream().map(Member::of).toList();
-    int apart = 0;
-    int removedFor = 0;
-    for (Member each : members) {
-      if (each.id().equals(settings.nodeId())) {
-        continue;
-      }
-      try {
-        Greeting other = others.greet(each);
-        apart += other.isClockApart() ? 1 : 0;
-        removedFor += node.isRemovedFor(other) ? 1 : 0;
-      } catch (IOException e) {
-        log.debug("Node {} does not answer", each.id(), e);
-      }
-    }
-    int most = members.size() / 2;
+    List<Greeting> greetings = peers.greetings();
+    long apart = greetings.stream().filter(Greeting::isClockApart).count();
+    long removedFor = greetings.stream().filter(node::isRemovedFor).count();
+    int most = node.members().size() / 2;
     isClockWrong =
         say(
             isClockWrong,
@@ -74,6 +69,9 @@ final class NodeChecks implements AutoCloseable {
             isRemoved,
             removedFor > 0 && removedFor >= most,
             "This node is no member of its group any more, and stays out until it is added again");
+  }
+
+  private void lookForDouble() {
     isDouble = isDouble || isTaken(others, settings, node.greeting().process());
   }
 

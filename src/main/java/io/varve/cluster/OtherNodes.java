@@ -11,6 +11,7 @@ import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -29,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OtherNodes {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Larger than a jumbo frame: a network that drops large packets drops entries too. */
+  private static final BytesValue PADDING = BytesValue.of(ByteString.copyFrom(new byte[10_000]));
 
   private static final String SERVICE = "io.varve.Node";
   private static final MethodDescriptor<BytesValue, BytesValue> GREET = method("Greet");
@@ -83,37 +88,59 @@ final class OtherNodes {
 
   /** Returns the greeting from the address of a node. Throws if there is no answer. */
   Greeting greet(Member node) throws IOException {
-    long askedMs = clock.millis();
-    byte[] answer = ask(node, GREET);
-    return Greeting.decode(answer, askedMs, clock.millis());
-  }
-
-  /** Makes a node wait to become a member. Throws if it does not answer, or refuses. */
-  void awaitGroup(Member node) throws IOException {
-    var _ = ask(node, AWAIT_GROUP);
-  }
-
-  private byte[] ask(Member node, MethodDescriptor<BytesValue, BytesValue> method)
-      throws IOException {
     ManagedChannel channel = channelTo(node);
     try {
-      return ClientCalls.blockingUnaryCall(
-              channel,
-              method,
-              CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
-              BytesValue.getDefaultInstance())
-          .getValue()
-          .toByteArray();
-    } catch (StatusRuntimeException e) {
-      throw new IOException(e.getMessage(), e);
+      return greet(channel, BytesValue.getDefaultInstance(), TIMEOUT);
     } finally {
       channel.shutdownNow();
     }
   }
 
-  private ManagedChannel channelTo(Member node) {
+  /** Greets a node with a request that fills a packet. Throws if there is no answer. */
+  Greeting probe(Channel channel) throws IOException {
+    return greet(channel, PADDING, PROBE_TIMEOUT);
+  }
+
+  private Greeting greet(Channel channel, BytesValue request, Duration timeout) throws IOException {
+    long askedMs = clock.millis();
+    byte[] answer = ask(channel, GREET, request, timeout);
+    return Greeting.decode(answer, askedMs, clock.millis());
+  }
+
+  /** Makes a node wait to become a member. Throws if it does not answer, or refuses. */
+  void awaitGroup(Member node) throws IOException {
+    ManagedChannel channel = channelTo(node);
+    try {
+      var _ = ask(channel, AWAIT_GROUP, BytesValue.getDefaultInstance(), TIMEOUT);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static byte[] ask(
+      Channel channel,
+      MethodDescriptor<BytesValue, BytesValue> method,
+      BytesValue request,
+      Duration timeout)
+      throws IOException {
+    CallOptions options =
+        CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    try {
+      return ClientCalls.blockingUnaryCall(channel, method, options, request)
+          .getValue()
+          .toByteArray();
+    } catch (StatusRuntimeException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns a new channel, which the caller shuts down. Its callbacks must not block. */
+  ManagedChannel channelTo(Member node) {
     NettyChannelBuilder channel =
-        NettyChannelBuilder.forAddress(node.address().getHostString(), node.address().getPort());
+        NettyChannelBuilder.forAddress(node.address().getHostString(), node.address().getPort())
+            .proxyDetector(_ -> null) // as Ratis does
+            .disableRetry()
+            .directExecutor();
     return (tls == null
             ? channel.usePlaintext()
             : channel.sslContext(GrpcUtil.buildSslContextForClient(tls)))

@@ -58,7 +58,7 @@ final class RaftCommitLog implements CommitLog {
 
   /** Proposals that the group has, and whose callers are being told. */
   @GuardedBy("this")
-  private int settling;
+  private final Deque<Proposal> settling = new ArrayDeque<>();
 
   @GuardedBy("this")
   private @Nullable Throwable failure;
@@ -174,7 +174,7 @@ final class RaftCommitLog implements CommitLog {
       }
       Invariant.check(underWay == proposal, "proposals are decided in order");
       underWay = null;
-      settling++;
+      settling.add(proposal);
       begins = mayPropose();
     }
     if (begins) {
@@ -199,9 +199,14 @@ final class RaftCommitLog implements CommitLog {
     return true;
   }
 
+  /** The oldest proposal whose callers still wait; null if there is none. */
+  synchronized @Nullable Proposal oldestProposal() {
+    return settling.isEmpty() ? underWay : settling.getFirst();
+  }
+
   private void settled(Proposal proposal) {
     synchronized (this) {
-      settling--;
+      settling.remove(proposal);
       bytes = Math.max(0, bytes - proposal.recordBytes());
     }
     failRest();
@@ -248,7 +253,7 @@ final class RaftCommitLog implements CommitLog {
   }
 
   private synchronized List<Completion> takeFailed() {
-    if (failure == null || settling > 0 || isFailing) {
+    if (failure == null || !settling.isEmpty() || isFailing) {
       return List.of();
     }
     List<Completion> taken = new ArrayList<>();

@@ -5,7 +5,9 @@ import io.varve.model.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,6 +16,10 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -27,8 +33,12 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.util.MutableHandlerRegistry;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +50,8 @@ final class RaftNode implements AutoCloseable {
   private final ClusterSettings settings;
   private final RaftGroupId group;
   private final Supplier<StateMachine> stateMachines;
-  private final OtherNodes others;
+  private final MutableHandlerRegistry services = new MutableHandlerRegistry();
+  private final RaftPeerId id;
   private final String incarnation;
   private final String process = UUID.randomUUID().toString();
   private final ClientId caller = ClientId.randomId();
@@ -48,15 +59,25 @@ final class RaftNode implements AutoCloseable {
   private volatile RaftServer server;
 
   /** Starts the node; {@code stateMachines} makes one each time. Throws {@code STORAGE_IO}. */
-  RaftNode(ClusterSettings settings, OtherNodes others, Supplier<StateMachine> stateMachines) {
+  RaftNode(ClusterSettings settings, Supplier<StateMachine> stateMachines) {
     this.settings = settings;
     this.group =
         RaftGroupId.valueOf(
             UUID.nameUUIDFromBytes(settings.group().getBytes(StandardCharsets.UTF_8)));
-    this.others = others;
     this.stateMachines = stateMachines;
     this.incarnation = Incarnation.of(settings.directory());
+    this.id = Member.peerId(settings.nodeId(), incarnation);
     this.server = start();
+  }
+
+  /** The id by which Ratis knows this node. */
+  RaftPeerId id() {
+    return id;
+  }
+
+  /** Adds a service on the port of the cluster. It stays when the server is restarted. */
+  void serve(ServerServiceDefinition service) {
+    services.addService(service);
   }
 
   /** Returns what this node tells others about itself. */
@@ -72,7 +93,9 @@ final class RaftNode implements AutoCloseable {
         isInGroup
             ? members().stream().map(peer -> peer.getId().toString()).toList()
             : settings.members().stream().map(Member::id).toList(),
-        0);
+        0,
+        null,
+        Long.MAX_VALUE);
   }
 
   /** Whether another node, which is in the group, does not know this one as a member of it. */
@@ -89,7 +112,7 @@ final class RaftNode implements AutoCloseable {
         () -> {
           RaftServer started =
               RaftServer.newBuilder()
-                  .setServerId(Member.peerId(settings.nodeId(), incarnation))
+                  .setServerId(id)
                   .setProperties(RaftOptions.of(settings))
                   .setParameters(parameters())
                   .setStateMachineRegistry(_ -> stateMachines.get())
@@ -110,7 +133,7 @@ final class RaftNode implements AutoCloseable {
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (server, _) -> {
-          server.addService(others.service(this::greeting, this::awaitGroup));
+          server.fallbackHandlerRegistry(services);
           return tls == null ? server : server.sslContext(new ServerTls(tls));
         });
     return parameters;
@@ -152,9 +175,12 @@ final class RaftNode implements AutoCloseable {
   /**
    * Restarts the server after {@link #hasEnded}. Entries come again from the position that the
    * store noted.
+   *
+   * @param whileStopped runs when the old server has ended, before the new one starts
    */
-  void restart() {
+  void restart(Runnable whileStopped) {
     close();
+    whileStopped.run();
     server = start();
   }
 
@@ -176,6 +202,69 @@ final class RaftNode implements AutoCloseable {
   Collection<RaftPeer> members() {
     RaftServer.Division division = division();
     return division == null ? List.of() : division.getRaftConf().getCurrentPeers();
+  }
+
+  /** The current term; {@link PeerCall#NONE} if this node has no group. */
+  long term() {
+    RaftServer.Division division = division();
+    return division == null ? PeerCall.NONE : division.getInfo().getCurrentTerm();
+  }
+
+  /** The last index that each follower is known to have; empty unless this node leads. */
+  Map<RaftPeerId, Long> matchIndexes() {
+    RaftServer.Division division = division();
+    if (division == null) {
+      return Map.of();
+    }
+    // Both are in the order of the followers.
+    long[] indexes = division.getInfo().getFollowerMatchIndices();
+    List<ServerRpcProto> followers =
+        division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+    Map<RaftPeerId, Long> byId = new HashMap<>();
+    for (int i = 0; indexes != null && i < Math.min(indexes.length, followers.size()); i++) {
+      byId.put(RaftPeerId.valueOf(followers.get(i).getId().getId()), indexes[i]);
+    }
+    return byId;
+  }
+
+  /**
+   * Starts an election at once if this node follows the leader of {@code term}. Returns that term,
+   * or {@link PeerCall#NONE} if it does not.
+   */
+  long campaign(long term) {
+    RaftServer.Division division = division();
+    RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
+    if (division == null || leader == null) {
+      return PeerCall.NONE;
+    }
+    // The message of a transfer. It names the term, and a log that its followers are not behind.
+    var request =
+        StartLeaderElectionRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(leader.toByteString())
+                    .setReplyId(id.toByteString())
+                    .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString())))
+            .setLeaderLastEntry(TermIndex.valueOf(term, 0).toProto())
+            .build();
+    boolean isStarted =
+        call("start an election", () -> server.startLeaderElection(request))
+            .getServerReply()
+            .getSuccess();
+    return isStarted ? term : PeerCall.NONE;
+  }
+
+  /** Replaces the connections of Ratis to a member, and resolves its name anew. Returns at once. */
+  void reconnect(RaftPeerId member) {
+    RaftServerRpc connections = server.getServerRpc();
+    Thread.ofVirtual()
+        .name("varve-reconnect")
+        .start(
+            () -> {
+              // Otherwise Ratis waits 3 s for each old connection, and uses it meanwhile.
+              Thread.currentThread().interrupt();
+              connections.handleException(member, new IOException("It was unreachable."), true);
+            });
   }
 
   /** Whether this node runs in a group without members. */
@@ -237,7 +326,7 @@ final class RaftNode implements AutoCloseable {
   }
 
   /** Waits to be made a member of the group. */
-  private void awaitGroup() {
+  void awaitGroup() {
     if (division() == null) {
       join(RaftGroup.valueOf(group));
     }

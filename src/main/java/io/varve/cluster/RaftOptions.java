@@ -31,7 +31,6 @@ final class RaftOptions {
     RaftServerConfigKeys.setStorageDir(options, List.of(settings.directory().toFile()));
     setTimes(options, settings.electionTimeout());
     setLog(options);
-    setReads(options);
     return options;
   }
 
@@ -62,12 +61,6 @@ final class RaftOptions {
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(options, true);
     RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(options, TRIM_AFTER);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(options, false);
-  }
-
-  /** Lets a leader answer reads alone, but only as long as no other can have been elected. */
-  private static void setReads(RaftProperties options) {
-    RaftServerConfigKeys.Read.setOption(options, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-    RaftServerConfigKeys.Read.setLeaderLeaseEnabled(options, true);
   }
 
   private static TimeDuration time(Duration duration) {

@@ -5,6 +5,7 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import io.varve.log.LogReplication;
 import io.varve.model.ErrorCode;
+import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
@@ -147,6 +148,37 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return stepDowns.get() == 0 && sessions().state() == StoreState.OPEN;
   }
 
+  /** The oldest proposal whose callers still wait; null if there is none or the store follows. */
+  @Nullable Proposal oldestProposal() {
+    RaftCommitLog leader = leading;
+    return leader == null ? null : leader.oldestProposal();
+  }
+
+  /**
+   * Waits until reads see the entries up to {@code index}. Returns false if the deadline passes
+   * first, or the store is not open.
+   */
+  boolean awaitApplied(long index, long deadlineNanos) throws InterruptedException {
+    if (!position.await(index, deadlineNanos)) {
+      return false;
+    }
+    // The store of a leader shows a commit a moment after its entry is applied.
+    Revision revision = new Revision(position.applied().revision());
+    try {
+      return sessions()
+          .store()
+          .awaitVisible(revision, Duration.ofNanos(deadlineNanos - System.nanoTime()));
+    } catch (StoreException e) {
+      log.debug("The store is not open at the moment", e);
+      return false;
+    }
+  }
+
+  /** The oldest revision that is read here, or that a read of the newest state may begin at. */
+  long oldestRead() {
+    return sessions().latest().store().replica().oldestRead();
+  }
+
   /**
    * Applies an entry. Called for one after the other; waits while the store is opened again.
    *
@@ -286,21 +318,22 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /**
    * Settles the state of a new leader. Waits for the group, which may have another leader by then.
    */
-  private static void settle(Replica replica) {
+  private void settle(Replica replica) {
     try {
       replica.settle();
+      var _ = sessions().current().pageSecret(); // followers sign page tokens with it too
     } catch (StoreException e) {
       log.debug("The next leader does this", e);
     }
   }
 
-  /** Lets the group drop old versions now and then, while this store leads. */
-  void raiseFloor() {
+  /** Lets the group drop versions below {@code atMost} now and then, while this store leads. */
+  void raiseFloor(long atMost) {
     long now = System.nanoTime();
     Replica replica = led;
     if (replica != null && now - floorRaisedNanos > RAISE_EVERY.toNanos()) {
       floorRaisedNanos = now;
-      replica.raiseFloor();
+      replica.raiseFloor(atMost);
     }
   }
 

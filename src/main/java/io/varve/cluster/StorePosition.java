@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Revision;
 import io.varve.mvcc.Replica;
 import io.varve.session.StoreSessions;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -25,6 +26,11 @@ final class StorePosition {
   /** The last position that is known to be flushed, and was noted. */
   private volatile Position noted = Position.START;
 
+  /** Not {@link #applying}, which is held for as long as a disk hangs. */
+  private final ReentrantLock waiting = new ReentrantLock();
+
+  private final Condition moved = waiting.newCondition();
+
   StorePosition(ReentrantLock applying, Supplier<StoreSessions> sessions) {
     this.applying = applying;
     this.sessions = sessions;
@@ -32,6 +38,33 @@ final class StorePosition {
 
   Position applied() {
     return applied;
+  }
+
+  /** Waits until the entry at {@code index} is applied; false if the deadline passes first. */
+  boolean await(long index, long deadlineNanos) throws InterruptedException {
+    if (applied.entry().getIndex() >= index) {
+      return true;
+    }
+    waiting.lock();
+    try {
+      long leftNanos = deadlineNanos - System.nanoTime();
+      while (applied.entry().getIndex() < index && leftNanos > 0) {
+        leftNanos = moved.awaitNanos(leftNanos);
+      }
+      return applied.entry().getIndex() >= index;
+    } finally {
+      waiting.unlock();
+    }
+  }
+
+  private void moveTo(Position place) {
+    waiting.lock();
+    try {
+      applied = place;
+      moved.signalAll();
+    } finally {
+      waiting.unlock();
+    }
   }
 
   /** The last entry whose effects are in sorted files, or one before it. */
@@ -60,7 +93,7 @@ final class StorePosition {
     applying.lock();
     try {
       noted = place;
-      applied = place;
+      moveTo(place);
       next = place;
     } finally {
       applying.unlock();
@@ -76,7 +109,7 @@ final class StorePosition {
   void advance(TermIndex place, long revision) {
     applying.lock();
     try {
-      applied = new Position(place, Math.max(revision, applied.revision()));
+      moveTo(new Position(place, Math.max(revision, applied.revision())));
     } finally {
       applying.unlock();
     }

@@ -63,7 +63,7 @@ final class ClusterConfiguration {
   /** Replaces Spring Boot's indicator, which has the same name. */
   @Bean
   GroupReadiness readinessStateHealthIndicator(
-      ApplicationAvailability availability, GroupMember member, ClusterProperties cluster) {
-    return new GroupReadiness(availability, member, cluster.maxLag());
+      ApplicationAvailability availability, GroupMember member) {
+    return new GroupReadiness(availability, member);
   }
 }

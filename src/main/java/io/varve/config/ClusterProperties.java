@@ -33,6 +33,8 @@ import org.springframework.validation.annotation.Validated;
  * @param dir directory of the group's log; "raft" in the data directory unless it is set
  * @param electionTimeout how long a node hears nothing from its leader before it starts an election
  * @param maxLag lag behind the leader above which a node is not ready
+ * @param leaderLease whether the leader answers reads for 100 ms after a majority has confirmed it;
+ *     if false, each read waits for a confirmation, and relies on no clock
  * @param sslBundle SSL bundle (spring.ssl.bundle) with which nodes authenticate each other;
  *     required if they communicate over a network
  * @param allowUnencrypted whether nodes may communicate over a network without an SSL bundle
@@ -48,6 +50,7 @@ public record ClusterProperties(
     @Nullable Path dir,
     @NotNull @DurationMin(millis = 50) @DefaultValue("1s") Duration electionTimeout,
     @NotNull @DurationMin(millis = 1) @DefaultValue("10s") Duration maxLag,
+    @DefaultValue("true") boolean leaderLease,
     @Nullable String sslBundle,
     @DefaultValue("false") boolean allowUnencrypted) {
   private static final java.util.regex.Pattern MEMBER =
@@ -78,6 +81,8 @@ public record ClusterProperties(
           port == null ? portOf(nodeId, all) : port,
           directory(store, dir == null ? "" : dir.toString()),
           electionTimeout,
+          maxLag,
+          leaderLease,
           sslBundle == null ? null : NodeCertificates.follow(bundles, sslBundle).forLog());
     } catch (IllegalArgumentException e) {
       throw new InvalidConfigurationPropertyValueException(

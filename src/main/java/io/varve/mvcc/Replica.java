@@ -81,17 +81,26 @@ public final class Replica {
   /**
    * Lets the stores of the group drop what the retention does not keep, if that is more than they
    * may drop already. Waits for the group; used while the store leads.
+   *
+   * @param atMost the {@link #oldestRead} of the other stores
    */
-  public void raiseFloor() {
+  public void raiseFloor(long atMost) {
     long now = parts.state.groupFloor();
     long next =
         Math.min(
-            parts.maintenance.oldEnough(parts.settings.retention()), parts.registry.oldestReader());
+            parts.maintenance.oldEnough(parts.settings.retention()),
+            Math.min(parts.registry.oldestReader(), atMost));
     // The record of the last floor took a revision too, and is no reason for another one.
     boolean isNoOther = next == raisedAt && now == raisedAt - 1;
     if (next > now && !isNoOther) {
       raisedAt = parts.holds.raiseFloor(next);
     }
+  }
+
+  /** The oldest revision that is being read, or the newest one if that is older. Thread-safe. */
+  public long oldestRead() {
+    long newest = parts.visibility.visible(); // first: a reader that comes later has at least this
+    return Math.min(newest, parts.registry.oldestReader());
   }
 
   /** The position that {@link #notePosition} noted last, or null. */

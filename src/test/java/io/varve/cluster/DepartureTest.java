@@ -53,7 +53,7 @@ final class DepartureTest {
           .hasMessageContaining("varve.recovery.leave-group");
       node.start(); // nothing has changed
       node.awaitMembers(3);
-      assertThat(node.member().hasFailed()).isFalse();
+      assertThat(node.member().state().isOutOfService()).isFalse();
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,17 @@ final class GreetingTest {
       new Member("n2", InetSocketAddress.createUnresolved("10.0.0.2", 9600), "10.0.0.2:8080");
 
   private static Greeting greeting(int format, String group, String id, boolean isInGroup) {
-    return new Greeting(format, group, id, "a1", "process", isInGroup, List.of("n1=a", "n2=b"), 0);
+    return new Greeting(
+        format,
+        group,
+        id,
+        "a1",
+        "process",
+        isInGroup,
+        List.of("n1=a", "n2=b"),
+        0,
+        MemberState.FOLLOWER,
+        7);
   }
 
   private static final Greeting HERE = greeting(1, "varve", "n1", false);
@@ -43,5 +54,14 @@ final class GreetingTest {
     assertThat(Greeting.decode(sent.encode(1_000), 1_200, 1_300).aheadMs()).isEqualTo(-200);
     assertThat(Greeting.decode(sent.encode(1_000), 700, 800).aheadMs()).isEqualTo(200);
     assertThat(Greeting.decode(sent.encode(20_000), 700, 800).isClockApart()).isTrue();
+  }
+
+  @Test
+  void greeting_ofAVersionThatTellsNoState_holdsNothingBack() throws IOException {
+    byte[] bytes = HERE.encode(1_000);
+    int added = Short.BYTES + "FOLLOWER".length() + Long.BYTES;
+    assertThat(Greeting.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
+        .extracting(Greeting::nodeId, Greeting::state, Greeting::oldestRead)
+        .containsExactly("n1", null, Long.MAX_VALUE);
   }
 }

@@ -8,6 +8,7 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.session.StoreSessions;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.WriteView;
@@ -28,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -39,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Appends to lists while nodes are killed: what was acknowledged is there once, in the order of the
- * revisions, and every read of the leader saw what had been acknowledged before it.
+ * revisions, and every read, on any node, saw what had been acknowledged before it.
  */
 @NullMarked
 @Timeout(3600)
@@ -159,11 +161,13 @@ final class GroupFaultsTest {
     while (!stopped) {
       List<Integer> before = List.copyOf(latest);
       try {
-        Node leader = group.leader();
-        if (!leader.member().isReadable()) {
+        var _ = group.leader(); // waits while there is none
+        Node node = group.nodes().get(ThreadLocalRandom.current().nextInt(3));
+        StoreSessions sessions = node.sessions(); // before the check: the node may be restarted
+        if (!node.member().awaitCurrent()) {
           continue;
         }
-        Set<Integer> seen = new HashSet<>(lists(leader, before));
+        Set<Integer> seen = new HashSet<>(lists(sessions, before));
         for (int id : before) {
           if (!seen.contains(id)) {
             wrong.add("a read missed " + id + " of revision " + acknowledged.get(id));
@@ -172,14 +176,16 @@ final class GroupFaultsTest {
         reads.incrementAndGet();
       } catch (StoreException | IllegalStateException _) {
         // The node was killed.
+      } catch (InterruptedException _) {
+        return;
       }
     }
   }
 
   /** The lists that these ids belong to, one after the other. */
-  private static List<Integer> lists(Node node, Collection<Integer> ids) {
+  private static List<Integer> lists(StoreSessions sessions, Collection<Integer> ids) {
     Set<Key> keys = new TreeSet<>(ids.stream().map(GroupFaultsTest::key).toList());
-    return node.sessions()
+    return sessions
         .transactions()
         .read(
             ReadPoint.LATEST,
@@ -196,7 +202,7 @@ final class GroupFaultsTest {
     assertThat(wrong).isEmpty();
     assertThat(reads.get()).isPositive();
     List<Integer> all = IntStream.rangeClosed(1, ids.get()).boxed().toList();
-    List<Integer> seen = lists(group.leader(), all);
+    List<Integer> seen = lists(group.leader().sessions(), all);
     assertThat(seen).doesNotHaveDuplicates().containsAll(acknowledged.keySet());
     assertThat(acknowledged.values()).as("no revision twice").doesNotHaveDuplicates();
     Map<Key, List<Long>> orders = new TreeMap<>();
@@ -208,7 +214,7 @@ final class GroupFaultsTest {
     }
     assertThat(orders.values()).allSatisfy(order -> assertThat(order).isSorted());
     for (Node node : group.nodes()) {
-      await().atMost(TestGroup.PATIENCE).until(() -> lists(node, all).equals(seen));
+      await().atMost(TestGroup.PATIENCE).until(() -> lists(node.sessions(), all).equals(seen));
     }
   }
 }

@@ -71,10 +71,12 @@ final class GroupRefusalsTest {
       Node other = group.doubleOf(real);
       other.start();
       real.start();
-      await().atMost(TestGroup.PATIENCE).until(() -> other.member().hasFailed());
+      await()
+          .atMost(TestGroup.PATIENCE)
+          .until(() -> other.member().state() == MemberState.DUPLICATE);
       assertThat(count("This one is in no group until it is started again")).isEqualTo(1);
       real.awaitMembers(3);
-      assertThat(real.member().hasFailed()).isFalse();
+      assertThat(real.member().state().isOutOfService()).isFalse();
     }
   }
 

@@ -19,7 +19,6 @@ import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -253,7 +252,7 @@ final class TestGroup implements AutoCloseable {
 
   private static Member member(int number, int port) {
     return new Member(
-        "n" + number, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), "localhost:1");
+        "n" + number, InetSocketAddress.createUnresolved("localhost", port), "localhost:1");
   }
 
   private Node node(Member member, List<Member> members) {
@@ -264,7 +263,15 @@ final class TestGroup implements AutoCloseable {
   private static Node node(Member member, List<Member> members, int port, Path home) {
     return new Node(
         new ClusterSettings(
-            "test", member.id(), members, port, home.resolve("raft"), Duration.ofMillis(300), null),
+            "test",
+            member.id(),
+            members,
+            port,
+            home.resolve("raft"),
+            Duration.ofMillis(300),
+            Duration.ofSeconds(10),
+            true,
+            null),
         home);
   }
 
@@ -285,7 +292,7 @@ final class TestGroup implements AutoCloseable {
     Member member =
         new Member(
             other.asMember().id(),
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.find(1).getFirst()),
+            InetSocketAddress.createUnresolved("localhost", FreePorts.find(1).getFirst()),
             "localhost:1");
     Node added =
         node(

@@ -269,7 +269,7 @@ final class EvmStartIT {
               members.stream()
                   .filter(member -> member.isLeader() && !member.equals(next))
                   .forEach(leader -> leader.transfer(next.nodeId()));
-              return next.isLeader() && next.isReadable();
+              return next.isLeader() && next.awaitCurrent();
             });
   }
 }

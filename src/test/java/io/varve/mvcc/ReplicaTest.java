@@ -140,7 +140,7 @@ final class ReplicaTest {
     }
 
     now = now.plusSeconds(100);
-    leader.replica().raiseFloor();
+    leader.replica().raiseFloor(Long.MAX_VALUE);
     follow();
     for (MvccStore store : List.of(leader, follower)) {
       store.flush();
@@ -156,7 +156,7 @@ final class ReplicaTest {
     long old = StoreCommits.commit(leader, put("1"));
     StoreCommits.commit(leader, put("2"));
     now = now.plusSeconds(100);
-    leader.replica().raiseFloor();
+    leader.replica().raiseFloor(Long.MAX_VALUE);
 
     assertThat(read(leader, old)).isEqualTo(Value.of("1"));
     StoreFailure.expect(
@@ -171,7 +171,7 @@ final class ReplicaTest {
     Replica leading = leader.replica();
     for (int i = 0; i < 5; i++) {
       now = now.plusSeconds(100);
-      leading.raiseFloor();
+      leading.raiseFloor(Long.MAX_VALUE);
     }
     assertThat(leader.visible().value()).isBetween(written + 1, written + 2);
   }

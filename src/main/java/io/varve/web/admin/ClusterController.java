@@ -10,6 +10,7 @@ import io.varve.cluster.GroupMember;
 import io.varve.cluster.GroupStatus;
 import io.varve.cluster.GroupStatus.MemberStatus;
 import io.varve.cluster.Member;
+import io.varve.cluster.MemberState;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.web.gate.Guarded;
@@ -66,7 +67,7 @@ final class ClusterController {
   ClusterJson getCluster(HttpServletRequest request) {
     QueryParameters.requireNone(request);
     return member == null
-        ? new ClusterJson(null, null, null, null, null, List.of())
+        ? new ClusterJson(null, null, null, null, null, null, List.of())
         : ClusterJson.of(member.status());
   }
 
@@ -144,6 +145,8 @@ final class ClusterController {
               example = "varve")
           @Nullable String group,
       @Schema(description = "The node that answers.", example = "n1") @Nullable String node,
+      @Schema(description = "The state of the node that answers.", example = "FOLLOWER")
+          @Nullable MemberState state,
       @Schema(description = "The current term, which rises with each election.", example = "3")
           @Nullable Long term,
       @Schema(
@@ -160,6 +163,7 @@ final class ClusterController {
       return new ClusterJson(
           status.group(),
           status.nodeId(),
+          status.state(),
           status.term(),
           status.leader(),
           Duration.ofMillis(status.lagMs()),
@@ -186,7 +190,17 @@ final class ClusterController {
                   "The time since the node last answered; omitted if this node has no contact with"
                       + " it.",
               example = "PT0.012S")
-          @Nullable Duration silent) {
+          @Nullable Duration silent,
+      @Schema(
+              description =
+                  "The state that the node has last reported; omitted if it is unreachable.",
+              example = "LEADER")
+          @Nullable MemberState state,
+      @Schema(
+              description =
+                  "Whether the node has answered the last probe of the node that answers.",
+              example = "true")
+          boolean reachable) {
     static MemberJson of(MemberStatus status) {
       Member member = status.member();
       return new MemberJson(
@@ -194,7 +208,9 @@ final class ClusterController {
           member.address().getHostString() + ":" + member.address().getPort(),
           member.http(),
           status.missing(),
-          status.silentMs() == null ? null : Duration.ofMillis(status.silentMs()));
+          status.silentMs() == null ? null : Duration.ofMillis(status.silentMs()),
+          status.state(),
+          status.isReachable());
     }
   }
 

@@ -13,6 +13,7 @@ final class ClusterSetup {
   @Bean
   LeaderGate leaderGate(
       GroupMember member, GroupHttp http, StoreSessions sessions, Problems problems) {
-    return new LeaderGate(member, sessions, new Forwarder(member.nodeId(), http), problems);
+    return new LeaderGate(
+        member, sessions, new Forwarder(member.nodeId(), http, Forwarder.TIMEOUT), problems);
   }
 }

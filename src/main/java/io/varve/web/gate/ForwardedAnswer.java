@@ -7,6 +7,7 @@ import java.net.http.HttpResponse.BodySubscriber;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class ForwardedAnswer implements BodySubscriber<ForwardedAnswer>, AutoCloseable {
   /** Marks the end. No list from the connection is empty here. */
   private static final List<ByteBuffer> END = List.of();
-
-  private static final long LOOK_AGAIN_MS = 1_000;
 
   private final BlockingQueue<List<ByteBuffer>> received = new LinkedBlockingQueue<>();
   private volatile Flow.@Nullable Subscription connection;
@@ -72,13 +71,16 @@ final class ForwardedAnswer implements BodySubscriber<ForwardedAnswer>, AutoClos
   }
 
   /**
-   * Copies the body. Fails if the other node does, or if it is silent and does not lead any more.
+   * Copies the body. Fails if the other node does, or if it is silent: for {@code timeout}, or
+   * while it does not lead.
    *
    * @param leads whether the other node may still lead
    */
-  void copyTo(OutputStream target, BooleanSupplier leads) throws IOException {
+  void copyTo(OutputStream target, BooleanSupplier leads, Duration timeout) throws IOException {
     WritableByteChannel channel = Channels.newChannel(target);
-    for (List<ByteBuffer> next = take(leads); !next.isEmpty(); next = take(leads)) {
+    for (List<ByteBuffer> next = take(leads, timeout);
+        !next.isEmpty();
+        next = take(leads, timeout)) {
       for (ByteBuffer buffer : next) {
         var _ = channel.write(buffer);
       }
@@ -89,17 +91,18 @@ final class ForwardedAnswer implements BodySubscriber<ForwardedAnswer>, AutoClos
   }
 
   /** Returns the next buffers; none at the end. A node that has lost its power never says so. */
-  private List<ByteBuffer> take(BooleanSupplier leads) throws IOException {
+  private List<ByteBuffer> take(BooleanSupplier leads, Duration timeout) throws IOException {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
     List<ByteBuffer> next = null;
     while (next == null) {
       try {
-        next = received.poll(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
+        next = received.poll(Forwarder.LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("The service is shutting down.");
       }
-      if (next == null && !leads.getAsBoolean()) {
-        throw new IOException("The node is silent, and does not lead any more.");
+      if (next == null && (!leads.getAsBoolean() || System.nanoTime() - deadlineNanos > 0)) {
+        throw new IOException("The node is silent for too long, or does not lead any more.");
       }
     }
     if (failure != null && next.isEmpty()) {

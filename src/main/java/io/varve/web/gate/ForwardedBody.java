@@ -19,6 +19,8 @@ final class ForwardedBody extends InputStream {
   @GuardedBy("reading")
   private boolean isClosed;
 
+  private volatile long lastReadNanos = System.nanoTime();
+
   ForwardedBody(InputStream body) {
     this.body = body;
   }
@@ -38,8 +40,14 @@ final class ForwardedBody extends InputStream {
       }
       return body.read(target, offset, length);
     } finally {
+      lastReadNanos = System.nanoTime();
       reading.unlock();
     }
+  }
+
+  /** How long the other node has taken no bytes; 0 while the client is waited for. */
+  long idleNanos() {
+    return reading.isLocked() ? 0 : System.nanoTime() - lastReadNanos;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.security.ClientCertificate;
+import io.varve.web.http.RawPath;
 import io.varve.web.http.StreamBody;
 import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.ServletInputStream;
@@ -32,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards requests unchanged to another node, and returns its answers. Thread-safe. */
@@ -65,15 +67,26 @@ final class Forwarder {
           "transfer-encoding",
           "upgrade");
 
-  private static final long LOOK_AGAIN_MS = 1_000;
+  /** How long a request may go without progress; a client learns of a failure within 10 s. */
+  static final Duration TIMEOUT = Duration.ofSeconds(9);
+
+  /** The same for calls whose work grows with the store: they scan, load or copy it. */
+  private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
+
+  private static final Pattern LONG_CALLS =
+      Pattern.compile("GET /v1/count|POST /v1/(?:bulk|admin/cluster/members)");
+
+  static final long LOOK_AGAIN_MS = 500;
 
   private final String scheme;
   private final String nodeId;
+  private final Duration timeout;
   private final HttpClient client;
 
-  Forwarder(String nodeId, GroupHttp http) {
+  Forwarder(String nodeId, GroupHttp http, Duration timeout) {
     this.scheme = http.tls() == null ? "http" : "https";
     this.nodeId = nodeId;
+    this.timeout = timeout;
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -92,7 +105,13 @@ final class Forwarder {
     /** Whether the body can be sent again. */
     private final boolean isRepeatable;
 
-    private Forwarded(HttpServletRequest request) throws IOException {
+    private final long timeoutNanos;
+
+    /** When the request arrived, not counting the time that its client took for a short body. */
+    private final long beganNanos;
+
+    private Forwarded(HttpServletRequest request, long arrivedNanos) throws IOException {
+      long acceptedNanos = System.nanoTime();
       long length = request.getContentLengthLong();
       this.isRepeatable = length <= KEPT.bytes() && request.getHeader("Transfer-Encoding") == null;
       if (!isRepeatable) {
@@ -111,6 +130,14 @@ final class Forwarder {
         this.passed = null;
         this.body = BodyPublishers.noBody();
       }
+      this.timeoutNanos = (isLong(request) ? LONG_TIMEOUT : timeout).toNanos();
+      this.beganNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
+    }
+
+    /** Whether the deadline has passed. It moves on while a long body is sent. */
+    private boolean isOverdue() {
+      long idleNanos = System.nanoTime() - beganNanos;
+      return (passed == null ? idleNanos : Math.min(idleNanos, passed.idleNanos())) > timeoutNanos;
     }
 
     /** The request with its whole body, for this node, if no other node has taken it. */
@@ -119,8 +146,8 @@ final class Forwarder {
     }
 
     /**
-     * Sends the request, and the answer back. False if the other node has done nothing, since it
-     * cannot be reached or does not lead: the request may be sent to another one.
+     * Sends the request, and the answer back. False if the other node has changed nothing, since it
+     * cannot be reached, does not lead, or has not answered a read: the request may be sent again.
      *
      * @param leads whether the node may still lead; if not, its answer is no longer waited for
      */
@@ -153,9 +180,19 @@ final class Forwarder {
     }
   }
 
-  /** Prepares a request to be forwarded. Reads the body if it is short. */
-  Forwarded accept(HttpServletRequest request) throws IOException {
-    return new Forwarded(request);
+  /**
+   * Prepares a request to be forwarded. Reads the body if it is short.
+   *
+   * @param arrivedNanos when it arrived, by {@link System#nanoTime}; its deadline counts from then
+   */
+  Forwarded accept(HttpServletRequest request, long arrivedNanos) throws IOException {
+    return new Forwarded(request, arrivedNanos);
+  }
+
+  private static boolean isLong(HttpServletRequest request) {
+    String query = request.getQueryString();
+    return LONG_CALLS.matcher(request.getMethod() + " " + RawPath.of(request)).matches()
+        || (query != null && query.contains("countAll=true"));
   }
 
   private boolean forward(
@@ -164,14 +201,17 @@ final class Forwarder {
     HttpServletRequest request = forwarded.request;
     HttpResponse<ForwardedAnswer> answer;
     try {
-      answer = await(client.sendAsync(copy(forwarded, to), _ -> new ForwardedAnswer()), leads);
+      answer =
+          await(
+              client.sendAsync(copy(forwarded, to), _ -> new ForwardedAnswer()),
+              () -> leads.getAsBoolean() && !forwarded.isOverdue());
     } catch (ConnectException | HttpConnectTimeoutException _) {
       return false;
     } catch (IOException e) {
-      // The request may have arrived: only an answer could tell.
-      throw isRead(request)
-          ? StoreErrors.unavailable("The node that leads the group did not answer.")
-          : TransactionErrors.unknownOutcome(e);
+      if (isRead(request) && forwarded.isRepeatable) {
+        return false;
+      }
+      throw TransactionErrors.unknownOutcome(e); // it may have arrived: only an answer could tell
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
@@ -181,13 +221,13 @@ final class Forwarder {
         return false;
       }
       copy(answer, response);
-      body.copyTo(response.getOutputStream(), leads);
+      body.copyTo(response.getOutputStream(), leads, Duration.ofNanos(forwarded.timeoutNanos));
     }
     return true;
   }
 
   /** A node that has lost its power never says so. */
-  private static <T> T await(CompletableFuture<T> answer, BooleanSupplier leads)
+  private static <T> T await(CompletableFuture<T> answer, BooleanSupplier mayCome)
       throws IOException, InterruptedException {
     while (true) {
       try {
@@ -198,9 +238,9 @@ final class Forwarder {
         }
         throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
       } catch (TimeoutException _) {
-        if (!leads.getAsBoolean()) {
+        if (!mayCome.getAsBoolean()) {
           answer.cancel(true);
-          throw new IOException("The node does not lead any more.");
+          throw new IOException("The node has not answered in time, or does not lead any more.");
         }
       }
     }

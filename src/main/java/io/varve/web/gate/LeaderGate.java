@@ -2,6 +2,7 @@ package io.varve.web.gate;
 
 import io.varve.cluster.GroupMember;
 import io.varve.cluster.Member;
+import io.varve.cluster.MemberState;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -22,14 +23,19 @@ import org.apache.catalina.connector.ClientAbortException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes each request to a node that can answer it. Writes and reads of the newest state go to the
- * leader of the group. Reads at a revision that this node has, and requests about this node, stay
- * here.
+ * Routes each request to a node that can answer it. Any answer may imply that it is current, also a
+ * failed comparison or a repeated outcome. So every request of the API waits until the store here
+ * is current, unless it is about this node or asks for less. Followers then answer reads of keys
+ * and watches; all else goes to the leader.
  */
 public final class LeaderGate implements Filter {
   /** Calls about this node, or that work on its own files. */
   private static final Pattern OF_THIS_NODE =
       Pattern.compile("/v1/(?:status|limits|cluster|admin/(?!holds|sync|cluster).*)");
+
+  /** Reads that need nothing but the versions of keys, which all nodes have alike. */
+  private static final Pattern OF_ANY_NODE =
+      Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count)");
 
   /** The header that tells how old the state may be that was read. */
   static final String LAG = "Varve-Lag";
@@ -65,14 +71,16 @@ public final class LeaderGate implements Filter {
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws IOException, ServletException {
     var asked = (HttpServletRequest) request;
+    var answer = (HttpServletResponse) response;
     HttpServletRequest here;
     try {
-      here =
-          isForThisNode(asked, (HttpServletResponse) response)
-              ? asked
-              : sendOn(asked, (HttpServletResponse) response);
+      here = route(asked, answer);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      problems.refuse(asked, answer, StoreErrors.shuttingDown());
+      return;
     } catch (StoreException e) {
-      problems.refuse(asked, (HttpServletResponse) response, e);
+      problems.refuse(asked, answer, e);
       return;
     } catch (ClientAbortException _) {
       return; // the client is gone, or so slow that the server itself answers
@@ -82,19 +90,37 @@ public final class LeaderGate implements Filter {
     }
   }
 
-  private boolean isForThisNode(HttpServletRequest request, HttpServletResponse response) {
-    return RawPath.area(request) != RawPath.Area.API
-        || OF_THIS_NODE.matcher(RawPath.of(request)).matches()
-        || isReadHere(request, response);
+  /** Returns the request if this node is to answer it, or null once another one has. */
+  private @Nullable HttpServletRequest route(
+      HttpServletRequest request, HttpServletResponse response)
+      throws IOException, InterruptedException {
+    long beganNanos = System.nanoTime();
+    if (RawPath.area(request) != RawPath.Area.API) {
+      return request;
+    }
+    String path = RawPath.of(request);
+    boolean isRead = Forwarder.isRead(request);
+    if (isRead && path.equals(WATCH)) {
+      awaitCurrent(beganNanos); // a forwarded watch could fall silent without a word
+      return request;
+    }
+    if (OF_THIS_NODE.matcher(path).matches() || (isRead && isContentWithLess(request, response))) {
+      return request;
+    }
+    return sendOn(request, response, isRead && OF_ANY_NODE.matcher(path).matches(), beganNanos);
   }
 
-  /** Whether this node may answer a read by itself. Invalid queries are refused later. */
-  private boolean isReadHere(HttpServletRequest request, HttpServletResponse response) {
-    if (!Forwarder.isRead(request)) {
-      return false;
+  private void awaitCurrent(long beganNanos) throws InterruptedException {
+    while (!member.awaitCurrent()) {
+      pause(beganNanos);
     }
-    if (RawPath.of(request).equals(WATCH)) {
-      return isWatchedHere(request);
+  }
+
+  /** Whether a read asks for a state that this node has. Invalid queries are refused later. */
+  private boolean isContentWithLess(HttpServletRequest request, HttpServletResponse response)
+      throws InterruptedException {
+    if (member.state() == MemberState.REPAIRING) {
+      return false;
     }
     if (QueryParameters.LOCAL.equals(value(request, QueryParameters.CONSISTENCY))) {
       response.setHeader(LAG, Duration.ofMillis(member.status().lagMs()).toString());
@@ -103,16 +129,11 @@ public final class LeaderGate implements Filter {
     // Every node that has a revision has all of it.
     String revision = value(request, QueryParameters.REVISION);
     revision = revision == null ? value(request, QueryParameters.AT_LEAST) : revision;
-    return revision != null && hasReached(revision);
-  }
-
-  /** Whether this node may answer a watch: it must have the last commit that the watcher knows. */
-  private boolean isWatchedHere(HttpServletRequest request) {
-    String position = request.getHeader("Last-Event-ID");
-    position = position == null ? value(request, "after") : position;
-    return position == null
-        || position.equals("oldest")
-        || hasReached(position.substring(position.lastIndexOf('-') + 1));
+    return revision != null
+        && REVISION.matcher(revision).matches()
+        && sessions
+            .store()
+            .awaitVisible(new Revision(Long.parseLong(revision)), PATIENCE_FOR_REVISION);
   }
 
   /**
@@ -129,65 +150,64 @@ public final class LeaderGate implements Filter {
     return null;
   }
 
-  private boolean hasReached(String revision) {
-    if (!REVISION.matcher(revision).matches()) {
-      return false;
-    }
-    try {
-      return sessions
-          .store()
-          .awaitVisible(new Revision(Long.parseLong(revision)), PATIENCE_FOR_REVISION);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw StoreErrors.shuttingDown();
-    }
-  }
-
   /**
-   * Sends a request to the leader. Returns the request if this node leads, or null once it is
-   * answered.
+   * Sends a request to the leader, unless this node can answer it. Returns the request in that
+   * case, or null once it is answered.
    */
   private @Nullable HttpServletRequest sendOn(
-      HttpServletRequest request, HttpServletResponse response) throws IOException {
+      HttpServletRequest request,
+      HttpServletResponse response,
+      boolean isOfAnyNode,
+      long beganNanos)
+      throws IOException, InterruptedException {
     Forwarder.Forwarded forwarded = null;
-    long began = System.nanoTime();
-    do {
-      if (member.isLeader() && member.isReadable()) {
+    while (true) {
+      if (isAnsweredHere(isOfAnyNode)) {
         return forwarded == null ? request : forwarded.request();
       }
       if (request.getHeader(Forwarder.FORWARDED_BY) != null) {
         response.setHeader(Forwarder.NOT_LEADING, "true"); // the other one knows better by now
-        break;
+        throw unavailable();
       }
       Member leader = member.leader();
       if (leader != null && !leader.id().equals(member.nodeId())) {
         Caller.of(request).needsNothing(); // the leader asks what the caller may do
-        forwarded = forwarded == null ? forwarder.accept(request) : forwarded;
-        if (forwarded.sendTo(leader, response, () -> mayLead(leader))) {
+        forwarded = forwarded == null ? forwarder.accept(request, beganNanos) : forwarded;
+        if (forwarded.sendTo(leader, response, () -> leader.equals(member.leader()))) {
           return null;
         }
       }
-      pause();
-    } while (System.nanoTime() - began < patience().toNanos());
-    throw StoreErrors.unavailable("The group has no leader at the moment. Try again.");
-  }
-
-  /** Whether the group has no other leader, as far as this node knows. */
-  private boolean mayLead(Member node) {
-    Member now = member.leader();
-    return now == null || now.id().equals(node.id()); // its address may be resolved anew
-  }
-
-  private Duration patience() {
-    return member.hasFailed() ? PATIENCE_WITH_ITSELF : PATIENCE;
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(LOOK_AGAIN_MS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw StoreErrors.shuttingDown();
+      pause(beganNanos);
     }
+  }
+
+  private boolean isAnsweredHere(boolean isOfAnyNode) throws InterruptedException {
+    return isOfAnyNode
+        ? member.awaitCurrent()
+        : member.isLeader()
+            && member.awaitCurrent()
+            && member.isLeader(); // the wait may outlast it
+  }
+
+  /**
+   * Waits before the next attempt. Throws {@code STORE_UNAVAILABLE} if there is no time for one.
+   */
+  private void pause(long beganNanos) throws InterruptedException {
+    Duration patience = member.state().isOutOfService() ? PATIENCE_WITH_ITSELF : PATIENCE;
+    if (System.nanoTime() - beganNanos >= patience.toNanos()) {
+      throw unavailable();
+    }
+    Thread.sleep(LOOK_AGAIN_MS);
+  }
+
+  private StoreException unavailable() {
+    MemberState state = member.state();
+    if (state.isOutOfService() || state == MemberState.LAGGING) {
+      return StoreErrors.unavailable("This node is " + state + ". Try another node.");
+    }
+    return StoreErrors.unavailable(
+        member.leader() == null
+            ? "The group has no leader at the moment. Try again."
+            : "This node gets no confirmation from its cluster. Try again, or try another node.");
   }
 }

@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,7 +35,7 @@ import org.springframework.mock.web.MockHttpServletResponse;
 /** Tests for {@link Forwarder}. */
 @Timeout(60)
 final class ForwarderTest {
-  private final Forwarder forwarder = new Forwarder("n1", new GroupHttp(null));
+  private final Forwarder forwarder = new Forwarder("n1", new GroupHttp(null), Duration.ofHours(1));
   private final MockHttpServletResponse response = new MockHttpServletResponse();
 
   private static ServerSocket listen() throws IOException {
@@ -55,7 +56,7 @@ final class ForwarderTest {
         put,
         response,
         (request, _) -> {
-          var _ = forwarder.accept((HttpServletRequest) request);
+          var _ = forwarder.accept((HttpServletRequest) request, System.nanoTime());
           assertThat(budget.held()).isEqualTo(5);
         });
     assertThat(budget.held()).isZero();
@@ -83,7 +84,7 @@ final class ForwarderTest {
           }
         };
     try (ServerSocket node = listen()) {
-      Forwarder.Forwarded forwarded = forwarder.accept(put);
+      Forwarder.Forwarded forwarded = forwarder.accept(put, System.nanoTime());
       StoreFailure.expect(
           ErrorCode.REQUEST_TIMEOUT, () -> forwarded.sendTo(member(node), response, () -> true));
     }
@@ -95,7 +96,8 @@ final class ForwarderTest {
     try (ServerSocket node = listen()) {
       CompletableFuture<Socket> connection =
           CompletableFuture.supplyAsync(() -> answerInPart(node));
-      var forwarded = forwarder.accept(new MockHttpServletRequest("GET", "/v1/entries"));
+      var forwarded =
+          forwarder.accept(new MockHttpServletRequest("GET", "/v1/entries"), System.nanoTime());
       assertThatThrownBy(
               () -> forwarded.sendTo(member(node), response, () -> !response.isCommitted()))
           .isInstanceOf(IOException.class)

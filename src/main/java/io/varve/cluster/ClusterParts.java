@@ -1,0 +1,45 @@
+package io.varve.cluster;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The parts of a member that exist once its Raft server is started. Each is thread-safe. */
+record ClusterParts(
+    RaftNode node,
+    Peers peers,
+    Formation formation,
+    GroupWatch watch,
+    NodeChecks checks,
+    ReadIndex reads,
+    LeaderTransfer transfer) {
+  /** Creates the parts around a Raft server, which answers each {@link PeerCall} from now on. */
+  static ClusterParts of(
+      ClusterSettings settings,
+      RaftNode node,
+      OtherNodes others,
+      ReplicatedStore store,
+      MemberLifecycle lifecycle) {
+    Peers peers = new Peers(node, others);
+    GroupWatch watch = new GroupWatch(settings, node, peers, store, lifecycle);
+    ReadIndex reads = new ReadIndex(node, peers, store.position(), settings.usesLeaderLease());
+    node.serve(
+        PeerCall.service(
+            node.id(),
+            Map.of(
+                PeerCall.TERM, _ -> CompletableFuture.completedFuture(node.term()),
+                PeerCall.READ_INDEX, _ -> reads.asLeader(),
+                PeerCall.CAMPAIGN,
+                    term -> CompletableFuture.completedFuture(node.campaign(term)))));
+    node.serve(
+        others.service(
+            () -> node.greeting().with(lifecycle.state(), store.oldestRead()), node::awaitGroup));
+    return new ClusterParts(
+        node,
+        peers,
+        new Formation(settings, node, others, store),
+        watch,
+        new NodeChecks(settings, node, peers, others),
+        reads,
+        new LeaderTransfer(settings, node, peers, watch));
+  }
+}

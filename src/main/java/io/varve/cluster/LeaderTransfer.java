@@ -1,0 +1,139 @@
+package io.varve.cluster;
+
+import io.varve.cluster.GroupStatus.MemberStatus;
+import io.varve.model.StoreErrors;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Chooses the successor of this node as the leader, and hands over to it. Thread-safe. */
+final class LeaderTransfer {
+  private static final Logger log = LoggerFactory.getLogger(LeaderTransfer.class);
+
+  /** The most entries that the next leader may lack: writes wait until it has them. */
+  private static final long MISSING_TO_LEAD = 1_000;
+
+  private final ClusterSettings settings;
+  private final RaftNode node;
+  private final Peers peers;
+  private final GroupWatch watch;
+  private final AtomicBoolean isSteppingDown = new AtomicBoolean();
+
+  LeaderTransfer(ClusterSettings settings, RaftNode node, Peers peers, GroupWatch watch) {
+    this.settings = settings;
+    this.node = node;
+    this.peers = peers;
+    this.watch = watch;
+  }
+
+  /** Transfers the lead to a node that can lead at once, or leaves the choice to an election. */
+  void toAny() {
+    node.transfer(
+        watch.status().members().stream()
+            .filter(each -> canLead(each) && !isFarBehind(each))
+            .map(each -> each.member().id())
+            .findFirst()
+            .orElse(null));
+  }
+
+  /**
+   * Transfers the lead to the node {@code id}. Throws {@code NOT_FOUND}, and {@code
+   * STORE_UNAVAILABLE} if that node cannot lead at the moment.
+   */
+  void to(String id) {
+    MemberStatus next = status(id).orElseThrow(Formation::noSuchMember);
+    if (isFarBehind(next)) {
+      throw StoreErrors.unavailable(
+          "Node " + id + " lacks " + next.missing() + " entries. Try again when it has them.");
+    }
+    if (isOutOfService(next)) {
+      throw StoreErrors.unavailable(
+          "Node " + id + " is " + next.state() + ". Try again when it is a follower.");
+    }
+    node.transfer(id);
+  }
+
+  /**
+   * Ends the lead of a stalled leader, and returns at once. A transfer would wait until the
+   * successor has the entries that are stuck here. So the follower with the longest log is told to
+   * start an election instead, before this node can win one with its longer log. Does nothing if
+   * the others could not elect a leader without this node.
+   */
+  void stepDown() {
+    long term = node.term();
+    Optional<RaftPeerId> successor =
+        node.matchIndexes().entrySet().stream()
+            .filter(each -> status(Member.idOf(each.getKey())).filter(this::canLead).isPresent())
+            .max(Comparator.comparingLong(Map.Entry::getValue))
+            .map(Map.Entry::getKey);
+    if (successor.isPresent()
+        && answering() - 1 > node.members().size() / 2
+        && isSteppingDown.compareAndSet(false, true)) {
+      Thread.ofVirtual().name("varve-step-down").start(() -> stepDown(term, successor.get()));
+    }
+  }
+
+  private void stepDown(long term, RaftPeerId successor) {
+    try {
+      var _ =
+          peers.call(successor, PeerCall.CAMPAIGN, term).exceptionally(_ -> PeerCall.NONE).join();
+      if (node.term() == term) {
+        node.transfer(null); // its heartbeats would keep the others from voting
+      }
+    } catch (RuntimeException e) {
+      log.debug("This node has stepped down already, or does so later", e);
+    } finally {
+      isSteppingDown.set(false);
+    }
+  }
+
+  /** Whether most members answer this leader, itself included. */
+  boolean hearsMajority() {
+    return answering() > node.members().size() / 2;
+  }
+
+  /** Whether most of the members other than {@code id} answer this leader, itself included. */
+  boolean hearsMajorityWithout(String id) {
+    List<MemberStatus> rest =
+        watch.status().members().stream().filter(each -> !each.member().id().equals(id)).toList();
+    return rest.stream().filter(this::answers).count() > rest.size() / 2;
+  }
+
+  private long answering() {
+    return watch.status().members().stream().filter(this::answers).count();
+  }
+
+  private Optional<MemberStatus> status(String id) {
+    return watch.status().members().stream()
+        .filter(each -> each.member().id().equals(id))
+        .findFirst();
+  }
+
+  private boolean answers(MemberStatus member) {
+    Long silentMs = member.silentMs();
+    return silentMs == null // as it is for this node
+        || silentMs < settings.electionTimeout().toMillis();
+  }
+
+  private boolean canLead(MemberStatus other) {
+    return other.silentMs() != null
+        && answers(other)
+        && !isOutOfService(other)
+        && other.state() != MemberState.LAGGING;
+  }
+
+  private static boolean isOutOfService(MemberStatus member) {
+    MemberState state = member.state();
+    return state != null && state.isOutOfService();
+  }
+
+  private static boolean isFarBehind(MemberStatus member) {
+    Long missing = member.missing();
+    return missing != null && missing > MISSING_TO_LEAD;
+  }
+}

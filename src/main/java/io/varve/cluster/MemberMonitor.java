@@ -1,0 +1,155 @@
+package io.varve.cluster;
+
+import io.varve.cluster.StallDetector.Pending;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the state of this node up to date, and ends its leadership if its entries do not commit.
+ * Its thread waits for neither the disk nor the network, since these are what may hang.
+ */
+final class MemberMonitor implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MemberMonitor.class);
+
+  private static final Duration PERIOD = Duration.ofMillis(100);
+
+  /**
+   * A leader may wait for an entry for this many election timeouts, and at least as many seconds.
+   */
+  private static final int STALL_TIMEOUTS = 3;
+
+  private final ClusterSettings settings;
+  private final ClusterParts parts;
+  private final ReplicatedStore store;
+  private final MemberLifecycle lifecycle;
+  private final StallDetector detector = new StallDetector(PERIOD);
+  private final AtomicLong stalls = new AtomicLong();
+  private final ScheduledExecutorService checking =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("varve-cluster-monitor").daemon().factory());
+
+  /** Where the store was when this node last stalled. Used by the one thread. */
+  private Position stalledAt = Position.START;
+
+  MemberMonitor(
+      ClusterSettings settings,
+      ClusterParts parts,
+      ReplicatedStore store,
+      MemberLifecycle lifecycle) {
+    this.settings = settings;
+    this.parts = parts;
+    this.store = store;
+    this.lifecycle = lifecycle;
+  }
+
+  void start() {
+    var _ = checking.scheduleWithFixedDelay(this::run, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** How often this node has stalled as the leader. Thread-safe. */
+  long stalls() {
+    return stalls.get();
+  }
+
+  private void run() {
+    try {
+      check();
+    } catch (RuntimeException e) {
+      log.debug("The Raft server cannot be checked while it starts or stops", e);
+    }
+  }
+
+  private void check() {
+    RaftServer.Division division = parts.node().division();
+    parts.peers().update(division == null ? List.of() : division.getRaftConf().getAllPeers());
+    parts.watch().look();
+    boolean wasStalled = lifecycle.state() == MemberState.STALLED;
+    Pending pending = division == null ? null : pending(division, wasStalled);
+    if (detector.isStalled(pending, limit(wasStalled)) && parts.transfer().hearsMajority()) {
+      stall();
+    } else if (!wasStalled || hasRecovered(division, pending)) {
+      if (lifecycle.enter(role(division)) && wasStalled) {
+        log.info("This node has caught up with its cluster, and serves again");
+      }
+    }
+  }
+
+  /** A node that is elected again while it is stalled has less time. */
+  private Duration limit(boolean wasStalled) {
+    Duration timeout = Duration.ofMillis(Math.max(1000, settings.electionTimeout().toMillis()));
+    return wasStalled ? timeout : timeout.multipliedBy(STALL_TIMEOUTS);
+  }
+
+  /** What this node waits for as the leader; null if there is nothing, or it does not lead. */
+  private @Nullable Pending pending(RaftServer.Division division, boolean wasStalled) {
+    DivisionInfo info = division.getInfo();
+    if (!info.isLeader()) {
+      return null;
+    }
+    long term = info.getCurrentTerm();
+    Proposal oldest = store.oldestProposal();
+    if (oldest != null) {
+      long revision = oldest.entry().records().getLast().revision();
+      return new Pending(term, revision, oldest.recordBytes());
+    }
+    long applied = store.position().applied().entry().getIndex();
+    // A new leader may have to replicate an entry of any size that it has inherited.
+    long bytes = info.isLeaderReady() || wasStalled ? 0 : RaftOptions.ENTRY_BYTES.getSize();
+    return division.getRaftLog().getNextIndex() > applied + 1
+        ? new Pending(term, applied, bytes)
+        : null;
+  }
+
+  private void stall() {
+    stalledAt = store.position().applied();
+    if (lifecycle.enter(MemberState.STALLED)) {
+      stalls.incrementAndGet();
+      log.warn(
+          "The entries of this leader have not committed for {} s, although most nodes answer. It"
+              + " steps down if they can elect another. Check its disk, and whether its network"
+              + " drops large packets",
+          limit(false).toSeconds());
+    }
+    parts.transfer().stepDown();
+  }
+
+  private boolean hasRecovered(RaftServer.@Nullable Division division, @Nullable Pending pending) {
+    if (division == null) {
+      return true;
+    }
+    boolean hasMoved = !store.position().applied().equals(stalledAt);
+    return division.getInfo().isLeader()
+        ? hasMoved || pending == null
+        : hasMoved && parts.watch().isCaughtUp();
+  }
+
+  private MemberState role(RaftServer.@Nullable Division division) {
+    if (division == null || parts.node().members().isEmpty()) {
+      return MemberState.JOINING;
+    }
+    if (store.isLeading()) {
+      return MemberState.LEADER;
+    }
+    if (division.getInfo().isLeaderReady()) {
+      return MemberState.ELECTED;
+    }
+    if (parts.watch().leader() == null) {
+      return parts.checks().isRemoved() ? MemberState.REMOVED : MemberState.CANDIDATE;
+    }
+    return parts.watch().isLagging() ? MemberState.LAGGING : MemberState.FOLLOWER;
+  }
+
+  @Override
+  public void close() {
+    checking.shutdownNow();
+  }
+}

@@ -1,0 +1,125 @@
+package io.varve.cluster;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connections to another member, which is probed twice a second. Thread-safe. */
+final class Peer implements AutoCloseable {
+  /*
+   * TCP and gRPC wait ever longer before they retry a connection that has failed, and stay with the
+   * address that they have resolved. So each probe after a failed one uses a new connection, and
+   * when one succeeds, all connections to the member are replaced.
+   */
+  private static final Logger log = LoggerFactory.getLogger(Peer.class);
+
+  private static final Duration PROBE_PAUSE = Duration.ofMillis(500);
+
+  private final RaftPeerId id;
+  private final Member member;
+  private final OtherNodes others;
+  private final Runnable onReturn;
+  private final Thread probing;
+
+  /** For calls. They are small, and must not wait behind a probe, which is not. */
+  @GuardedBy("this")
+  private @Nullable ManagedChannel calls;
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
+  private volatile @Nullable Greeting greeting;
+  private volatile boolean isReachable = true;
+
+  /** Begins to probe; {@code onReturn} runs when the member answers after it did not. */
+  Peer(RaftPeer peer, OtherNodes others, Runnable onReturn) {
+    this.id = peer.getId();
+    this.member = Member.of(peer);
+    this.others = others;
+    this.onReturn = onReturn;
+    this.probing = Thread.ofVirtual().name("varve-probe-" + member.id()).unstarted(this::probe);
+    probing.start();
+  }
+
+  /** The response to the last probe; null if there was none. */
+  @Nullable Greeting greeting() {
+    return greeting;
+  }
+
+  /** False if the last probe has failed. */
+  boolean isReachable() {
+    return isReachable;
+  }
+
+  CompletableFuture<Long> call(PeerCall call, long term) {
+    ManagedChannel channel = calls();
+    return channel == null
+        ? CompletableFuture.completedFuture(PeerCall.NONE)
+        : call.send(channel, id, term);
+  }
+
+  private synchronized @Nullable ManagedChannel calls() {
+    if (calls == null && !isClosed) {
+      calls = others.channelTo(member);
+    }
+    return calls;
+  }
+
+  /** Lets the calls in flight end; the next one connects anew. */
+  private synchronized void disconnect() {
+    if (calls != null) {
+      calls.shutdown();
+      calls = null;
+    }
+  }
+
+  private void probe() {
+    try {
+      while (true) {
+        try {
+          probeUntilFailure();
+        } catch (IOException | RuntimeException e) {
+          log.debug("Node {} does not answer", member.id(), e);
+        }
+        greeting = null;
+        isReachable = false;
+        disconnect();
+        Thread.sleep(PROBE_PAUSE);
+      }
+    } catch (InterruptedException _) {
+      // It is closed.
+    }
+  }
+
+  private void probeUntilFailure() throws IOException, InterruptedException {
+    ManagedChannel channel = others.channelTo(member);
+    try {
+      while (true) {
+        greeting = others.probe(channel);
+        if (!isReachable) {
+          log.info("Node {} answers again", member.id());
+          isReachable = true;
+          disconnect();
+          onReturn.run();
+        }
+        Thread.sleep(PROBE_PAUSE);
+      }
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    probing.interrupt();
+    disconnect();
+  }
+}

@@ -1,0 +1,78 @@
+package io.varve.cluster;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/** The other members of the cluster, each as a {@link Peer}. Thread-safe. */
+final class Peers implements AutoCloseable {
+  private final RaftNode node;
+  private final OtherNodes others;
+
+  private record Connected(String address, Peer peer) {}
+
+  /** Replaced as a whole, under the lock. */
+  private volatile Map<RaftPeerId, Connected> connected = Map.of();
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
+  Peers(RaftNode node, OtherNodes others) {
+    this.node = node;
+    this.others = others;
+  }
+
+  /** Connects to the members that are new, and disconnects from those that have gone or moved. */
+  synchronized void update(Collection<RaftPeer> members) {
+    Map<RaftPeerId, Connected> gone = new HashMap<>(connected);
+    Map<RaftPeerId, Connected> next = new HashMap<>();
+    for (RaftPeer member : members) {
+      RaftPeerId id = member.getId();
+      if (isClosed || id.equals(node.id()) || next.containsKey(id)) {
+        continue;
+      }
+      Connected known = gone.get(id);
+      boolean isKnown = known != null && known.address.equals(member.getAddress());
+      next.put(id, isKnown ? gone.remove(id) : connect(member));
+    }
+    connected = Map.copyOf(next);
+    gone.values().forEach(each -> each.peer.close());
+  }
+
+  private Connected connect(RaftPeer member) {
+    Peer peer = new Peer(member, others, () -> node.reconnect(member.getId()));
+    return new Connected(member.getAddress(), peer);
+  }
+
+  @Nullable Peer get(RaftPeerId id) {
+    Connected known = connected.get(id);
+    return known == null ? null : known.peer;
+  }
+
+  /** Calls a member; the response is {@link PeerCall#NONE} if it is not known here yet. */
+  CompletableFuture<Long> call(RaftPeerId id, PeerCall call, long term) {
+    Peer peer = get(id);
+    return peer == null ? CompletableFuture.completedFuture(PeerCall.NONE) : peer.call(call, term);
+  }
+
+  /** The latest greetings of the members that answer. */
+  List<Greeting> greetings() {
+    return connected.values().stream()
+        .map(each -> each.peer.greeting())
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    update(List.of());
+  }
+}

@@ -1,0 +1,116 @@
+package io.varve.cluster;
+
+import static io.varve.cluster.PeerCall.NONE;
+
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Finds the index up to which a node must have applied the log for a linearizable read: section 6.4
+ * of Ongaro, "Consensus: Bridging Theory and Practice". The reads of Ratis are not used; see
+ * docs/adr/0019. Thread-safe.
+ */
+final class ReadIndex {
+  private static final CompletableFuture<Long> UNKNOWN = CompletableFuture.completedFuture(NONE);
+
+  private final RaftNode node;
+  private final Peers peers;
+  private final StorePosition position;
+  private final LeaderLease lease;
+  private final SharedCall<Long> fromLeader = new SharedCall<>(this::askLeader);
+
+  ReadIndex(RaftNode node, Peers peers, StorePosition position, boolean usesLease) {
+    this.node = node;
+    this.peers = peers;
+    this.position = position;
+    this.lease =
+        new LeaderLease(this::askMajority, usesLease, InstantSource.system(), System::nanoTime);
+  }
+
+  /**
+   * Completes with an index that covers every entry that any node had applied before this call.
+   * Fails or completes with {@link PeerCall#NONE} if no leader confirms one.
+   */
+  CompletableFuture<Long> next() {
+    RaftServer.Division division = node.division();
+    return division != null && division.getInfo().isLeader()
+        ? asLeader(division)
+        : fromLeader.next();
+  }
+
+  /** As {@link #next}, for a follower that asks: this node does not ask on. */
+  CompletableFuture<Long> asLeader() {
+    RaftServer.Division division = node.division();
+    return division == null ? UNKNOWN : asLeader(division);
+  }
+
+  private CompletableFuture<Long> asLeader(RaftServer.Division division) {
+    // Only with an entry of its own term does the commit index of a leader cover earlier terms.
+    long term = position.applied().entry().getTerm();
+    if (!division.getInfo().isLeader() || division.getInfo().getCurrentTerm() != term) {
+      return UNKNOWN;
+    }
+    // Not the applied index: a follower may apply an entry, and show it, before the leader does.
+    long index = division.getRaftLog().getLastCommittedIndex();
+    return lease.confirm(term).thenApply(isConfirmed -> isConfirmed ? index : NONE);
+  }
+
+  private CompletableFuture<Long> askLeader() {
+    RaftServer.Division division = node.division();
+    RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
+    return leader == null ? UNKNOWN : peers.call(leader, PeerCall.READ_INDEX, node.term());
+  }
+
+  /** Completes with the term of this node if a majority is still in it. */
+  private CompletableFuture<Long> askMajority() {
+    RaftServer.Division division = node.division();
+    long term = node.term();
+    if (division == null || !division.getInfo().isLeader()) {
+      return UNKNOWN;
+    }
+    RaftConfiguration members = division.getRaftConf();
+    Quorum quorum = new Quorum(ids(members.getCurrentPeers()), ids(members.getPreviousPeers()));
+    AtomicBoolean hasOldNodes = new AtomicBoolean();
+    for (RaftPeerId voter : quorum.voters()) {
+      CompletableFuture<Long> asked =
+          voter.equals(node.id())
+              ? CompletableFuture.completedFuture(term)
+              : peers.call(voter, PeerCall.TERM, term);
+      var _ =
+          asked.whenComplete(
+              (its, error) -> {
+                if (error != null && isUnimplemented(error)) {
+                  hasOldNodes.set(true);
+                }
+                quorum.count(voter, error == null && its == term);
+              });
+    }
+    return quorum
+        .result()
+        .thenCompose(agrees -> !agrees && hasOldNodes.get() ? commitBarrier(term) : quorum.result())
+        .thenApply(agrees -> agrees ? term : NONE);
+  }
+
+  private static boolean isUnimplemented(Throwable error) {
+    return Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED;
+  }
+
+  /** Asks through the log, during an upgrade from a version without {@link PeerCall#TERM}. */
+  private CompletableFuture<Boolean> commitBarrier(long term) {
+    return node.submit(RaftClientRequest.writeRequestType(), GroupEntry.BARRIER)
+        .thenApply(reply -> reply.isSuccess() && node.term() == term);
+  }
+
+  private static List<RaftPeerId> ids(Collection<RaftPeer> members) {
+    return members.stream().map(RaftPeer::getId).toList();
+  }
+}
