@@ -1611,6 +1611,46 @@ tests:
           - labels: '{alertname="VarveNoLeader",severity="critical"}'
             value: 1
 
+  - name: VarveNodeStalled fires for as long as a node is stalled, and for a while after a short stall
+    interval: 1m
+    input_series:
+      - series: 'varve_cluster_state{job="varve",instance="a",state="stalled"}'
+        values: '0x4 1x15'
+      - series: 'varve_cluster_stalls_total{job="varve",instance="a"}'
+        values: '0x4 1x15'
+      - series: 'varve_cluster_state{job="varve",instance="b",state="stalled"}'
+        values: '0x20'
+      - series: 'varve_cluster_stalls_total{job="varve",instance="b"}'
+        values: '2x4 3x15'
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="VarveNodeStalled",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeStalled",alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="VarveNodeStalled",severity="warning"}'
+            value: 2
+      - expr: count by (instance) (ALERTS{alertname="VarveNodeStalled",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - labels: '{instance="a"}'
+            value: 1
+
+  - name: VarveNodeStalled keeps quiet for a leader that commits, and after a restart
+    interval: 1m
+    input_series:
+      - series: 'varve_cluster_state{job="varve",instance="a",state="leader"}'
+        values: '1x20'
+      - series: 'varve_cluster_state{job="varve",instance="a",state="stalled"}'
+        values: '0x20'
+      - series: 'varve_cluster_stalls_total{job="varve",instance="a"}'
+        values: '2x8 0x11'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeStalled",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+
   - name: VarveLeaderChanges fires when the term rises by more than three in a quarter of an hour
     interval: 1m
     input_series:

@@ -638,6 +638,19 @@ groups:
           description: Its newest state is {{ $value | humanizeDuration }} old. It is not ready, and could not take over the lead at once.
           runbook_url: docs/runbooks.md#varvenodebehind
 
+      # A stall may be over between two scrapes, so the counter is read too.
+      - alert: VarveNodeStalled
+        expr: >-
+          max by (namespace, job, instance) (varve_cluster_state{state="stalled"}) == 1
+          or sum by (namespace, job, instance) (increase(varve_cluster_stalls_total[5m])) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The node {{ $labels.instance }} could not commit as the leader.
+          description: Its disk hangs, or its network drops large packets. Writes waited until another node took over.
+          runbook_url: docs/runbooks.md#varvenodestalled
+
       # In a rolling restart each node may hand over the lead once. A node that is in no group has the term 0.
       - alert: VarveLeaderChanges
         expr: >-

@@ -339,6 +339,13 @@ group() {
   [[ $first == n1 ]] || admin cluster/transfer '{"to":"n1"}'
   writes 1 load
   settle
+  use n1 8021
+  cause 'The disk of the leader hangs' NodeStalled.warning
+  fault 'hang sync:*'
+  remedy 'The disk answers'
+  fault
+  cleared
+  admin cluster/transfer '{"to":"n1"}'
   use n3 8023
   cause 'The disk of a node that follows hangs' NodeBehind.warning
   fault 'hang sync:*'

@@ -74,8 +74,10 @@ final class MemberMonitor implements AutoCloseable {
     parts.watch().look();
     boolean wasStalled = lifecycle.state() == MemberState.STALLED;
     Pending pending = division == null ? null : pending(division, wasStalled);
-    if (detector.isStalled(pending, limit(wasStalled)) && parts.transfer().hearsMajority()) {
-      stall();
+    Duration limit =
+        wasStalled || !parts.peers().reachesMajority() ? limit().dividedBy(2) : limit();
+    if (detector.isStalled(pending, limit) && parts.transfer().hearsMajority()) {
+      stall(limit);
     } else if (!wasStalled || hasRecovered(division, pending)) {
       if (lifecycle.enter(role(division)) && wasStalled) {
         log.info("This node has caught up with its cluster, and serves again");
@@ -83,10 +85,10 @@ final class MemberMonitor implements AutoCloseable {
     }
   }
 
-  /** A node that is elected again while it is stalled has less time. */
-  private Duration limit(boolean wasStalled) {
-    Duration timeout = Duration.ofMillis(Math.max(1000, settings.electionTimeout().toMillis()));
-    return wasStalled ? timeout : timeout.multipliedBy(STALL_TIMEOUTS);
+  /** How long an entry may take. It has half of that if this node is suspect already. */
+  private Duration limit() {
+    long timeoutMs = Math.max(1000, settings.electionTimeout().toMillis());
+    return Duration.ofMillis(timeoutMs * STALL_TIMEOUTS);
   }
 
   /** What this node waits for as the leader; null if there is nothing, or it does not lead. */
@@ -109,15 +111,15 @@ final class MemberMonitor implements AutoCloseable {
         : null;
   }
 
-  private void stall() {
+  private void stall(Duration limit) {
     stalledAt = store.position().applied();
     if (lifecycle.enter(MemberState.STALLED)) {
       stalls.incrementAndGet();
       log.warn(
-          "The entries of this leader have not committed for {} s, although most nodes answer. It"
+          "The entries of this leader have not committed for {} ms, although most nodes answer. It"
               + " steps down if they can elect another. Check its disk, and whether its network"
               + " drops large packets",
-          limit(false).toSeconds());
+          limit.toMillis());
     }
     parts.transfer().stepDown();
   }
@@ -129,7 +131,7 @@ final class MemberMonitor implements AutoCloseable {
     boolean hasMoved = !store.position().applied().equals(stalledAt);
     return division.getInfo().isLeader()
         ? hasMoved || pending == null
-        : hasMoved && parts.watch().isCaughtUp();
+        : hasMoved && parts.watch().isCaughtUp() && parts.peers().reachesMajority();
   }
 
   private MemberState role(RaftServer.@Nullable Division division) {

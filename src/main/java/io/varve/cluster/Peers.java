@@ -62,6 +62,12 @@ final class Peers implements AutoCloseable {
     return peer == null ? CompletableFuture.completedFuture(PeerCall.NONE) : peer.call(call, term);
   }
 
+  /** Whether the probes get through to enough members for a majority with this one. */
+  boolean reachesMajority() {
+    Collection<Connected> all = connected.values();
+    return 1 + all.stream().filter(each -> each.peer.isReachable()).count() > (1 + all.size()) / 2;
+  }
+
   /** The latest greetings of the members that answer. */
   List<Greeting> greetings() {
     return connected.values().stream()

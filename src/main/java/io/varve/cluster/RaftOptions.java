@@ -40,6 +40,9 @@ final class RaftOptions {
     // A leader steps down without answers from most members: they have another one by then.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         options, time(electionTimeout.multipliedBy(2)));
+    // A node that is being added has only just started, and is slow to answer at first.
+    RaftServerConfigKeys.setStagingTimeout(
+        options, time(electionTimeout.multipliedBy(2).plusSeconds(10)));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
         options, time(electionTimeout.dividedBy(4)));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(options, time(electionTimeout));

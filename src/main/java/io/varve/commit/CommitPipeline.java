@@ -331,6 +331,11 @@ public final class CommitPipeline {
     }
   }
 
+  /** Tells all callers that still wait for the log that their outcome is unknown. */
+  public void giveUp() {
+    pending.forEach(CommitTicket::giveUp);
+  }
+
   private boolean isOverdue(CommitTicket ticket) {
     return round - ticket.orderedInRound() > ROUNDS_TO_WAIT;
   }

@@ -169,6 +169,7 @@ final class Upkeep {
   /** Closes the files of a store that has failed, and whose gate is closed. Writes nothing. */
   void abandon() {
     parts.commits.stop();
+    parts.commits.giveUp(); // closing takes for as long as the disk hangs
     try {
       closeEngine(); // first, so that a flush or prune under way ends at its next call
     } finally {

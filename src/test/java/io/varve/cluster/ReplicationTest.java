@@ -396,4 +396,17 @@ final class ReplicationTest {
       assertThat(get(last, "a")).isEqualTo("3");
     }
   }
+
+  /** The first node has priority until the forming is over, which must not outlast it. */
+  @Test
+  void nodeThatIsAddedWhileTheClusterForms_canTakeTheLead() {
+    try (TestGroup group = TestGroup.begin(directory, 1)) {
+      TestGroup.Node second = group.startAnother();
+      GroupMember first = group.nodes().getFirst().member();
+      await().atMost(TestGroup.PATIENCE).pollInterval(Duration.ofMillis(1)).until(first::isLeader);
+      first.add(second.asMember());
+      first.transfer("n2");
+      await().atMost(TestGroup.PATIENCE).until(() -> second.member().isLeader());
+    }
+  }
 }

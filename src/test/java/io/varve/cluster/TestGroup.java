@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.varve.FreePorts;
+import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
@@ -18,8 +20,11 @@ import io.varve.session.TestSessions;
 import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.TransactionOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -50,7 +55,10 @@ final class TestGroup implements AutoCloseable {
   /** Flushes often. */
   private static final OverlayLimits OVERLAY = new OverlayLimits(1 << 20, 5_000, 8 << 20);
 
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
+
   private final Path directory;
+  private final Duration electionTimeout;
   private final List<Node> nodes = new ArrayList<>();
 
   /** A node whose disk outlives it. One thread starts and stops it; others may use it meanwhile. */
@@ -105,6 +113,29 @@ final class TestGroup implements AutoCloseable {
 
     void setClockAhead(Duration ahead) {
       this.ahead = ahead;
+    }
+
+    void put(String key, String value) {
+      var _ =
+          sessions()
+              .transactions()
+              .execute(
+                  TransactionOptions.DEFAULTS,
+                  view -> {
+                    view.put(Key.of(key), Value.of(value));
+                    return true;
+                  });
+    }
+
+    /** Reads a key that exists, as soon as this node says that it is current. */
+    String getCurrent(String key) {
+      await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> member().awaitCurrent());
+      var found = sessions().transactions().read(ReadPoint.LATEST, view -> view.get(Key.of(key)));
+      return new String(Objects.requireNonNull(found).value().array(), StandardCharsets.UTF_8);
+    }
+
+    Path raftDirectory() {
+      return settings.directory();
     }
 
     Member asMember() {
@@ -223,13 +254,18 @@ final class TestGroup implements AutoCloseable {
     }
   }
 
-  private TestGroup(Path directory) {
+  private TestGroup(Path directory, Duration electionTimeout) {
+    this.electionTimeout = electionTimeout;
     this.directory = directory;
   }
 
   /** A group of {@code size} nodes, all started and members. */
   static TestGroup start(Path directory, int size) {
-    TestGroup group = begin(directory, size);
+    return start(directory, size, ELECTION_TIMEOUT);
+  }
+
+  static TestGroup start(Path directory, int size, Duration electionTimeout) {
+    TestGroup group = begin(directory, size, electionTimeout);
     group.nodes.forEach(node -> node.awaitMembers(size));
     // Only then may the members change again, and the lead.
     await()
@@ -240,7 +276,11 @@ final class TestGroup implements AutoCloseable {
 
   /** A group of {@code size} nodes, all started, which become members one after the other. */
   static TestGroup begin(Path directory, int size) {
-    TestGroup group = new TestGroup(directory);
+    return begin(directory, size, ELECTION_TIMEOUT);
+  }
+
+  private static TestGroup begin(Path directory, int size, Duration electionTimeout) {
+    TestGroup group = new TestGroup(directory, electionTimeout);
     List<Member> members = new ArrayList<>();
     for (int port : FreePorts.find(size)) {
       members.add(member(members.size() + 1, port));
@@ -260,7 +300,7 @@ final class TestGroup implements AutoCloseable {
   }
 
   /** A node that listens on {@code port}, wherever the others look for it. */
-  private static Node node(Member member, List<Member> members, int port, Path home) {
+  private Node node(Member member, List<Member> members, int port, Path home) {
     return new Node(
         new ClusterSettings(
             "test",
@@ -268,7 +308,7 @@ final class TestGroup implements AutoCloseable {
             members,
             port,
             home.resolve("raft"),
-            Duration.ofMillis(300),
+            electionTimeout,
             Duration.ofSeconds(10),
             true,
             null),
@@ -306,7 +346,7 @@ final class TestGroup implements AutoCloseable {
 
   /** Two nodes each of which is the first member in its own settings; started. */
   static TestGroup startInDisagreement(Path directory) {
-    TestGroup group = new TestGroup(directory);
+    TestGroup group = new TestGroup(directory, ELECTION_TIMEOUT);
     List<Integer> ports = FreePorts.find(2);
     Member first = member(1, ports.getFirst());
     Member second = member(2, ports.getLast());

@@ -164,6 +164,22 @@ final class ReplicaTest {
         () -> leader.holds().add("00000000000000aa", new Revision(old), Duration.ofHours(1), null));
   }
 
+  /** The next page of a scan on a follower may be asked of any node. */
+  @Test
+  void floor_staysBelowTheReadersOfFollowers() {
+    long old = StoreCommits.commit(leader, put("1"));
+    long last = StoreCommits.commit(leader, put("2"));
+    follow();
+    assertThat(follower.replica().oldestRead()).isEqualTo(last);
+    try (var _ = follower.snapshotAt(new Revision(old))) {
+      now = now.plusSeconds(100);
+      leader.replica().raiseFloor(follower.replica().oldestRead());
+    }
+    leader.flush();
+    leader.prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
+    assertThat(read(leader, old)).isEqualTo(Value.of("1"));
+  }
+
   @Test
   void floor_risesOnce_whileNothingIsWritten() {
     StoreCommits.commit(leader, put("1"));

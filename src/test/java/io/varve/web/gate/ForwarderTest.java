@@ -9,6 +9,7 @@ import io.varve.cluster.Member;
 import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreFailure;
+import io.varve.model.TransactionErrors;
 import io.varve.web.http.StreamBody;
 import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.ServletInputStream;
@@ -103,6 +104,33 @@ final class ForwarderTest {
           .isInstanceOf(IOException.class)
           .hasMessageContaining("silent");
       assertThat(response.getContentAsString()).isEqualTo("half");
+      connection.join().close();
+    }
+  }
+
+  /** The node still leads, and takes the connection, but no answer comes. */
+  @Test
+  void deadline_endsAWriteWithAnUnknownOutcome_andLetsAReadBeSentAgain() throws IOException {
+    Forwarder hasty = new Forwarder("n1", new GroupHttp(null), Duration.ofMillis(1));
+    try (ServerSocket node = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      var write = hasty.accept(new MockHttpServletRequest("DELETE", "/v1/kv/k"), System.nanoTime());
+      assertThatThrownBy(() -> write.sendTo(member(node), response, () -> true))
+          .hasMessage(TransactionErrors.unknownOutcome(new IOException()).getMessage());
+      var read = hasty.accept(new MockHttpServletRequest("GET", "/v1/kv/k"), System.nanoTime());
+      assertThat(read.sendTo(member(node), response, () -> true)).isFalse();
+    }
+  }
+
+  @Test
+  void deadline_endsAnAnswerThatFallsSilent() throws IOException {
+    Forwarder hasty = new Forwarder("n1", new GroupHttp(null), Duration.ofMillis(1));
+    try (ServerSocket node = listen()) {
+      CompletableFuture<Socket> connection =
+          CompletableFuture.supplyAsync(() -> answerInPart(node));
+      long arrivesLater = System.nanoTime() + Duration.ofHours(1).toNanos(); // the head is in time
+      var read = hasty.accept(new MockHttpServletRequest("GET", "/v1/entries"), arrivesLater);
+      assertThatThrownBy(() -> read.sendTo(member(node), response, () -> true))
+          .hasMessageContaining("silent");
       connection.join().close();
     }
   }

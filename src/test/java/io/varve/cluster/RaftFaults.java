@@ -1,0 +1,80 @@
+package io.varve.cluster;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.util.CodeInjectionForTesting;
+
+/**
+ * Holds back messages of Raft between the nodes of this process, until it is closed. It uses the
+ * injection points of Ratis, so only one may be open at a time.
+ */
+final class RaftFaults implements AutoCloseable {
+  private static final String APPEND = "RaftServerImpl.appendEntries";
+  private static final String VOTE = "RaftServerImpl.requestVote";
+
+  private final CompletableFuture<Boolean> mended = new CompletableFuture<>();
+
+  private RaftFaults() {}
+
+  /** Holds back all messages of Raft to and from a node. Its other calls get through. */
+  static RaftFaults isolate(String nodeId) {
+    RaftFaults faults = new RaftFaults();
+    faults.hold(APPEND, nodeId, _ -> true);
+    faults.hold(VOTE, nodeId, _ -> true);
+    return faults;
+  }
+
+  /** Holds back the entries to and from a node. Heartbeats and votes get through. */
+  static RaftFaults dropEntries(String nodeId) {
+    RaftFaults faults = new RaftFaults();
+    faults.hold(
+        APPEND, nodeId, args -> ((AppendEntriesRequestProto) args[1]).getEntriesCount() > 0);
+    return faults;
+  }
+
+  private void hold(String point, String nodeId, Predicate<Object[]> isAffected) {
+    CodeInjectionForTesting.put(
+        point,
+        (receiver, sender, args) -> {
+          boolean isOfNode =
+              Member.idOf(receiver.toString()).equals(nodeId)
+                  || Member.idOf(sender.toString()).equals(nodeId);
+          return isOfNode && isAffected.test(args) && mended.join();
+        });
+  }
+
+  /** Makes a follower start an election now, long before its leader notices anything. */
+  static void campaign(GroupMember follower, Path raftDirectory) {
+    GroupStatus status = follower.status();
+    InetSocketAddress address =
+        status.members().stream()
+            .map(GroupStatus.MemberStatus::member)
+            .filter(member -> member.id().equals(status.nodeId()))
+            .findFirst()
+            .orElseThrow()
+            .address();
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
+            .usePlaintext()
+            .build();
+    try {
+      var id = Member.peerId(status.nodeId(), Incarnation.of(raftDirectory));
+      // If the call is lost or refused, the election comes by its timeout.
+      var _ = PeerCall.CAMPAIGN.send(channel, id, status.term()).exceptionally(_ -> 0L).join();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Override
+  public void close() {
+    CodeInjectionForTesting.remove(APPEND);
+    CodeInjectionForTesting.remove(VOTE);
+    mended.complete(true);
+  }
+}

@@ -1,0 +1,66 @@
+package io.varve.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.cluster.TestGroup.Node;
+import io.varve.model.StoreException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes that exchange heartbeats, but no entries. */
+@Timeout(180)
+@Tag("system")
+final class StalledNodeTest {
+  @TempDir private Path directory;
+
+  @Test
+  void leader_stepsDown_isNamedByAll_andServesAgainLater() {
+    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+      Node ill = group.leader();
+      String id = ill.member().nodeId();
+      try (RaftFaults _ = RaftFaults.dropEntries(id)) {
+        assertThatThrownBy(() -> ill.put("x", "stuck")).isInstanceOf(StoreException.class);
+        await().atMost(TestGroup.PATIENCE).until(() -> group.leader() != ill);
+        group.leader().put("x", "new");
+
+        assertThat(ill.member().isReady()).isFalse();
+        assertThat(ill.member().stalls()).isEqualTo(1);
+        group.nodes().forEach(node -> awaitState(node, id, MemberState.STALLED));
+        assertThatThrownBy(() -> group.leader().member().transfer(id))
+            .hasMessageContaining("Node " + id + " is STALLED");
+      }
+      assertThat(ill.getCurrent("x")).isEqualTo("new");
+      group.nodes().forEach(node -> awaitState(node, id, MemberState.FOLLOWER));
+    }
+  }
+
+  @Test
+  void follower_answersNoReadOfAWriteThatItLacks() throws InterruptedException {
+    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = group.leader();
+      Node ill = group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+      leader.put("x", "old");
+      assertThat(ill.getCurrent("x")).isEqualTo("old");
+      try (RaftFaults _ = RaftFaults.dropEntries(ill.member().nodeId())) {
+        leader.put("x", "new");
+        assertThat(ill.member().awaitCurrent()).isFalse();
+      }
+      assertThat(ill.getCurrent("x")).isEqualTo("new");
+    }
+  }
+
+  private static void awaitState(Node asked, String id, MemberState state) {
+    await()
+        .atMost(TestGroup.PATIENCE)
+        .until(
+            () ->
+                asked.member().status().members().stream()
+                    .anyMatch(each -> each.member().id().equals(id) && each.state() == state));
+  }
+}
