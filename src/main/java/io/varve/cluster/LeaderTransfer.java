@@ -66,16 +66,26 @@ final class LeaderTransfer {
    */
   void stepDown() {
     long term = node.term();
-    Optional<RaftPeerId> successor =
-        node.matchIndexes().entrySet().stream()
-            .filter(each -> status(Member.idOf(each.getKey())).filter(this::canLead).isPresent())
-            .max(Comparator.comparingLong(Map.Entry::getValue))
-            .map(Map.Entry::getKey);
-    if (successor.isPresent()
-        && answering() - 1 > node.members().size() / 2
-        && isSteppingDown.compareAndSet(false, true)) {
+    Optional<RaftPeerId> successor = candidate();
+    if (successor.isPresent() && isSteppingDown.compareAndSet(false, true)) {
       Thread.ofVirtual().name("varve-step-down").start(() -> stepDown(term, successor.get()));
     }
+  }
+
+  /** Whether the others could elect a leader without this node. */
+  boolean canStepDown() {
+    return candidate().isPresent();
+  }
+
+  private Optional<RaftPeerId> candidate() {
+    long others = watch.status().members().stream().filter(this::answers).count() - 1;
+    if (others <= node.members().size() / 2) {
+      return Optional.empty();
+    }
+    return node.matchIndexes().entrySet().stream()
+        .filter(each -> status(Member.idOf(each.getKey())).filter(this::canLead).isPresent())
+        .max(Comparator.comparingLong(Map.Entry::getValue))
+        .map(Map.Entry::getKey);
   }
 
   private void stepDown(long term, RaftPeerId successor) {
@@ -92,20 +102,11 @@ final class LeaderTransfer {
     }
   }
 
-  /** Whether most members answer this leader, itself included. */
-  boolean hearsMajority() {
-    return answering() > node.members().size() / 2;
-  }
-
   /** Whether most of the members other than {@code id} answer this leader, itself included. */
   boolean hearsMajorityWithout(String id) {
     List<MemberStatus> rest =
         watch.status().members().stream().filter(each -> !each.member().id().equals(id)).toList();
     return rest.stream().filter(this::answers).count() > rest.size() / 2;
-  }
-
-  private long answering() {
-    return watch.status().members().stream().filter(this::answers).count();
   }
 
   private Optional<MemberStatus> status(String id) {

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,13 +77,24 @@ final class MemberMonitor implements AutoCloseable {
     Pending pending = division == null ? null : pending(division, wasStalled);
     Duration limit =
         wasStalled || !parts.peers().reachesMajority() ? limit().dividedBy(2) : limit();
-    if (detector.isStalled(pending, limit) && parts.transfer().hearsMajority()) {
+    if (detector.isStalled(pending, limit) && division != null && isToBlame(division)) {
       stall(limit);
     } else if (!wasStalled || hasRecovered(division, pending)) {
       if (lifecycle.enter(role(division)) && wasStalled) {
         log.info("This node has caught up with its cluster, and serves again");
       }
     }
+  }
+
+  /** A leader that waits for its last follower is not at fault, and still answers reads. */
+  private boolean isToBlame(RaftServer.Division division) {
+    return !waitsForFollowers(division.getRaftLog()) || parts.transfer().canStepDown();
+  }
+
+  /** Whether the disk here has all entries, and a majority does not. */
+  private static boolean waitsForFollowers(RaftLog entries) {
+    long last = entries.getNextIndex() - 1;
+    return entries.getFlushIndex() >= last && entries.getLastCommittedIndex() < last;
   }
 
   /** How long an entry may take. It has half of that if this node is suspect already. */
@@ -105,7 +117,9 @@ final class MemberMonitor implements AutoCloseable {
     }
     long applied = store.position().applied().entry().getIndex();
     // A new leader may have to replicate an entry of any size that it has inherited.
-    long bytes = info.isLeaderReady() || wasStalled ? 0 : RaftOptions.ENTRY_BYTES.getSize();
+    boolean mayBeLarge =
+        !info.isLeaderReady() && !wasStalled && waitsForFollowers(division.getRaftLog());
+    long bytes = mayBeLarge ? RaftOptions.ENTRY_BYTES.getSize() : 0;
     return division.getRaftLog().getNextIndex() > applied + 1
         ? new Pending(term, applied, bytes)
         : null;
@@ -116,9 +130,8 @@ final class MemberMonitor implements AutoCloseable {
     if (lifecycle.enter(MemberState.STALLED)) {
       stalls.incrementAndGet();
       log.warn(
-          "The entries of this leader have not committed for {} ms, although most nodes answer. It"
-              + " steps down if they can elect another. Check its disk, and whether its network"
-              + " drops large packets",
+          "The entries of this leader have not committed for {} ms. It steps down if the others can"
+              + " elect another. Check its disk, and whether its network drops large packets",
           limit.toMillis());
     }
     parts.transfer().stepDown();

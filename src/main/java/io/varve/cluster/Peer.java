@@ -22,6 +22,9 @@ final class Peer implements AutoCloseable {
 
   private static final Duration PROBE_PAUSE = Duration.ofMillis(500);
 
+  /** A connection on which calls fail for this long is replaced. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
   private final RaftPeerId id;
   private final Member member;
   private final OtherNodes others;
@@ -31,6 +34,10 @@ final class Peer implements AutoCloseable {
   /** For calls. They are small, and must not wait behind a probe, which is not. */
   @GuardedBy("this")
   private @Nullable ManagedChannel calls;
+
+  /** When {@link #calls} was opened, or a call on it last succeeded. */
+  @GuardedBy("this")
+  private long workedNanos;
 
   @GuardedBy("this")
   private boolean isClosed;
@@ -62,14 +69,24 @@ final class Peer implements AutoCloseable {
     ManagedChannel channel = calls();
     return channel == null
         ? CompletableFuture.completedFuture(PeerCall.NONE)
-        : call.send(channel, id, term);
+        : call.send(channel, id, term).whenComplete((_, error) -> note(error));
   }
 
   private synchronized @Nullable ManagedChannel calls() {
     if (calls == null && !isClosed) {
       calls = others.channelTo(member);
+      workedNanos = System.nanoTime();
     }
     return calls;
+  }
+
+  /** A firewall may drop this connection alone, since it is idle while nobody reads. */
+  private synchronized void note(@Nullable Throwable error) {
+    if (error == null) {
+      workedNanos = System.nanoTime();
+    } else if (System.nanoTime() - workedNanos > CONNECT_TIMEOUT.toNanos()) {
+      disconnect();
+    }
   }
 
   /** Lets the calls in flight end; the next one connects anew. */

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
@@ -46,6 +47,8 @@ import org.jspecify.annotations.Nullable;
 final class RaftNode implements AutoCloseable {
   /** How long a transfer of the lead may take. No node accepts writes meanwhile. */
   private static final long TRANSFER_TIMEOUT_MS = 3_000;
+
+  private static final long KEEP_ALIVE_SECONDS = 30;
 
   private final ClusterSettings settings;
   private final RaftGroupId group;
@@ -134,6 +137,8 @@ final class RaftNode implements AutoCloseable {
         parameters,
         (server, _) -> {
           server.fallbackHandlerRegistry(services);
+          // Firewalls drop idle connections, and those for entries are idle while nobody writes.
+          server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
           return tls == null ? server : server.sslContext(new ServerTls(tls));
         });
     return parameters;

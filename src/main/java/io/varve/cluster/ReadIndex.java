@@ -6,7 +6,6 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -79,32 +78,33 @@ final class ReadIndex {
     }
     RaftConfiguration members = division.getRaftConf();
     Quorum quorum = new Quorum(ids(members.getCurrentPeers()), ids(members.getPreviousPeers()));
-    AtomicBoolean hasOldNodes = new AtomicBoolean();
     for (RaftPeerId voter : quorum.voters()) {
-      CompletableFuture<Long> asked =
-          voter.equals(node.id())
-              ? CompletableFuture.completedFuture(term)
-              : peers.call(voter, PeerCall.TERM, term);
       var _ =
-          asked.whenComplete(
-              (its, error) -> {
-                if (error != null && isUnimplemented(error)) {
-                  hasOldNodes.set(true);
-                }
-                quorum.count(voter, error == null && its == term);
-              });
+          isInTerm(voter, term)
+              .whenComplete((agrees, error) -> quorum.count(voter, error == null && agrees));
     }
-    return quorum
-        .result()
-        .thenCompose(agrees -> !agrees && hasOldNodes.get() ? commitBarrier(term) : quorum.result())
-        .thenApply(agrees -> agrees ? term : NONE);
+    return quorum.result().thenApply(agrees -> agrees ? term : NONE);
+  }
+
+  private CompletableFuture<Boolean> isInTerm(RaftPeerId voter, long term) {
+    if (voter.equals(node.id())) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return peers
+        .call(voter, PeerCall.TERM, term)
+        .thenApply(its -> its == term)
+        .exceptionallyCompose(
+            error ->
+                isUnimplemented(error)
+                    ? commitBarrier(term)
+                    : CompletableFuture.completedFuture(false));
   }
 
   private static boolean isUnimplemented(Throwable error) {
     return Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED;
   }
 
-  /** Asks through the log, during an upgrade from a version without {@link PeerCall#TERM}. */
+  /** Asks a node of a version without {@link PeerCall#TERM}. A commit takes a majority itself. */
   private CompletableFuture<Boolean> commitBarrier(long term) {
     return node.submit(RaftClientRequest.writeRequestType(), GroupEntry.BARRIER)
         .thenApply(reply -> reply.isSuccess() && node.term() == term);

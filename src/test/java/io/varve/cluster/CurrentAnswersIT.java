@@ -112,6 +112,9 @@ final class CurrentAnswersIT {
     sent.put(
         "eth_call",
         async(() -> TestRpc.http("POST", ports.getFirst(), "/v1/evm/dev", ETH_CALL).statusCode()));
+    for (String path : List.of("/%761/kv/x", "/v1;a/kv/x", "/v1/admin/%68olds")) {
+      sent.put(path, async(() -> TestRpc.http("GET", ports.getFirst(), path, "").statusCode()));
+    }
     return sent.entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().join()));
   }

@@ -8,6 +8,7 @@ import io.varve.cluster.TestGroup.Node;
 import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +53,26 @@ final class StalledNodeTest {
         assertThat(ill.member().awaitCurrent()).isFalse();
       }
       assertThat(ill.getCurrent("x")).isEqualTo("new");
+    }
+  }
+
+  @Test
+  void leaderThatWaitsForItsLastFollower_isNotBlamed() throws InterruptedException {
+    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = group.leader();
+      List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
+      leader.put("x", "old");
+      others.getFirst().stop();
+      Thread writer;
+      try (RaftFaults _ = RaftFaults.dropEntries(others.getLast().member().nodeId())) {
+        writer = Thread.startVirtualThread(() -> leader.put("x", "new"));
+        await()
+            .during(Duration.ofSeconds(5)) // longer than an entry may take
+            .atMost(TestGroup.PATIENCE)
+            .until(() -> leader.member().stalls() == 0);
+        assertThat(leader.getCurrent("x")).isEqualTo("old");
+      }
+      writer.join();
     }
   }
 

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderGate implements Filter {
   /** Calls about this node, or that work on its own files. */
   private static final Pattern OF_THIS_NODE =
-      Pattern.compile("/v1/(?:status|limits|cluster|admin/(?!holds|sync|cluster).*)");
+      Pattern.compile(
+          "/v1/(?:status|limits|cluster|admin/(?:audit|checkpoints.*|compact|flush|prune))");
 
   /** Reads that need nothing but the versions of keys, which all nodes have alike. */
   private static final Pattern OF_ANY_NODE =
@@ -96,7 +97,11 @@ public final class LeaderGate implements Filter {
       throws IOException, InterruptedException {
     long beganNanos = System.nanoTime();
     if (RawPath.area(request) != RawPath.Area.API) {
-      return request;
+      // Spring MVC decodes a path and drops its parameters, and may then find a call of the API.
+      boolean isPlain = request.getRequestURI().chars().noneMatch(c -> c == '%' || c == ';');
+      return isPlain || RawPath.area(request) != RawPath.Area.OTHER
+          ? request
+          : sendOn(request, response, false, beganNanos);
     }
     String path = RawPath.of(request);
     boolean isRead = Forwarder.isRead(request);
@@ -129,11 +134,17 @@ public final class LeaderGate implements Filter {
     // Every node that has a revision has all of it.
     String revision = value(request, QueryParameters.REVISION);
     revision = revision == null ? value(request, QueryParameters.AT_LEAST) : revision;
-    return revision != null
-        && REVISION.matcher(revision).matches()
-        && sessions
-            .store()
-            .awaitVisible(new Revision(Long.parseLong(revision)), PATIENCE_FOR_REVISION);
+    return revision != null && REVISION.matcher(revision).matches() && hasReached(revision);
+  }
+
+  private boolean hasReached(String revision) throws InterruptedException {
+    try {
+      return sessions
+          .store()
+          .awaitVisible(new Revision(Long.parseLong(revision)), PATIENCE_FOR_REVISION);
+    } catch (StoreException _) {
+      return false; // the store here is being opened again, and the leader can answer
+    }
   }
 
   /**
