@@ -228,7 +228,8 @@ final class SyncIT {
             start(
                 "follower",
                 0,
-                "--varve.sync.all.url=http://127.0.0.1:" + source.port(),
+                // The first node of the source is down.
+                "--varve.sync.all.url=http://127.0.0.1:1,http://127.0.0.1:" + source.port(),
                 "--varve.sync.all.prefix=a/")) {
       source.api().put("/v1/kv/a/x", "1");
       awaitState(follower.api(), "FOLLOWING");

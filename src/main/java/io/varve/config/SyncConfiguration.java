@@ -6,6 +6,7 @@ import io.varve.sync.Follower;
 import io.varve.sync.Followers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -38,7 +39,9 @@ final class SyncConfiguration {
   }
 
   private static VarveClient client(SyncProperties.Follower source, SslBundles bundles) {
-    VarveClient.Builder client = VarveClient.builder(source.url());
+    VarveClient.Builder client =
+        VarveClient.builder(
+            source.url().getFirst(), source.url().stream().skip(1).toArray(URI[]::new));
     Path tokenFile = source.tokenFile();
     if (tokenFile != null) {
       client.token(() -> read(tokenFile)); // with each connection, since tokens are renewed

@@ -4,10 +4,13 @@ import io.varve.model.Key;
 import io.varve.security.access.KeyPrefix;
 import io.varve.sync.SyncSettings;
 import jakarta.validation.Valid;
+import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -25,7 +28,7 @@ public record SyncProperties(@DefaultValue Map<String, @Valid Follower> sync) {
   /**
    * What to follow, and where to keep it.
    *
-   * @param url URL of the other store
+   * @param url URL of the other store, or several URLs of the nodes of a cluster
    * @param tokenFile file with the token for the other store; not needed if that store asks for
    *     none
    * @param sslBundle name of the SSL bundle (spring.ssl.bundle) to connect with
@@ -35,7 +38,7 @@ public record SyncProperties(@DefaultValue Map<String, @Valid Follower> sync) {
    * @param overwrite whether keys that exist in the range when the follower begins may be deleted
    */
   public record Follower(
-      @NotNull URI url,
+      @NotEmpty List<URI> url,
       @Nullable Path tokenFile,
       @Nullable String sslBundle,
       @NotNull String prefix,
@@ -45,7 +48,8 @@ public record SyncProperties(@DefaultValue Map<String, @Valid Follower> sync) {
     SyncSettings toSettings(String name) {
       Key there = key(name, "prefix", prefix);
       Key here = into == null ? there : key(name, "into", into);
-      return new SyncSettings(name, url.toString(), there, here, overwrite);
+      String source = url.stream().map(URI::toString).collect(Collectors.joining(","));
+      return new SyncSettings(name, source, there, here, overwrite);
     }
 
     private static Key key(String follower, String setting, String text) {

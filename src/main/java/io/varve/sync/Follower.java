@@ -59,6 +59,9 @@ public final class Follower implements AutoCloseable {
    */
   private static final Duration PROGRESS = Duration.ofSeconds(3);
 
+  /** The silence after which a progress report is overdue. */
+  private static final long OVERDUE_MS = PROGRESS.plusSeconds(1).toMillis();
+
   /** How often the position of a quiet range is updated, so that the source's log still has it. */
   private static final long NOTE_MS = 60_000;
 
@@ -362,10 +365,14 @@ public final class Follower implements AutoCloseable {
 
   /**
    * How far the range is behind its source, in milliseconds. If it does not follow at the moment,
-   * this is the time since it was last up to date.
+   * or a progress report is overdue, this is the time since it was last up to date.
    */
   public long lagMs() {
-    return state() == SyncState.FOLLOWING ? lagMs : clock.millis() - currentMs;
+    long silentMs = Math.max(0, clock.millis() - currentMs);
+    if (state() != SyncState.FOLLOWING) {
+      return silentMs;
+    }
+    return silentMs > OVERDUE_MS ? Math.max(lagMs, silentMs) : lagMs;
   }
 
   /** Commits of the source that were applied since the start. */

@@ -164,6 +164,12 @@ final class CommandsIT {
   }
 
   @Test
+  void severalUrls_passOverANodeThatIsDown() {
+    assertThat(shell.run("get", "users/1", "--url", "http://127.0.0.1:1," + url).out())
+        .isEqualTo("value of users/1");
+  }
+
+  @Test
   void profile_hasAddressAndToken() throws IOException {
     Path tokenFile = Files.writeString(temp.resolve("all.token"), ALL + "\n");
     Path settings = Files.createDirectories(temp.resolve(".config/varve"));

@@ -5,18 +5,20 @@ import java.io.Reader;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The address of a server, and the token for it.
  *
- * @param url the address
+ * @param urls the address, or those of several nodes of a cluster; never empty
  * @param token the bearer token to send, or null
  */
-record Connection(URI url, @Nullable String token) {
+record Connection(List<URI> urls, @Nullable String token) {
   private static final String DEFAULT_URL = "http://localhost:8080";
   private static final String DEFAULT_PROFILE = "default";
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
@@ -55,7 +57,11 @@ record Connection(URI url, @Nullable String token) {
       throw new Failure(ExitCode.USAGE, "Give --url or --profile, not both.");
     }
     return new Connection(
-        URI.create(address == null ? DEFAULT_URL : address), file == null ? token : read(file));
+        parse(address == null ? DEFAULT_URL : address), file == null ? token : read(file));
+  }
+
+  private static List<URI> parse(String addresses) {
+    return Stream.of(addresses.split(",", -1)).map(String::strip).map(URI::create).toList();
   }
 
   private static Path settingsFile(Map<String, String> environment) {
@@ -90,6 +96,6 @@ record Connection(URI url, @Nullable String token) {
   /** Leaves out the token. */
   @Override
   public String toString() {
-    return "Connection[" + url + ']';
+    return "Connection" + urls;
   }
 }

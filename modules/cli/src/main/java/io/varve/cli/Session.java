@@ -2,7 +2,9 @@ package io.varve.cli;
 
 import io.varve.client.VarveAdmin;
 import io.varve.client.VarveClient;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -47,7 +49,9 @@ final class Session implements AutoCloseable {
 
   VarveClient client() {
     if (client == null) {
-      VarveClient.Builder builder = VarveClient.builder(connection().url());
+      List<URI> urls = connection().urls();
+      VarveClient.Builder builder =
+          VarveClient.builder(urls.get(0), urls.stream().skip(1).toArray(URI[]::new));
       String token = connection().token();
       client = (token == null ? builder : builder.token(token)).build();
     }

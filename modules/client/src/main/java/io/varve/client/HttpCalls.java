@@ -99,8 +99,13 @@ final class HttpCalls {
 
   /** Sends a request, and returns its answer as a stream that the caller closes. */
   HttpResponse<TimedBody> open(Call call) {
-    return open(call, head -> TimedBody.finite(call.name(), settings.idleTimeout()));
+    return repeat(
+        call,
+        node -> open(call, node, head -> TimedBody.finite(call.name(), settings.idleTimeout())));
   }
+
+  /** A response without an end, and the node that sends it. */
+  record Endless(String node, HttpResponse<TimedBody> response) {}
 
   /**
    * Sends a request for an answer without an end, and returns it as a stream that the caller
@@ -108,31 +113,32 @@ final class HttpCalls {
    *
    * @param silence how long the server may send nothing
    */
-  HttpResponse<TimedBody> openEndless(Call call, Duration silence) {
-    return open(
-        call,
+  Endless openEndless(Call call, Duration silence) {
+    BodyHandler<TimedBody> body =
         head ->
             Answer.isSuccess(head.statusCode())
                 ? TimedBody.endless(call.name(), silence)
-                : TimedBody.finite(call.name(), settings.idleTimeout()));
+                : TimedBody.finite(call.name(), settings.idleTimeout());
+    return repeat(call, node -> new Endless(node, open(call, node, body)));
   }
 
-  private HttpResponse<TimedBody> open(Call call, BodyHandler<TimedBody> body) {
-    return repeat(
-        call,
-        node -> {
-          HttpResponse<TimedBody> response =
-              await(call.name(), start(call, request(call, node), body), settings.requestTimeout());
-          shutdown.register(response.body().ended(), response.body()::close);
-          if (Answer.isSuccess(response.statusCode())) {
-            return response;
-          }
-          try (TimedBody problem = response.body()) {
-            throw VarveException.of(new Answer(call, response, problem.readAllBytes()));
-          } catch (IOException e) {
-            throw lost(call.name(), e);
-          }
-        });
+  /** Notes why a stream from {@code node} has ended, so that the next one can avoid the node. */
+  void streamEnded(String node, VarveException reason) {
+    nodes.failed(node, reason);
+  }
+
+  private HttpResponse<TimedBody> open(Call call, String node, BodyHandler<TimedBody> body) {
+    HttpResponse<TimedBody> response =
+        await(call.name(), start(call, request(call, node), body), settings.requestTimeout());
+    shutdown.register(response.body().ended(), response.body()::close);
+    if (Answer.isSuccess(response.statusCode())) {
+      return response;
+    }
+    try (TimedBody problem = response.body()) {
+      throw VarveException.of(new Answer(call, response, problem.readAllBytes()));
+    } catch (IOException e) {
+      throw lost(call.name(), e);
+    }
   }
 
   /**

@@ -29,9 +29,12 @@ final class Nodes {
    */
   private static final Duration ASK_AGAIN = Duration.ofSeconds(10);
 
+  /** The reason in the {@code goaway} of a node that may miss commits. */
+  private static final String NOT_READY = "NOT_READY";
+
   /** Codes of problems after which another node may succeed. */
   private static final Set<String> FAILURES =
-      Set.of(Problem.NO_ANSWER, Problem.STORE_UNAVAILABLE, Problem.SHUTTING_DOWN);
+      Set.of(Problem.NO_ANSWER, Problem.STORE_UNAVAILABLE, Problem.SHUTTING_DOWN, NOT_READY);
 
   private final List<String> given;
   private final String scheme;

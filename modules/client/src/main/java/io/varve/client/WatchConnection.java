@@ -15,6 +15,7 @@ import tools.jackson.databind.MappingIterator;
  */
 final class WatchConnection implements AutoCloseable {
   private final String name;
+  private final String node;
   private final String storeId;
   private final String startPosition;
   private final List<String> origins;
@@ -31,8 +32,10 @@ final class WatchConnection implements AutoCloseable {
   private long changedBytes;
 
   private WatchConnection(
-      Call call, HttpResponse<TimedBody> answer, boolean hasSnapshot, long maxCommitBytes) {
+      Call call, HttpCalls.Endless stream, boolean hasSnapshot, long maxCommitBytes) {
+    HttpResponse<TimedBody> answer = stream.response();
     this.name = call.name();
+    this.node = stream.node();
     this.storeId = answer.headers().firstValue("Varve-Store-Id").orElse("");
     this.startPosition =
         storeId + '-' + answer.headers().firstValue("Varve-Durable-Revision").orElse("0");
@@ -50,9 +53,14 @@ final class WatchConnection implements AutoCloseable {
   /** Requests the events after {@code position}, without retries. */
   static WatchConnection open(HttpCalls calls, WatchParameters request, @Nullable String position) {
     Call call = request.call(position);
-    HttpResponse<TimedBody> answer = calls.openEndless(call, request.silence());
+    HttpCalls.Endless stream = calls.openEndless(call, request.silence());
     return new WatchConnection(
-        call, answer, request.asksForSnapshot(position), request.maxCommitBytes());
+        call, stream, request.asksForSnapshot(position), request.maxCommitBytes());
+  }
+
+  /** The base URI of the node that sends the events. */
+  String node() {
+    return node;
   }
 
   /**

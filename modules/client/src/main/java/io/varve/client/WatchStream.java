@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * #hasNext} and {@link #next} wait for the next event, however long that takes.
  *
  * <p>When a connection breaks, falls silent or is ended by the server, the stream connects again
- * and resumes where it was. It never gives up, and uses the pauses of the client's {@link
- * RetryPolicy}. A {@link VarveException} means that waiting does not help; calling again tries
- * again.
+ * and resumes where it was; in a cluster, on another node. It never gives up, and uses the pauses
+ * of the client's {@link RetryPolicy}. A {@link VarveException} means that waiting does not help;
+ * calling again tries again.
  *
  * <p>For one thread. Another thread may close the stream, which then ends.
  */
@@ -114,6 +114,9 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
       } catch (VarveException e) {
         current.close();
         connection = null;
+        if (!isClosed) {
+          calls.streamEnded(current.node(), e);
+        }
         recover(e, backoff);
       }
     }

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which node of a group gets a request. */
 @Timeout(60)
@@ -285,15 +287,44 @@ final class NodesTest {
         .allSatisfy(node -> assertThat(node.asked()).endsWith("GET /v1/kv/k?revision=5"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"{'goaway':'NOT_READY','retryMs':1000}", "{'unknown':'then silence'}"})
+  void watch_leavesANodeThatIsCutOff_evenIfItIsNextInTurn(String lastLine) {
+    findGroup();
+    n2.stream("{'progress':8}", lastLine);
+    n1.raw("text/plain", "v");
+    n3.raw("text/plain", "v");
+    try (WatchStream events = client.watch(Scan.all()).progress(Duration.ofMillis(300)).open()) {
+      assertThat(events.next()).isEqualTo(new WatchEvent.Progress("00000000000000aa", 8));
+      assertThat(client.at(5).get(VarveKey.of("k"))).isPresent();
+      assertThat(client.at(5).get(VarveKey.of("k"))).isPresent(); // now it is the turn of n2 again
+      List.of(n1, n3).forEach(node -> node.stream("{'progress':9}"));
+      assertThat(events.next()).isEqualTo(new WatchEvent.Progress("00000000000000aa", 9));
+    }
+    assertThat(n2.asked()).hasSize(1);
+    assertThat(n3.asked().getLast()).contains("after=00000000000000aa-8");
+  }
+
+  @Test
+  void watch_thatIsRefused_opensAtAnotherNode() {
+    findGroup();
+    n2.problem(503, "STORE_UNAVAILABLE", "");
+    List.of(n1, n3).forEach(node -> node.stream("{'progress':9}"));
+    try (WatchStream events = client.watch(Scan.all()).after(8).open()) {
+      assertThat(events.next()).isEqualTo(new WatchEvent.Progress("00000000000000aa", 9));
+    }
+    assertThat(n2.asked()).hasSize(1);
+  }
+
   @Test
   void watch_goesOnAtAnotherNode() {
     findGroup();
     n2.brokenStream("{'progress':8}\n");
-    n1.stream("{'progress':9}");
+    n3.stream("{'progress':9}");
     try (WatchStream events = client.watch(Scan.all()).open()) {
       assertThat(events.next()).isEqualTo(new WatchEvent.Progress("00000000000000aa", 8));
       assertThat(events.next()).isEqualTo(new WatchEvent.Progress("00000000000000aa", 9));
     }
-    assertThat(n1.asked().getLast()).contains("after=00000000000000aa-8");
+    assertThat(n3.asked().getLast()).contains("after=00000000000000aa-8");
   }
 }
