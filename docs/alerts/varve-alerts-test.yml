@@ -1892,6 +1892,24 @@ tests:
           - labels: '{alertname="VarveCertificateExpiring",severity="critical"}'
             value: 1
 
+  - name: VarveClockOffset fires for a step that lasts, not for a short or a small one
+    interval: 1m
+    input_series:
+      - series: 'varve_clock_offset_seconds{instance="a"}'
+        values: '0 172800 0x7 -3600x9 2x9'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveClockOffset",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveClockOffset",alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - labels: '{alertname="VarveClockOffset",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveClockOffset",alertstate="firing"})
+        eval_time: 28m
+        exp_samples: []
+
   - name: VarveReloadFailing fires for a failure that lasts, not for a file that is being replaced
     interval: 1m
     input_series:

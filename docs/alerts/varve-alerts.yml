@@ -543,6 +543,16 @@ groups:
           description: Changes do not take effect, so a revoked token or key may still be accepted. The log has the reason.
           runbook_url: docs/runbooks.md#varvereloadfailing
 
+      - alert: VarveClockOffset
+        expr: max by (namespace, instance) (abs(varve_clock_offset_seconds)) > 10
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The system clock of {{ $labels.instance }} differs from the clock of its store.
+          description: They are {{ $value | humanizeDuration }} apart. Find out which one is right before the next restart, which takes the system clock.
+          runbook_url: docs/runbooks.md#varveclockoffset
+
   - name: varve-watchers
     rules:
       - alert: VarveWatchLag

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # The scenarios of the drill. They run at the same time, each on its own servers. The file "run" has their functions and variables.
-scenarios=(engine disk quota group readers small slow follower watchers clients checkpoint prune compaction tokens jwt healthy)
+scenarios=(engine disk quota group readers small slow follower watchers clients checkpoint prune compaction tokens jwt clock healthy)
 
 # No alert may fire here.
 healthy() {
@@ -273,6 +273,20 @@ tokens() {
   remedy 'The file is repaired'
   sed -i '$d' data/tokens.yml
   certificate 90
+}
+
+clock() {
+  use clock 8016
+  local library=(/usr/lib/*/faketime/libfaketimeMT.so.1)
+  local wrapper=(env LD_PRELOAD="${library[0]}" FAKETIME_TIMESTAMP_FILE="$out/data/clock.fault" FAKETIME_CACHE_DURATION=1
+    FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0)
+  fault +0
+  start
+  settle
+  cause 'The system clock steps a minute ahead' ClockOffset.warning
+  fault +60
+  remedy 'It is set back'
+  fault +0
 }
 
 base64url() { basenc --base64url -w0 | tr -d =; }

@@ -22,6 +22,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -37,6 +38,7 @@ final class ArchitectureTest {
   private static final Map<String, Set<String>> MAY_USE =
       Map.ofEntries(
           Map.entry("model", Set.of()),
+          Map.entry("clock", Set.of()),
           Map.entry("storage", Set.of("model")),
           Map.entry("storage.rocksdb", Set.of("model", "storage")),
           Map.entry("log", Set.of("model")),
@@ -52,11 +54,13 @@ final class ArchitectureTest {
           Map.entry(
               "jobs", Set.of("model", "mvcc", "txn", "session", "admission", "session.checkpoint")),
           Map.entry(
-              "cluster", Set.of("model", "log", "mvcc", "txn", "session", "session.checkpoint")),
+              "cluster",
+              Set.of("model", "clock", "log", "mvcc", "txn", "session", "session.checkpoint")),
           Map.entry(
               "metrics",
               Set.of(
                   "model",
+                  "clock",
                   "evm",
                   "evm.model",
                   "evm.rpc",
@@ -81,6 +85,7 @@ final class ArchitectureTest {
               "web.gate",
               Set.of(
                   "model",
+                  "clock",
                   "mvcc",
                   "txn",
                   "session",
@@ -364,10 +369,12 @@ final class ArchitectureTest {
             .orShould()
             .accessTargetWhere(isPlain(Instant.class, "now"))
             .orShould()
+            .accessTargetWhere(isPlain(InstantSource.class, "system"))
+            .orShould()
             .accessTargetWhere(isPlain(Clock.class, "systemUTC"))
             .orShould()
             .accessTargetWhere(isPlain(Clock.class, "systemDefaultZone"))
-            .because("a test must be able to move the clock; take a Clock from the configuration"));
+            .because("the system clock may step, and tests move time: inject an InstantSource"));
   }
 
   @Test

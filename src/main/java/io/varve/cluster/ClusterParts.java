@@ -1,5 +1,6 @@
 package io.varve.cluster;
 
+import io.varve.clock.StoreClock;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,10 +19,12 @@ record ClusterParts(
       RaftNode node,
       OtherNodes others,
       ReplicatedStore store,
-      MemberLifecycle lifecycle) {
+      MemberLifecycle lifecycle,
+      StoreClock clock) {
     Peers peers = new Peers(node, others);
     GroupWatch watch = new GroupWatch(settings, node, peers, store, lifecycle);
-    ReadIndex reads = new ReadIndex(node, peers, store.position(), settings.usesLeaderLease());
+    ReadIndex reads =
+        new ReadIndex(node, peers, store.position(), settings.usesLeaderLease(), clock.system());
     node.serve(
         PeerCall.service(
             node.id(),
@@ -38,7 +41,7 @@ record ClusterParts(
         peers,
         new Formation(settings, node, others, store),
         watch,
-        new NodeChecks(settings, node, peers, others),
+        new NodeChecks(settings, node, peers, others, clock),
         reads,
         new LeaderTransfer(settings, node, peers, watch));
   }

@@ -1,11 +1,11 @@
 package io.varve.cluster;
 
+import io.varve.clock.StoreClock;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.session.StoreSessions;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -37,7 +37,7 @@ public final class GroupMember implements AutoCloseable {
 
   private final ClusterSettings settings;
   private final ReplicatedStore store;
-  private final InstantSource clock;
+  private final StoreClock clock;
   private final ScheduledExecutorService tending =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-group").daemon().factory());
@@ -58,7 +58,7 @@ public final class GroupMember implements AutoCloseable {
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
    */
-  public GroupMember(ClusterSettings settings, ReplicatedStore store, InstantSource clock) {
+  public GroupMember(ClusterSettings settings, ReplicatedStore store, StoreClock clock) {
     this.settings = settings;
     this.clock = clock;
     this.store = store;
@@ -76,7 +76,7 @@ public final class GroupMember implements AutoCloseable {
     }
     store.start(sessions);
     RaftNode node = new RaftNode(settings, this::newStateMachine);
-    ClusterParts parts = ClusterParts.of(settings, node, others, store, lifecycle);
+    ClusterParts parts = ClusterParts.of(settings, node, others, store, lifecycle, clock);
     MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle);
     running = new Running(parts, monitor);
     monitor.start();
@@ -177,7 +177,7 @@ public final class GroupMember implements AutoCloseable {
   }
 
   private void lead(long term, BooleanSupplier isElected) {
-    if (running != null && parts().checks().isClockWrong()) {
+    if (running != null && !parts().checks().mayLead()) {
       return; // it hands over before long
     }
     try {

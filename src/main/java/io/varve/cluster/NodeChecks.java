@@ -1,5 +1,6 @@
 package io.varve.cluster;
 
+import io.varve.clock.StoreClock;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -21,22 +22,30 @@ final class NodeChecks implements AutoCloseable {
   private final RaftNode node;
   private final Peers peers;
   private final OtherNodes others;
+  private final ClockCheck clocks;
   private final ScheduledExecutorService looking =
-      Executors.newScheduledThreadPool(2, Thread.ofVirtual().name("varve-group-check").factory());
+      Executors.newScheduledThreadPool(3, Thread.ofVirtual().name("varve-group-check").factory());
 
   private volatile boolean isDouble;
-  private volatile boolean isClockWrong;
   private volatile boolean isRemoved;
 
-  NodeChecks(ClusterSettings settings, RaftNode node, Peers peers, OtherNodes others) {
+  NodeChecks(
+      ClusterSettings settings, RaftNode node, Peers peers, OtherNodes others, StoreClock clock) {
     this.settings = settings;
     this.node = node;
     this.peers = peers;
     this.others = others;
+    this.clocks = new ClockCheck(settings.nodeId(), clock, other -> others.greet(other).aheadMs());
     var _ = looking.scheduleWithFixedDelay(this::look, 0, EVERY_MS, TimeUnit.MILLISECONDS);
     var _ =
         looking.scheduleWithFixedDelay(
             this::lookForDouble, 0, DOUBLE_EVERY_MS, TimeUnit.MILLISECONDS);
+    var _ =
+        looking.scheduleWithFixedDelay(
+            this::compareClocksBeforeJoining,
+            DOUBLE_EVERY_MS,
+            DOUBLE_EVERY_MS,
+            TimeUnit.MILLISECONDS);
   }
 
   /** Whether another process runs as this node, and the others reach that one. */
@@ -46,7 +55,17 @@ final class NodeChecks implements AutoCloseable {
 
   /** Whether the clock differs from most others, so that this node must not decide what expires. */
   boolean isClockWrong() {
-    return isClockWrong;
+    return clocks.isWrong();
+  }
+
+  /** Compares the clocks now, before the first commit of a term. May wait for other nodes. */
+  boolean mayLead() {
+    List<Member> members = node.members().stream().map(Member::of).toList();
+    return clocks.mayLead(members, aheadMs(peers.greetings()));
+  }
+
+  private static List<Long> aheadMs(List<Greeting> greetings) {
+    return greetings.stream().map(Greeting::aheadMs).toList();
   }
 
   boolean isRemoved() {
@@ -55,15 +74,9 @@ final class NodeChecks implements AutoCloseable {
 
   private void look() {
     List<Greeting> greetings = peers.greetings();
-    long apart = greetings.stream().filter(Greeting::isClockApart).count();
     long removedFor = greetings.stream().filter(node::isRemovedFor).count();
     int most = node.members().size() / 2;
-    isClockWrong =
-        say(
-            isClockWrong,
-            apart > most,
-            "The clock of this node is more than 10 s away from those of most others, so it does"
-                + " not lead the group: set it, as with NTP");
+    clocks.update(node.members().size(), aheadMs(greetings));
     isRemoved =
         say(
             isRemoved,
@@ -73,6 +86,13 @@ final class NodeChecks implements AutoCloseable {
 
   private void lookForDouble() {
     isDouble = isDouble || isTaken(others, settings, node.greeting().process());
+  }
+
+  /** A node without peers may be refused for a system clock that has been corrected since. */
+  private void compareClocksBeforeJoining() {
+    if (node.members().isEmpty()) {
+      var _ = clocks.mayLead(settings.members(), List.of());
+    }
   }
 
   /** Logs a problem when it begins; returns whether there is one. */

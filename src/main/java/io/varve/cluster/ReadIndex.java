@@ -27,12 +27,16 @@ final class ReadIndex {
   private final LeaderLease lease;
   private final SharedCall<Long> fromLeader = new SharedCall<>(this::askLeader);
 
-  ReadIndex(RaftNode node, Peers peers, StorePosition position, boolean usesLease) {
+  ReadIndex(
+      RaftNode node,
+      Peers peers,
+      StorePosition position,
+      boolean usesLease,
+      InstantSource wallClock) {
     this.node = node;
     this.peers = peers;
     this.position = position;
-    this.lease =
-        new LeaderLease(this::askMajority, usesLease, InstantSource.system(), System::nanoTime);
+    this.lease = new LeaderLease(this::askMajority, usesLease, wallClock, System::nanoTime);
   }
 
   /**

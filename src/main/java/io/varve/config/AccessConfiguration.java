@@ -1,5 +1,6 @@
 package io.varve.config;
 
+import io.varve.clock.StoreClock;
 import io.varve.security.AccessRules;
 import io.varve.security.AccessRules.Listener;
 import io.varve.security.CertificateCallers;
@@ -13,7 +14,6 @@ import io.varve.security.SecurityProperties.Mode;
 import io.varve.security.TokenReload;
 import io.varve.security.TokenTable;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +45,14 @@ public final class AccessConfiguration {
       LimitsProperties limits,
       ServerProperties server,
       ManagementServerProperties management,
-      InstantSource clock) {
+      StoreClock clock) {
     SecurityKeys.check(environment); // before they are bound, which may print them
     SecurityProperties written = security.getObject();
     return new AccessRules(
         written,
         TokenTable.of(written.tokens(), limits.keyBytes().toBytes()),
         listeners(server, management, ManagementPortType.get(environment)),
-        clock);
+        clock.system());
   }
 
   @Bean
@@ -62,8 +62,8 @@ public final class AccessConfiguration {
 
   /** The tokens of mode "token"; none in any other mode. */
   @Bean
-  KnownTokens knownTokens(AccessRules rules, InstantSource clock) {
-    return new KnownTokens(rules.tokens().all(), clock);
+  KnownTokens knownTokens(AccessRules rules, StoreClock clock) {
+    return new KnownTokens(rules.tokens().all(), clock.system());
   }
 
   /** Rereads the token settings at an interval in mode "token"; idle in any other mode. */

@@ -1,10 +1,10 @@
 package io.varve.config;
 
+import io.varve.clock.StoreClock;
 import io.varve.cluster.GroupMember;
 import io.varve.cluster.ReplicatedStore;
 import io.varve.metrics.ClusterMeters;
 import io.varve.web.gate.GroupHttp;
-import java.time.InstantSource;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -37,7 +37,7 @@ final class ClusterConfiguration {
       ServerProperties server,
       SslBundles bundles,
       ReplicatedStore replicated,
-      InstantSource clock) {
+      StoreClock clock) {
     int httpPort = server.getPort() == null ? DEFAULT_HTTP_PORT : server.getPort();
     return new GroupMember(cluster.toSettings(store, httpPort, bundles), replicated, clock);
   }

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.varve.clock.StoreClock;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobIntervals;
 import io.varve.jobs.WriteWatch;
@@ -26,7 +27,6 @@ import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.TransactionRates;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -71,7 +71,7 @@ final class MetricsConfiguration {
       JobIntervals intervals,
       CheckpointProperties checkpoint,
       MeterRegistry registry,
-      InstantSource clock) {
+      StoreClock clock) {
     return new JobMeters(
         Map.of(
             "flush", intervals.flush(),
@@ -81,7 +81,7 @@ final class MetricsConfiguration {
             "checkpoint", checkpoint.interval(),
             "compact", Duration.ZERO),
         registry,
-        clock);
+        clock.system());
   }
 
   @Bean
@@ -96,7 +96,7 @@ final class MetricsConfiguration {
 
   @Bean
   MeterBinder revisionMeters(
-      StoreSessions sessions, WriteWatch watch, PeriodicReadings readings, InstantSource clock) {
+      StoreSessions sessions, WriteWatch watch, PeriodicReadings readings, StoreClock clock) {
     return new RevisionMeters(sessions, watch::lastStatus, readings, clock);
   }
 

@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.admission.WriteAdmission;
+import io.varve.clock.StoreClock;
 import io.varve.feed.Feed;
 import io.varve.feed.FeedLimits;
 import io.varve.jobs.FlushSignal;
@@ -50,9 +51,10 @@ import org.springframework.context.annotation.Import;
 final class StoreConfiguration {
   private static final int SECRET_BYTES = 32;
 
+  /** The only {@link InstantSource} among the beans, so that no deadline sees a step by mistake. */
   @Bean
-  InstantSource clock() {
-    return InstantSource.system();
+  StoreClock clock() {
+    return new StoreClock(InstantSource.system(), System::nanoTime);
   }
 
   @Bean

@@ -4,13 +4,13 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.varve.clock.StoreClock;
 import io.varve.model.Hold;
 import io.varve.model.StoreException;
 import io.varve.model.StoreStatus;
 import io.varve.session.StoreSession;
 import io.varve.session.StoreSessions;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +23,14 @@ public final class RevisionMeters implements MeterBinder {
   private final StoreSessions sessions;
   private final Supplier<@Nullable StoreStatus> status;
   private final PeriodicReadings readings;
-  private final InstantSource clock;
+  private final StoreClock clock;
 
   /** Meters of the store in use; {@code status} returns its last known status. */
   public RevisionMeters(
       StoreSessions sessions,
       Supplier<@Nullable StoreStatus> status,
       PeriodicReadings readings,
-      InstantSource clock) {
+      StoreClock clock) {
     this.sessions = sessions;
     this.status = status;
     this.readings = readings;
@@ -42,6 +42,10 @@ public final class RevisionMeters implements MeterBinder {
     bindRevisions(registry);
     bindVersions(registry);
     bindAges(registry);
+    Gauge.builder("varve.clock.offset", () -> clock.offsetMs() / MS_PER_SECOND)
+        .baseUnit("seconds")
+        .description("How far the system clock is ahead of the store's clock; negative if behind")
+        .register(registry);
     gauge("varve.txn.active", s -> s.transactions().activeTransactions(), "Open transactions")
         .register(registry);
     gauge(

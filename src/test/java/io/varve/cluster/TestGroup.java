@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.varve.FreePorts;
+import io.varve.clock.StoreClock;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -98,7 +99,11 @@ final class TestGroup implements AutoCloseable {
               new FlushesSoon(),
               System::nanoTime);
       sessions = opened;
-      GroupMember joined = new GroupMember(settings, store, () -> Instant.now().plus(ahead));
+      // Both clocks move, as if the node had been started with the wrong time.
+      var clock =
+          new StoreClock(
+              () -> Instant.now().plus(ahead), () -> System.nanoTime() + ahead.toNanos());
+      GroupMember joined = new GroupMember(settings, store, clock);
       joined.start(opened);
       member = joined;
     }

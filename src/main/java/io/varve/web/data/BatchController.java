@@ -22,6 +22,7 @@ import io.varve.web.openapi.OnceUnderKey;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -37,12 +38,19 @@ import tools.jackson.databind.annotation.JsonSerialize;
 final class BatchController {
   private final TransactionOptions options;
   private final WebLimits limits;
+  private final InstantSource clock;
   private final Writes writes;
   private final WorkPools pools;
 
-  BatchController(TransactionOptions options, WebLimits limits, Writes writes, WorkPools pools) {
+  BatchController(
+      TransactionOptions options,
+      WebLimits limits,
+      Writes writes,
+      WorkPools pools,
+      InstantSource clock) {
     this.options = options;
     this.limits = limits;
+    this.clock = clock;
     this.writes = writes;
     this.pools = pools;
   }
@@ -81,7 +89,7 @@ final class BatchController {
         ByteBudget.of(request).bytes() > WorkPools.LARGE_BYTES,
         () -> {
           List<Operation> operations =
-              OperationJson.toOperations("operations", body.operations(), limits);
+              OperationJson.toOperations("operations", body.operations(), limits, clock);
           requireWrites(operations);
           Caller.of(request).requireOperations(operations);
           return operations;

@@ -30,6 +30,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
 import org.apache.catalina.connector.ClientAbortException;
@@ -50,13 +51,20 @@ final class BulkController {
 
   private final StoreSessions sessions;
   private final WebLimits limits;
+  private final InstantSource clock;
   private final Admission admission;
   private final ObjectReader reader;
   private final ObjectWriter writer;
 
-  BulkController(StoreSessions sessions, WebLimits limits, Admission admission, JsonMapper json) {
+  BulkController(
+      StoreSessions sessions,
+      WebLimits limits,
+      Admission admission,
+      JsonMapper json,
+      InstantSource clock) {
     this.sessions = sessions;
     this.limits = limits;
+    this.clock = clock;
     this.admission = admission;
     this.reader = json.readerFor(BulkLine.class);
     this.writer = NdjsonOutput.writer(json);
@@ -148,6 +156,7 @@ final class BulkController {
               admission,
               ByteBudget.of(request),
               Caller.of(request),
+              clock,
               reader,
               answer,
               sessions.transactions().bulkWriter(expected, label, answer::add),

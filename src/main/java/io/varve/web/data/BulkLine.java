@@ -10,6 +10,7 @@ import io.varve.web.data.TxnRequest.KeyJson;
 import io.varve.web.data.TxnRequest.PutJson;
 import io.varve.web.gate.Caller;
 import io.varve.web.http.MalformedJson;
+import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectReader;
@@ -47,10 +48,10 @@ record BulkLine(
    * Adds the operation to {@code writer}. Throws FORBIDDEN where {@code caller} may not write the
    * key.
    */
-  void writeTo(AdaptiveBatchWriter writer, Caller caller) {
+  void writeTo(AdaptiveBatchWriter writer, Caller caller, InstantSource clock) {
     TxnRequest.requireOne(LINE, "put and delete", put, delete);
     if (put != null) {
-      if (!(put.toOperation("put") instanceof Operation.Put operation)) {
+      if (!(put.toOperation("put", clock) instanceof Operation.Put operation)) {
         throw StoreErrors.malformed(
             "put.key", "A bulk load cannot generate keys from the revision. Use /v1/batch.");
       }

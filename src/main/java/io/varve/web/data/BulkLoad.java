@@ -9,6 +9,7 @@ import io.varve.web.gate.Caller;
 import io.varve.web.limits.Admission;
 import io.varve.web.limits.ByteBudget;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -35,6 +36,7 @@ final class BulkLoad {
   private final Admission admission;
   private final ByteBudget.Share share;
   private final Caller caller;
+  private final InstantSource clock;
   private final ObjectReader reader;
   private final BulkAnswer answer;
   private final ReentrantLock lock = new ReentrantLock();
@@ -61,6 +63,7 @@ final class BulkLoad {
       Admission admission,
       ByteBudget.Share share,
       Caller caller,
+      InstantSource clock,
       ObjectReader reader,
       BulkAnswer answer,
       AdaptiveBatchWriter writer,
@@ -68,6 +71,7 @@ final class BulkLoad {
     this.admission = admission;
     this.share = share;
     this.caller = caller;
+    this.clock = clock;
     this.reader = reader;
     this.answer = answer;
     this.writer = writer;
@@ -90,7 +94,7 @@ final class BulkLoad {
       requireUnbroken();
       while (true) {
         if (!lines.isBlank()) {
-          BulkLine.read(lines, reader).writeTo(writer, caller);
+          BulkLine.read(lines, reader).writeTo(writer, caller, clock);
         }
         if (!lines.hasNext()) {
           break;

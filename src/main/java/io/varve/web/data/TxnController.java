@@ -24,6 +24,7 @@ import io.varve.web.openapi.OnceUnderKey;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +41,13 @@ import tools.jackson.databind.annotation.JsonSerialize;
 final class TxnController {
   private final TransactionOptions options;
   private final WebLimits limits;
+  private final InstantSource clock;
   private final Writes writes;
 
-  TxnController(TransactionOptions options, WebLimits limits, Writes writes) {
+  TxnController(TransactionOptions options, WebLimits limits, Writes writes, InstantSource clock) {
     this.options = options;
     this.limits = limits;
+    this.clock = clock;
     this.writes = writes;
   }
 
@@ -76,8 +79,8 @@ final class TxnController {
       throws IOException {
     QueryParameters.requireNone(request);
     List<Condition> conditions = conditions(body.compare());
-    List<Operation> success = OperationJson.toOperations("success", body.success(), limits);
-    List<Operation> failure = OperationJson.toOperations("failure", body.failure(), limits);
+    List<Operation> success = OperationJson.toOperations("success", body.success(), limits, clock);
+    List<Operation> failure = OperationJson.toOperations("failure", body.failure(), limits, clock);
     Caller caller = Caller.of(request);
     caller.requireConditions(conditions);
     caller.requireOperations(success);

@@ -16,6 +16,7 @@ import io.varve.web.http.Expires;
 import io.varve.web.http.Fields;
 import io.varve.web.limits.WebLimits;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -191,12 +192,15 @@ public record TxnRequest(
       @Schema(description = "Change the expiry of a key.") @Nullable TouchJson touch) {
     /** Returns the operations of a list, which errors call {@code name}; none if it is left out. */
     public static List<Operation> toOperations(
-        String name, @Nullable List<@Nullable OperationJson> list, WebLimits limits) {
+        String name,
+        @Nullable List<@Nullable OperationJson> list,
+        WebLimits limits,
+        InstantSource clock) {
       List<Operation> operations = new ArrayList<>();
       if (list != null) {
         for (OperationJson one : list) {
           String field = name + "[" + operations.size() + "]";
-          operations.add(given(field, one).toOperation(field, limits));
+          operations.add(given(field, one).toOperation(field, limits, clock));
         }
       }
       return operations;
@@ -209,7 +213,7 @@ public record TxnRequest(
       return one;
     }
 
-    Operation toOperation(String field, WebLimits limits) {
+    Operation toOperation(String field, WebLimits limits, InstantSource clock) {
       requireOne(
           field,
           "get, put, delete, scan, add, count, pop, deleteRange and touch",
@@ -226,7 +230,7 @@ public record TxnRequest(
         return new Operation.Get(keyOf(field + ".get", get.key()));
       }
       if (put != null) {
-        return put.toOperation(field + ".put");
+        return put.toOperation(field + ".put", clock);
       }
       if (delete != null) {
         return new Operation.Delete(keyOf(field + ".delete", delete.key()));
@@ -238,7 +242,7 @@ public record TxnRequest(
         return add.toOperation(field + ".add");
       }
       if (touch != null) {
-        return touch.toOperation(field + ".touch");
+        return touch.toOperation(field + ".touch", clock);
       }
       if (deleteRange != null) {
         return deleteRange.toOperation(field + ".deleteRange");
@@ -274,7 +278,7 @@ public record TxnRequest(
               description = "The time when the key expires, in place of `ttl`.",
               example = "2030-01-01T00:00:00Z")
           @Nullable Instant expiresAt) {
-    Operation toOperation(String field) {
+    Operation toOperation(String field, InstantSource clock) {
       if (contentType != null && !Value.isContentType(contentType)) {
         throw StoreErrors.malformed(
             field + ".contentType",
@@ -283,7 +287,8 @@ public record TxnRequest(
                 + " printable ASCII characters.");
       }
       Bytes bytes = required(field + ".value", value);
-      Value stored = bytes.toValue(contentType).expiringAt(Expires.of(field, ttl, expiresAt));
+      Value stored =
+          bytes.toValue(contentType).expiringAt(Expires.of(field, ttl, expiresAt, clock));
       PutKey given = required(field + ".key", key);
       Key known = given.toKey(field + ".key");
       return given.isPrefix()
@@ -306,8 +311,8 @@ public record TxnRequest(
               description = "The time when the key expires, in place of `ttl`.",
               example = "2030-01-01T00:00:00Z")
           @Nullable Instant expiresAt) {
-    Operation.Touch toOperation(String field) {
-      return new Operation.Touch(keyOf(field, key), Expires.of(field, ttl, expiresAt));
+    Operation.Touch toOperation(String field, InstantSource clock) {
+      return new Operation.Touch(keyOf(field, key), Expires.of(field, ttl, expiresAt, clock));
     }
   }
 

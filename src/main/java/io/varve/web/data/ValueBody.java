@@ -11,6 +11,7 @@ import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
@@ -20,9 +21,11 @@ import org.springframework.stereotype.Component;
 public final class ValueBody {
   private final BodyLimit limit;
   private final WorkPools pools;
+  private final InstantSource clock;
 
-  ValueBody(StoreSessions sessions, WorkPools pools) {
+  ValueBody(StoreSessions sessions, WorkPools pools, InstantSource clock) {
     this.pools = pools;
+    this.clock = clock;
     this.limit =
         new BodyLimit(
             ErrorCode.VALUE_TOO_LARGE,
@@ -44,7 +47,7 @@ public final class ValueBody {
           RequestFingerprint.digest(request, bytes);
           return true;
         });
-    return Expires.apply(request, Value.wrap(bytes, contentType));
+    return Expires.apply(request, Value.wrap(bytes, contentType), clock);
   }
 
   /** Refuses a partial body: it must not replace the whole value (RFC 9110, section 14.5). */

@@ -1,5 +1,6 @@
 package io.varve.web.gate;
 
+import io.varve.clock.StoreClock;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
@@ -58,9 +59,9 @@ public final class AuditTrail {
   private final InstantSource clock;
   private final Deque<AuditLine> recent = new ArrayDeque<>();
 
-  AuditTrail(JsonMapper json, InstantSource clock) {
+  AuditTrail(JsonMapper json, StoreClock clock) {
     this.json = json.writerFor(AuditLine.class);
-    this.clock = clock;
+    this.clock = clock.system();
   }
 
   /** Remembers the code of an error that is reported within an answer. */

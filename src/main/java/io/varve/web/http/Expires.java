@@ -18,33 +18,33 @@ public final class Expires {
   private static final Duration LONGEST = Duration.ofDays(100 * 365);
 
   private static final String TTL_EXAMPLE = "PT30M";
-  private static final InstantSource CLOCK = InstantSource.system();
 
   private Expires() {}
 
   /** Returns the value with the expiry from the header of the request, if there is one. */
-  public static Value apply(HttpServletRequest request, Value value) {
+  public static Value apply(HttpServletRequest request, Value value, InstantSource clock) {
     String text = request.getHeader(HEADER);
     if (text == null) {
       return value;
     }
     return text.startsWith("P") || text.startsWith("p")
-        ? value.expiringAt(after(HEADER, text))
-        : value.expiringAt(at(HEADER, instant(text)));
+        ? value.expiringAt(after(HEADER, text, clock))
+        : value.expiringAt(at(HEADER, instant(text), clock));
   }
 
   /**
    * Returns the expiry that {@code ttl} or {@code expiresAt} sets, or {@link Value#NEVER} if both
    * are null.
    */
-  public static long of(String field, @Nullable String ttl, @Nullable Instant expiresAt) {
+  public static long of(
+      String field, @Nullable String ttl, @Nullable Instant expiresAt, InstantSource clock) {
     if (ttl != null && expiresAt != null) {
       throw StoreErrors.malformed(field + ".ttl", "Give ttl or expiresAt, not both.");
     }
     if (ttl != null) {
-      return after(field + ".ttl", ttl);
+      return after(field + ".ttl", ttl, clock);
     }
-    return expiresAt == null ? Value.NEVER : at(field + ".expiresAt", expiresAt);
+    return expiresAt == null ? Value.NEVER : at(field + ".expiresAt", expiresAt, clock);
   }
 
   /** Returns the expiry of a value as clients see it, or null for {@link Value#NEVER}. */
@@ -52,12 +52,12 @@ public final class Expires {
     return value.expiresAtMs() == Value.NEVER ? null : Instant.ofEpochMilli(value.expiresAtMs());
   }
 
-  private static long after(String field, String text) {
+  private static long after(String field, String text, InstantSource clock) {
     Duration ttl = Fields.duration(field, text, TTL_EXAMPLE);
     if (ttl.toMillis() < 1 || ttl.compareTo(LONGEST) > 0) {
       throw StoreErrors.malformed(field, "This must lie between PT0.001S and 100 years.");
     }
-    return CLOCK.millis() + ttl.toMillis();
+    return clock.millis() + ttl.toMillis();
   }
 
   private static Instant instant(String text) {
@@ -73,8 +73,8 @@ public final class Expires {
   }
 
   /** Accepts a time in the past: what is loaded from elsewhere may have expired on the way. */
-  private static long at(String field, Instant time) {
-    Instant latest = CLOCK.instant().plus(LONGEST);
+  private static long at(String field, Instant time, InstantSource clock) {
+    Instant latest = clock.instant().plus(LONGEST);
     if (time.isAfter(latest) || time.toEpochMilli() < 1) {
       throw StoreErrors.malformed(field, "This must lie after 1970 and within 100 years.");
     }

@@ -25,6 +25,7 @@ import io.varve.web.openapi.Errors;
 import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class TransactionOperationsController {
   private final Admission admission;
   private final RevisionHeaders headers;
   private final WebLimits limits;
+  private final InstantSource clock;
   private final EntryPages pages;
   private final WorkPools pools;
 
@@ -56,11 +58,13 @@ final class TransactionOperationsController {
       RevisionHeaders headers,
       WebLimits limits,
       EntryPages pages,
-      WorkPools pools) {
+      WorkPools pools,
+      InstantSource clock) {
     this.sessions = sessions;
     this.admission = admission;
     this.headers = headers;
     this.limits = limits;
+    this.clock = clock;
     this.pages = pages;
     this.pools = pools;
   }
@@ -111,7 +115,7 @@ final class TransactionOperationsController {
       @RequestBody OperationsRequest body) {
     QueryParameters.requireNone(request);
     List<Operation> operations =
-        OperationJson.toOperations("operations", body.operations(), limits);
+        OperationJson.toOperations("operations", body.operations(), limits, clock);
     Caller caller = Caller.of(request);
     caller.requireOperations(operations);
     OneShot work =
