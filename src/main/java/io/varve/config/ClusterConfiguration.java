@@ -4,7 +4,12 @@ import io.varve.clock.StoreClock;
 import io.varve.cluster.GroupMember;
 import io.varve.cluster.ReplicatedStore;
 import io.varve.metrics.ClusterMeters;
+import io.varve.session.StoreSessions;
 import io.varve.web.gate.GroupHttp;
+import io.varve.web.watch.ReadinessMonitor;
+import java.time.Duration;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -14,6 +19,7 @@ import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Configures this node as a member of a group. Not loaded for a standalone store. */
 @Configuration(proxyBeanMethods = false)
@@ -22,6 +28,8 @@ import org.springframework.context.annotation.Import;
 @Import({ClusterLifecycle.class, ClusterMeters.class})
 final class ClusterConfiguration {
   private static final int DEFAULT_HTTP_PORT = 8080;
+  private static final String READINESS_SCHEDULER = "readinessScheduler";
+  private static final Duration READINESS_INTERVAL = Duration.ofMillis(100);
 
   /** Closed by the group member. */
   @Bean(destroyMethod = "")
@@ -58,6 +66,27 @@ final class ClusterConfiguration {
           "The HTTP API is encrypted, so the nodes need an SSL bundle to send requests on.");
     }
     return new GroupHttp(NodeCertificates.follow(bundles, cluster.sslBundle()).forHttp());
+  }
+
+  @Bean(name = READINESS_SCHEDULER, defaultCandidate = false)
+  ThreadPoolTaskScheduler readinessScheduler() {
+    return JobsConfiguration.scheduler("varve-readiness-");
+  }
+
+  /** The grace period covers an election whose first vote is split: two timeouts, and a margin. */
+  @Bean
+  ApplicationRunner readinessTimer(
+      GroupMember member,
+      StoreSessions sessions,
+      ClusterProperties cluster,
+      @Qualifier(READINESS_SCHEDULER) ThreadPoolTaskScheduler scheduler) {
+    Duration grace = cluster.electionTimeout().multipliedBy(5).dividedBy(2);
+    var monitor =
+        new ReadinessMonitor(
+            member::isReady, () -> sessions.latest().feed(), grace, System::nanoTime);
+    return _ -> {
+      var _ = scheduler.scheduleWithFixedDelay(monitor::runOnce, READINESS_INTERVAL);
+    };
   }
 
   /** Replaces Spring Boot's indicator, which has the same name. */

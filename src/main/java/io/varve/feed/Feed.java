@@ -234,6 +234,18 @@ public final class Feed {
         waitingBytes.get());
   }
 
+  /** Ends the watchers that are open now, but not future ones. Returns how many it has ended. */
+  public int endOpenWatchers(FeedEnd reason) {
+    int ended = 0;
+    for (Watcher watcher : watchers) {
+      if (watcher.end() == null) {
+        watcher.end(reason);
+        ended++;
+      }
+    }
+    return ended;
+  }
+
   /** Ends all watchers, including future ones. Idempotent: the first reason stays. */
   public void end(FeedEnd reason) {
     if (end == null) {

@@ -1,11 +1,11 @@
 package io.varve.feed;
 
-/**
- * The reason why a feed ends all its watchers. They can resume at their positions in the next feed.
- */
+/** The reason why a feed ends its watchers. They can resume at their positions. */
 public enum FeedEnd {
   /** The service stops. */
   SHUTTING_DOWN,
   /** The store is opened again after an error, or a checkpoint is restored. */
-  STORE_REPLACED
+  STORE_REPLACED,
+  /** This node of a cluster may miss commits; another node may have them. */
+  NOT_READY
 }

@@ -175,12 +175,14 @@ sealed interface WatchJson {
     enum Reason {
       SHUTTING_DOWN,
       STORE_REPLACED,
-      ACCESS_CHANGED;
+      ACCESS_CHANGED,
+      NOT_READY;
 
       static Reason of(FeedEnd end) {
         return switch (end) {
           case SHUTTING_DOWN -> SHUTTING_DOWN;
           case STORE_REPLACED -> STORE_REPLACED;
+          case NOT_READY -> NOT_READY;
         };
       }
     }
