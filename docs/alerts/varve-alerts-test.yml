@@ -1614,11 +1614,11 @@ tests:
   - name: VarveNodeStalled fires for as long as a node is stalled, and for a while after a short stall
     interval: 1m
     input_series:
-      - series: 'varve_cluster_state{job="varve",instance="a",state="stalled"}'
+      - series: 'varve_cluster_stalled{job="varve",instance="a"}'
         values: '0x4 1x15'
       - series: 'varve_cluster_stalls_total{job="varve",instance="a"}'
         values: '0x4 1x15'
-      - series: 'varve_cluster_state{job="varve",instance="b",state="stalled"}'
+      - series: 'varve_cluster_stalled{job="varve",instance="b"}'
         values: '0x20'
       - series: 'varve_cluster_stalls_total{job="varve",instance="b"}'
         values: '2x4 3x15'
@@ -1640,9 +1640,7 @@ tests:
   - name: VarveNodeStalled keeps quiet for a leader that commits, and after a restart
     interval: 1m
     input_series:
-      - series: 'varve_cluster_state{job="varve",instance="a",state="leader"}'
-        values: '1x20'
-      - series: 'varve_cluster_state{job="varve",instance="a",state="stalled"}'
+      - series: 'varve_cluster_stalled{job="varve",instance="a"}'
         values: '0x20'
       - series: 'varve_cluster_stalls_total{job="varve",instance="a"}'
         values: '2x8 0x11'

@@ -651,7 +651,7 @@ groups:
       # A stall may be over between two scrapes, so the counter is read too.
       - alert: VarveNodeStalled
         expr: >-
-          max by (namespace, job, instance) (varve_cluster_state{state="stalled"}) == 1
+          max by (namespace, job, instance) (varve_cluster_stalled) == 1
           or sum by (namespace, job, instance) (increase(varve_cluster_stalls_total[5m])) > 0
         for: 0m
         labels:

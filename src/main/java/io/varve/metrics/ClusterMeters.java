@@ -8,7 +8,6 @@ import io.varve.cluster.GroupMember;
 import io.varve.cluster.GroupStatus;
 import io.varve.cluster.GroupStatus.MemberStatus;
 import io.varve.cluster.MemberState;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
@@ -46,16 +45,14 @@ public final class ClusterMeters implements MeterBinder {
     gauge("varve.cluster.missing", ClusterMeters::missing)
         .description("Entries of the log that the last member lacks; known to the leader alone")
         .register(registry);
-    bindStates(registry);
+    bindStalls(registry);
   }
 
-  private void bindStates(MeterRegistry registry) {
-    for (MemberState state : MemberState.values()) {
-      Gauge.builder("varve.cluster.state", member, self -> self.state() == state ? 1 : 0)
-          .tag("state", state.name().toLowerCase(Locale.ROOT))
-          .description("1 for the state of this node in its cluster, 0 for the others")
-          .register(registry);
-    }
+  private void bindStalls(MeterRegistry registry) {
+    gauge("varve.cluster.stalled", group -> group.state() == MemberState.STALLED ? 1 : 0)
+        .description(
+            "Whether this node could not commit as the leader, and has not caught up since")
+        .register(registry);
     FunctionCounter.builder("varve.cluster.stalls", member, GroupMember::stalls)
         .description("Times that the entries of this node stopped committing while it led")
         .register(registry);

@@ -26,16 +26,10 @@ final class GroupPanels {
           .shows("Whether each node knows a leader: 1 if it does.")
           .query("{{instance}}", "max by (instance) (varve_cluster_has_leader{$here})")
           .whenBad("A single node at 0 is cut off from the others: look at its network."),
-      lines("States of nodes", COUNT)
-          .shows("The state of each node in its cluster.")
-          .query(
-              "{{instance}} {{state}}",
-              "max by (instance, state) (varve_cluster_state{$here}) == 1")
-          .whenBad("Any but `leader` and `follower` for long; for `stalled` see VarveNodeStalled."),
-      lines("Stalls", COUNT)
-          .shows("Times that the entries of a leader stopped committing, since its start.")
-          .query("{{instance}}", "max by (instance) (varve_cluster_stalls_total{$here})")
-          .whenBad("A step: see VarveNodeStalled."),
+      lines("Stalled nodes", COUNT)
+          .shows("Nodes that could not commit as the leader, and have not caught up since: 1.")
+          .query("{{instance}}", "max by (instance) (varve_cluster_stalled{$here})")
+          .whenBad("Its disk hangs, or its network drops large packets: see VarveNodeStalled."),
       lines("Lag of nodes", "s")
           .shows("Age of the newest state on each node; 0 on the leader. Cut off at a minute.")
           .query(
