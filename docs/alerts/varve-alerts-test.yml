@@ -1690,6 +1690,91 @@ tests:
         eval_time: 12m
         exp_samples: []
 
+  - name: VarveNodeRepair fires for fifteen minutes after a repair between two scrapes
+    interval: 1m
+    input_series:
+      - series: 'varve_cluster_repairing{job="varve",instance="a"}'
+        values: '0x200'
+      - series: 'varve_cluster_repairs_total{job="varve",instance="a"}'
+        values: '0x70 1x129'
+      - series: 'process_start_time_seconds{job="varve",instance="a"}'
+        values: '0x200'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeRepair",alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeRepair",alertstate="firing"})
+        eval_time: 72m
+        exp_samples:
+          - labels: '{alertname="VarveNodeRepair",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeRepair",alertstate="firing"})
+        eval_time: 82m
+        exp_samples:
+          - labels: '{alertname="VarveNodeRepair",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeRepair",alertstate="firing"})
+        eval_time: 90m
+        exp_samples: []
+
+  - name: VarveNodeRepair fires for fifteen minutes after a repair at the start
+    interval: 1m
+    input_series:
+      - series: 'varve_cluster_repairing{job="varve",instance="a"}'
+        values: '0x200'
+      - series: 'varve_cluster_repairs_total{job="varve",instance="a"}'
+        values: '1x200'
+      - series: 'process_start_time_seconds{job="varve",instance="a"}'
+        values: '0x200'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeRepair",alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - labels: '{alertname="VarveNodeRepair",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeRepair",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+
+  - name: VarveNodeRepair fires as long as a repair lasts
+    interval: 1m
+    input_series:
+      - series: 'varve_cluster_repairing{job="varve",instance="a"}'
+        values: '1x100 0x99'
+      - series: 'varve_cluster_repairs_total{job="varve",instance="a"}'
+        values: '1x200'
+      - series: 'process_start_time_seconds{job="varve",instance="a"}'
+        values: '0x200'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeRepair",alertstate="firing"})
+        eval_time: 95m
+        exp_samples:
+          - labels: '{alertname="VarveNodeRepair",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodeRepair",alertstate="firing"})
+        eval_time: 105m
+        exp_samples: []
+
+  - name: VarveNodesDisagree fires until a comparison finds a majority
+    interval: 1m
+    input_series:
+      - series: 'varve_cluster_comparison_undecided{job="varve",instance="a"}'
+        values: '0x5 1x10 0x10'
+      - series: 'varve_cluster_comparison_undecided{job="varve",instance="b"}'
+        values: '0x27'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodesDisagree",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodesDisagree",alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - labels: '{alertname="VarveNodesDisagree",severity="critical"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveNodesDisagree",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+
   - name: an idle store
     interval: 1m
     input_series:

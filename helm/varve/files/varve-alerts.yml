@@ -661,6 +661,31 @@ groups:
           description: Its disk hangs, or its network drops large packets. Writes waited until another node took over.
           runbook_url: docs/runbooks.md#varvenodestalled
 
+      # A repair at the start of a process has ended before the first scrape, so its counter never rises.
+      - alert: VarveNodeRepair
+        expr: >-
+          max by (namespace, job, instance) (varve_cluster_repairing) == 1
+          or max by (namespace, job, instance) (increase(varve_cluster_repairs_total[15m])) > 0
+          or max by (namespace, job, instance) (varve_cluster_repairs_total) > 0
+          and max by (namespace, job, instance) (time() - process_start_time_seconds) < 900
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The store on {{ $labels.instance }} differed from its cluster or was damaged.
+          description: The node is replacing it with a copy from another node, or has done so within fifteen minutes. Check its hardware.
+          runbook_url: docs/runbooks.md#varvenoderepair
+
+      - alert: VarveNodesDisagree
+        expr: max by (namespace, job) (varve_cluster_comparison_undecided) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The nodes of the cluster {{ $labels.job }} have no majority for one state.
+          description: Their stores differ, or too few nodes took part in the last comparison. No node is repaired.
+          runbook_url: docs/runbooks.md#varvenodesdisagree
+
       # In a rolling restart each node may hand over the lead once. A node that is in no group has the term 0.
       - alert: VarveLeaderChanges
         expr: >-

@@ -376,11 +376,21 @@ group() {
   remedy 'They continue'
   signal CONT n2 && signal CONT n3
   cleared
+  cause 'The nodes are compared while two of three are suspended' NodesDisagree.critical@$job
+  signal STOP n2 && signal STOP n3
+  curl -s -o /dev/null -X POST http://127.0.0.1:8021/v1/admin/cluster/compare
+  signal CONT n2 && signal CONT n3
+  remedy 'They are compared again'
+  curl -s -o /dev/null -X POST http://127.0.0.1:8021/v1/admin/cluster/compare
+  cleared
   cause 'A node starts with an empty directory, as its own only member' SeveralLeaders.critical@$job
   crash && mv data/n3 data/n3.kept && node 3 n3=127.0.0.1:9604
   remedy 'It starts with its own directory and members'
   crash && rm -r data/n3 && mv data/n3.kept data/n3 && node 3
   cleared
+  cause 'A node starts with a damaged file' NodeRepair.warning@n3
+  crash && echo damaged > data/n3/db/CURRENT && node 3
+  remedy 'None; it takes a copy'
   cause 'The leader is suspended for 5 s, four times' LeaderChanges.warning@$job
   for _ in {1..4}; do
     first=$(leader)

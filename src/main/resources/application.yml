@@ -131,8 +131,9 @@ management:
           # The service accepts requests, and the store answers reads.
           include: readinessState, storage
         startup:
-          # The store is open and its log replayed; nothing listens before that.
-          include: livenessState, storage
+          # The store is open and its log replayed; nothing listens before that. A node that
+          # starts with a repair has no store yet, and must not be restarted for that.
+          include: livenessState
           # Serves this group at /startupz too.
           additional-path: "server:/startupz"
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxLag how far a follower may be behind its leader, and still be ready
  * @param usesLeaderLease whether the leader reuses the confirmation of a majority for a moment,
  *     which relies on the rates of the clocks; otherwise each read waits for a new one
+ * @param compareInterval how often the leader compares the stores of all nodes; zero for never
  * @param tls authenticates the nodes on both sides of each connection; null for unencrypted
  *     connections
  */
@@ -36,6 +37,7 @@ public record ClusterSettings(
     Duration electionTimeout,
     Duration maxLag,
     boolean usesLeaderLease,
+    Duration compareInterval,
     @Nullable Tls tls) {
   /**
    * Certificates of the nodes.

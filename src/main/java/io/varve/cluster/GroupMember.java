@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +54,8 @@ public final class GroupMember implements AutoCloseable {
   /** The last problem of the group, which is logged once. Used by one thread. */
   private String told = "";
 
-  private record Running(ClusterParts parts, MemberMonitor monitor) {}
+  private record Running(
+      ClusterParts parts, MemberMonitor monitor, ConsistencyChecks consistency) {}
 
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
@@ -75,11 +77,16 @@ public final class GroupMember implements AutoCloseable {
       throw StoreErrors.unavailable(isDouble());
     }
     store.start(sessions);
+    store.quarantine().onChange(this::followQuarantine);
+    followQuarantine();
     RaftNode node = new RaftNode(settings, this::newStateMachine);
     ClusterParts parts = ClusterParts.of(settings, node, others, store, lifecycle, clock);
     MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle);
-    running = new Running(parts, monitor);
+    var host = new StoreRepair.Host(node, tending, this::stepAside);
+    var consistency = new ConsistencyChecks(settings, store, others, host);
+    running = new Running(parts, monitor, consistency);
     monitor.start();
+    consistency.start();
     var _ =
         tending.scheduleWithFixedDelay(
             this::tend, TEND_EVERY_MS, TEND_EVERY_MS, TimeUnit.MILLISECONDS);
@@ -100,12 +107,27 @@ public final class GroupMember implements AutoCloseable {
     lifecycle.enter(MemberState.FAILED);
   }
 
+  /** A failed node stays so until its Raft server is restarted, which a repair needs too. */
+  private void followQuarantine() {
+    if (store.quarantine().isActive()) {
+      if (state() != MemberState.FAILED) {
+        lifecycle.enter(MemberState.REPAIRING);
+      }
+    } else if (state() == MemberState.REPAIRING) {
+      lifecycle.enter(MemberState.STARTING);
+    }
+  }
+
   private ClusterParts parts() {
+    return running().parts;
+  }
+
+  private Running running() {
     Running now = running;
     if (now == null) {
       throw StoreErrors.unavailable("This node has not joined its group yet.");
     }
-    return now.parts;
+    return now;
   }
 
   /** Does what the state of the node calls for. May wait for the disk and for other nodes. */
@@ -122,8 +144,9 @@ public final class GroupMember implements AutoCloseable {
         case FAILED -> rejoin(parts);
         case JOINING -> parts.formation().join();
         case ELECTED -> handOverIfIdle(parts);
+        case REPAIRING -> handOverIfElected(parts);
         case LEADER -> maintain(parts);
-        case STARTING, CANDIDATE, FOLLOWER, LAGGING, REMOVED, STALLED, REPAIRING, CLOSED -> {}
+        case STARTING, CANDIDATE, FOLLOWER, LAGGING, REMOVED, STALLED, CLOSED -> {}
       }
       told = "";
     } catch (RuntimeException e) {
@@ -151,7 +174,13 @@ public final class GroupMember implements AutoCloseable {
       }
       rejoinedNanos = System.nanoTime();
       store.position().rewind();
-      parts.node().restart(() -> lifecycle.enter(MemberState.STARTING));
+      parts
+          .node()
+          .restart(
+              () -> {
+                lifecycle.enter(MemberState.STARTING);
+                followQuarantine();
+              });
     }
   }
 
@@ -159,6 +188,14 @@ public final class GroupMember implements AutoCloseable {
   private void handOverIfIdle(ClusterParts parts) {
     if (lifecycle.hasBeen(MemberState.ELECTED, ELECTED_TIMEOUT) && !isLeader()) {
       log.warn("The store here takes no writes, so another node should lead the group");
+      parts.transfer().toAny();
+    }
+  }
+
+  /** A node in repair still takes part in elections, and may win one. */
+  private void handOverIfElected(ClusterParts parts) {
+    RaftServer.Division division = parts.node().division();
+    if (division != null && division.getInfo().isLeaderReady() && store.quarantine().isClosed()) {
       parts.transfer().toAny();
     }
   }
@@ -238,6 +275,25 @@ public final class GroupMember implements AutoCloseable {
   public long stalls() {
     Running now = running;
     return now == null ? 0 : now.monitor.stalls();
+  }
+
+  /** How often this node has begun to replace a store that differed or was damaged. */
+  public long repairs() {
+    return store.quarantine().count();
+  }
+
+  /** Whether the last comparison in which this node took part found no majority. */
+  public boolean isComparisonUndecided() {
+    Running now = running;
+    return now != null && now.consistency.isUndecided();
+  }
+
+  /**
+   * Compares the stores of all members; those that differ from the majority begin their repair.
+   * Works on any member. Throws {@code STORE_UNAVAILABLE} if this node is in no cluster yet.
+   */
+  public Comparison compare() {
+    return running().consistency.compare();
   }
 
   /** The state of the group, as far as this node knows. */
@@ -342,6 +398,7 @@ public final class GroupMember implements AutoCloseable {
     if (now == null) {
       return;
     }
+    now.consistency.close();
     now.parts.checks().close();
     stepAside();
     lifecycle.enter(MemberState.CLOSED);

@@ -137,11 +137,12 @@ final class GroupStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Lets Ratis drop entries up to the index returned; none while a copy is sent that needs them.
+   * Lets Ratis drop entries up to the index returned; none while a copy that needs them is sent or
+   * awaited.
    */
   @Override
   public long takeSnapshot() {
-    if (store.copies().isSending()) {
+    if (store.quarantine().isClosed() || store.copies().isSending()) {
       return RaftLog.INVALID_LOG_INDEX;
     }
     try {

@@ -2,13 +2,9 @@ package io.varve.cluster;
 
 import io.varve.model.StoreErrors;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -28,29 +24,12 @@ final class Incarnation {
     Path file = directory.resolve(FILE);
     try {
       if (!Files.exists(file)) {
-        write(file, HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()));
+        String made = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        DurableFiles.write(file, made.getBytes(StandardCharsets.US_ASCII));
       }
       return Files.readString(file, StandardCharsets.US_ASCII);
     } catch (IOException e) {
       throw StoreErrors.io("find out which node this is", String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  private static void write(Path file, String incarnation) throws IOException {
-    Files.createDirectories(file.getParent());
-    Path written = file.resolveSibling(FILE + ".tmp");
-    try (FileChannel channel =
-        FileChannel.open(
-            written,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      channel.write(ByteBuffer.wrap(incarnation.getBytes(StandardCharsets.US_ASCII)));
-      channel.force(true);
-    }
-    Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-      directory.force(true);
     }
   }
 }

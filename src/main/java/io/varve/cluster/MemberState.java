@@ -38,7 +38,7 @@ public enum MemberState {
       case STARTING, JOINING, CANDIDATE, FOLLOWER, LAGGING, ELECTED, LEADER, REMOVED, STALLED ->
           next != STARTING;
       case FAILED -> next == STARTING || next == REPAIRING || next == DUPLICATE || next == CLOSED;
-      case REPAIRING -> next == STARTING || next == DUPLICATE || next == CLOSED;
+      case REPAIRING -> next == STARTING || next == FAILED || next == DUPLICATE || next == CLOSED;
       case DUPLICATE -> next == CLOSED;
       case CLOSED -> false;
     };

@@ -18,10 +18,11 @@ record Position(TermIndex entry, long revision) {
   /** Returns the position of a store at its last flush, or one a little before. */
   static Position of(Replica replica) {
     byte @Nullable [] row = replica.position();
-    if (row == null) {
-      return START;
-    }
-    ByteBuffer fields = ByteBuffer.wrap(row);
+    return row == null ? START : read(ByteBuffer.wrap(row));
+  }
+
+  /** Reads what {@link #toRow} wrote. */
+  static Position read(ByteBuffer fields) {
     return new Position(TermIndex.valueOf(fields.getLong(), fields.getLong()), fields.getLong());
   }
 

@@ -46,6 +46,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   private static final Duration RAISE_EVERY = Duration.ofSeconds(10);
 
+  private final StoreReplacement replacement;
   private final StoreCopies copies;
   private final ExecutorService proposing = thread("varve-propose");
   private final ExecutorService changes = thread("varve-cluster");
@@ -54,7 +55,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private final ReentrantLock applying = new ReentrantLock();
 
   private final Condition roleChanged = applying.newCondition();
-  private final StorePosition position = new StorePosition(applying, this::sessions);
+  private final StorePosition position;
+  private final Quarantine quarantine;
 
   /** Set once, before anything is applied. */
   private @Nullable StoreSessions sessions;
@@ -81,7 +83,10 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    *
    * @param dataDirectory the data directory, with the engine's files in {@code db}
    */
-  public ReplicatedStore(Path dataDirectory) {
+  public ReplicatedStore(Path dataDirectory, ClusterSettings settings) {
+    this.replacement = new StoreReplacement(this, dataDirectory);
+    this.quarantine = new Quarantine(dataDirectory, settings);
+    this.position = new StorePosition(applying, this::sessions, quarantine);
     this.copies = new StoreCopies(dataDirectory, this::copyTo);
   }
 
@@ -94,12 +99,21 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return position;
   }
 
+  StoreReplacement replacement() {
+    return replacement;
+  }
+
+  Quarantine quarantine() {
+    return quarantine;
+  }
+
   private static ExecutorService thread(String name) {
     return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
   }
 
   /** Copies the store with everything applied so far; returns the position of the copy. */
-  private Position copyTo(Path target) {
+  Position copyTo(Path target) {
+    quarantine.requireTrusted();
     Position place = position.noteApplied();
     var _ = sessions().store().checkpoint(target);
     return place;
@@ -108,19 +122,24 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Replaces the store with the copy that came from another member. */
   void takeCopy() {
     log.info("This node was too far behind, and goes on with a copy of the store from its leader");
-    sessions()
-        .whileClosed(
-            _ -> {
-              copies.take();
-              return true;
-            });
-    position.rewind();
+    replacement.replace(copies::take);
+  }
+
+  @Override
+  public boolean trustsOwnLog() {
+    return !quarantine.isClosed();
+  }
+
+  @Override
+  public Path placeholderAfter(StoreException failure) {
+    return quarantine.placeholderAfter(failure);
   }
 
   /** Takes over a copy from another member that had arrived when the process was killed. */
   @Override
   public void prepare() {
     copies.finish();
+    quarantine.prepare();
   }
 
   @Override
@@ -133,10 +152,11 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** To be called once, when the store is open and before the node joins its group. */
   void start(StoreSessions store) {
     sessions = store;
+    replacement.closeIfQuarantined();
     position.rewind();
   }
 
-  private StoreSessions sessions() {
+  StoreSessions sessions() {
     if (sessions == null) {
       throw new IllegalStateException("The store is not open yet.");
     }
@@ -188,8 +208,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     applying.lock();
     try {
       awaitRole();
-      if (closed) {
-        return; // it comes again after the next start
+      if (closed || quarantine.isClosed()) {
+        return; // it comes again after the next start of the Raft server
       }
       if (entry.term() != place.getTerm()) {
         log.info("An entry of a leader of term {} came too late, and is void", entry.term());
@@ -218,7 +238,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    * Applies the records, and tries again until the store has them: the group cannot take them back.
    */
   private void follow(List<LogRecord> records) {
-    while (!closed) {
+    while (!closed && !quarantine.isClosed()) {
       try {
         apply(records, sessions().store().replica(), log());
         return;
@@ -288,6 +308,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
       if (closed || !isElected.getAsBoolean()) {
         return;
       }
+      quarantine.requireTrusted();
       ceaseToLead(); // leading twice would reset the revisions beneath ordered commits
       Replica replica = sessions().store().replica();
       long decided = position.applied().revision();

@@ -188,6 +188,19 @@ final class StoreCopies implements StateMachineStorage {
     }
   }
 
+  /** Deletes the copy that is being sent, if there is one: its store is no longer trusted. */
+  void withdraw() {
+    changing.lock();
+    try {
+      if (made != null) {
+        made = null;
+        delete(directory);
+      }
+    } finally {
+      changing.unlock();
+    }
+  }
+
   @Override
   public void init(RaftStorage storage) {}
 

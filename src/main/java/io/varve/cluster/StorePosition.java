@@ -15,6 +15,7 @@ final class StorePosition {
   private final ReentrantLock applying;
 
   private final Supplier<StoreSessions> sessions;
+  private final Quarantine quarantine;
 
   /** The last entry that was applied. */
   private volatile Position applied = Position.START;
@@ -31,7 +32,8 @@ final class StorePosition {
 
   private final Condition moved = waiting.newCondition();
 
-  StorePosition(ReentrantLock applying, Supplier<StoreSessions> sessions) {
+  StorePosition(ReentrantLock applying, Supplier<StoreSessions> sessions, Quarantine quarantine) {
+    this.quarantine = quarantine;
     this.applying = applying;
     this.sessions = sessions;
   }
@@ -74,12 +76,20 @@ final class StorePosition {
 
   /** Whether the store has data that did not come from a group. */
   boolean isOfNoGroup() {
+    if (quarantine.isClosed()) {
+      return false;
+    }
     Replica replica = replica();
     return replica.position() == null && !replica.applied().equals(Revision.ZERO);
   }
 
   /** Returns to the position that the store has noted, from which entries will come again. */
   void rewind() {
+    beginAt(quarantine.isClosed() ? quarantine.position() : Position.of(replica()));
+  }
+
+  /** Moves to the position of a copy that has just replaced the store. */
+  void rewindToCopy() {
     beginAt(Position.of(replica()));
   }
 
@@ -92,6 +102,7 @@ final class StorePosition {
   private void beginAt(Position place) {
     applying.lock();
     try {
+      quarantine.notePosition(place);
       noted = place;
       moveTo(place);
       next = place;
@@ -130,7 +141,7 @@ final class StorePosition {
   Position noteFlushed() {
     applying.lock();
     try {
-      if (next.revision() <= replica().flushed().value()) {
+      if (!quarantine.isClosed() && next.revision() <= replica().flushed().value()) {
         note(next);
         next = applied;
       }
@@ -146,6 +157,7 @@ final class StorePosition {
     try {
       if (place.entry().compareTo(noted.entry()) > 0) {
         replica().notePosition(place.toRow());
+        quarantine.notePosition(place);
         noted = place;
       }
     } finally {

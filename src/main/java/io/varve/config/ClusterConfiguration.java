@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.clock.StoreClock;
+import io.varve.cluster.ClusterSettings;
 import io.varve.cluster.GroupMember;
 import io.varve.cluster.ReplicatedStore;
 import io.varve.metrics.ClusterMeters;
@@ -31,23 +32,26 @@ final class ClusterConfiguration {
   private static final String READINESS_SCHEDULER = "readinessScheduler";
   private static final Duration READINESS_INTERVAL = Duration.ofMillis(100);
 
+  @Bean
+  ClusterSettings clusterSettings(
+      ClusterProperties cluster,
+      StoreProperties store,
+      ServerProperties server,
+      SslBundles bundles) {
+    int httpPort = server.getPort() == null ? DEFAULT_HTTP_PORT : server.getPort();
+    return cluster.toSettings(store, httpPort, bundles);
+  }
+
   /** Closed by the group member. */
   @Bean(destroyMethod = "")
-  ReplicatedStore replicatedStore(StoreProperties store) {
-    return new ReplicatedStore(store.dataDir());
+  ReplicatedStore replicatedStore(StoreProperties store, ClusterSettings settings) {
+    return new ReplicatedStore(store.dataDir(), settings);
   }
 
   /** Started and closed by {@link ClusterLifecycle}. */
   @Bean(destroyMethod = "")
-  GroupMember groupMember(
-      ClusterProperties cluster,
-      StoreProperties store,
-      ServerProperties server,
-      SslBundles bundles,
-      ReplicatedStore replicated,
-      StoreClock clock) {
-    int httpPort = server.getPort() == null ? DEFAULT_HTTP_PORT : server.getPort();
-    return new GroupMember(cluster.toSettings(store, httpPort, bundles), replicated, clock);
+  GroupMember groupMember(ClusterSettings settings, ReplicatedStore replicated, StoreClock clock) {
+    return new GroupMember(settings, replicated, clock);
   }
 
   /**

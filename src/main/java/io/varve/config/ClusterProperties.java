@@ -35,6 +35,7 @@ import org.springframework.validation.annotation.Validated;
  * @param maxLag lag behind the leader above which a node is not ready
  * @param leaderLease whether the leader answers reads for 100 ms after a majority has confirmed it;
  *     if false, each read waits for a confirmation, and relies on no clock
+ * @param compareInterval how often the leader compares the stores of all nodes; 0 turns that off
  * @param sslBundle SSL bundle (spring.ssl.bundle) with which nodes authenticate each other;
  *     required if they communicate over a network
  * @param allowUnencrypted whether nodes may communicate over a network without an SSL bundle
@@ -51,6 +52,7 @@ public record ClusterProperties(
     @NotNull @DurationMin(millis = 50) @DefaultValue("1s") Duration electionTimeout,
     @NotNull @DurationMin(millis = 1) @DefaultValue("10s") Duration maxLag,
     @DefaultValue("true") boolean leaderLease,
+    @NotNull @DurationMin @DefaultValue("6h") Duration compareInterval,
     @Nullable String sslBundle,
     @DefaultValue("false") boolean allowUnencrypted) {
   private static final java.util.regex.Pattern MEMBER =
@@ -83,6 +85,7 @@ public record ClusterProperties(
           electionTimeout,
           maxLag,
           leaderLease,
+          compareInterval,
           sslBundle == null ? null : NodeCertificates.follow(bundles, sslBundle).forLog());
     } catch (IllegalArgumentException e) {
       throw new InvalidConfigurationPropertyValueException(

@@ -16,7 +16,7 @@ final class DataDirectory {
 
   /** Left behind if a restore, or a copy from another node, was interrupted. */
   private static final Set<String> OURS_FOR_A_MOMENT =
-      Set.of("db.old", "restore.ready", "restore.tmp", "group-copy", "group-copy.tmp");
+      Set.of("db.old", "restore.ready", "restore.tmp", "group-copy", "group-copy.tmp", "repair");
 
   /** Exists at the root of a dedicated file system. */
   private static final String LOST_AND_FOUND = "lost+found";

@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.model.StorageStats;
+import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.StorageBatch;
@@ -63,6 +64,11 @@ final class DelegatingStorageService implements StorageService {
   @Override
   public StorageStats stats() {
     return current.get().stats();
+  }
+
+  @Override
+  public @Nullable StoreException damage() {
+    return current.get().damage();
   }
 
   /** Does nothing: the bean is shared, and {@link StoreLifecycle} closes the store. */

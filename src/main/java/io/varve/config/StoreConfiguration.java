@@ -8,6 +8,7 @@ import io.varve.jobs.FlushSignal;
 import io.varve.log.LogReplication;
 import io.varve.metrics.MeteredListener;
 import io.varve.metrics.TransactionMeters;
+import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
@@ -28,6 +29,7 @@ import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionRegistry;
 import io.varve.txn.TransactionSettings;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
@@ -114,12 +116,37 @@ final class StoreConfiguration {
           return open(engine, asMember, clock, MvccListener.NONE, null);
         });
     return new StoreSessions(
-        (listener, before) -> open(engine, settings, clock, listener, before),
+        (listener, before) -> openOrPlaceholder(engine, settings, clock, listener, before),
         factory,
         events,
         store.reopen().toSettings(),
         // Without room to recover, the attempt would fail, and reads would stop as well.
         () -> !admission.ruling().isDiskFull());
+  }
+
+  /** Opens the store; a node of a cluster that finds it damaged opens an empty one instead. */
+  private static MvccStore openOrPlaceholder(
+      RocksDbSettings engine,
+      MvccSettings settings,
+      InstantSource clock,
+      MvccListener listener,
+      @Nullable Survivors before) {
+    try {
+      return open(engine, settings, clock, listener, before);
+    } catch (StoreException e) {
+      LogReplication cluster = settings.logs().replication();
+      if (cluster == null) {
+        throw e;
+      }
+      Path directory = cluster.placeholderAfter(e);
+      return open(
+          RocksDbSettings.defaults(directory.resolve("db")),
+          MvccSettings.defaults(directory)
+              .with(StoreLogs.in(directory.resolve("log")).with(cluster)),
+          clock,
+          listener,
+          null);
+    }
   }
 
   private static MvccStore open(

@@ -1,9 +1,29 @@
 package io.varve.log;
 
+import io.varve.model.StoreException;
+import java.nio.file.Path;
+
 /** Replicates the log of a store to a group of stores, which decide together on its records. */
 public interface LogReplication {
   /** Called before the first opening, with the directory of the store locked. */
   default void prepare() {}
+
+  /**
+   * Whether the log on the disk of this store may be replayed. If not, the opening replaces it with
+   * an empty one.
+   */
+  default boolean trustsOwnLog() {
+    return true;
+  }
+
+  /**
+   * Called when the store does not open. Returns a directory in which to open an empty store
+   * instead, which lets the process run until another node has sent a copy. Throws {@code failure}
+   * if a copy is no remedy.
+   */
+  default Path placeholderAfter(StoreException failure) {
+    throw failure;
+  }
 
   /**
    * The log that the store appends to. Called at each opening.

@@ -46,6 +46,7 @@ public final class ClusterMeters implements MeterBinder {
         .description("Entries of the log that the last member lacks; known to the leader alone")
         .register(registry);
     bindStalls(registry);
+    bindRepairs(registry);
   }
 
   private void bindStalls(MeterRegistry registry) {
@@ -55,6 +56,24 @@ public final class ClusterMeters implements MeterBinder {
         .register(registry);
     FunctionCounter.builder("varve.cluster.stalls", member, GroupMember::stalls)
         .description("Times that the entries of this node stopped committing while it led")
+        .register(registry);
+  }
+
+  private void bindRepairs(MeterRegistry registry) {
+    Gauge.builder(
+            "varve.cluster.repairing",
+            member,
+            self -> self.state() == MemberState.REPAIRING ? 1 : 0)
+        .description("Whether this node is replacing its store with a copy from another node")
+        .register(registry);
+    FunctionCounter.builder("varve.cluster.repairs", member, GroupMember::repairs)
+        .description("Times that this node began to replace a store that differed or was damaged")
+        .register(registry);
+    Gauge.builder(
+            "varve.cluster.comparison.undecided",
+            member,
+            self -> self.isComparisonUndecided() ? 1 : 0)
+        .description("Whether the last comparison of the nodes that this one saw found no majority")
         .register(registry);
   }
 

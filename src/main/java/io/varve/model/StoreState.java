@@ -10,7 +10,7 @@ public enum StoreState {
   READ_ONLY,
   /** It is being reopened after an error and refuses all calls. */
   REOPENING,
-  /** It is being replaced by a checkpoint and refuses all calls. */
+  /** It is being replaced by a checkpoint, or a copy from another node, and refuses all calls. */
   RESTORING,
   /** It is closed and refuses all calls. */
   CLOSED

@@ -7,6 +7,7 @@ import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.overlay.Overlay;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +121,11 @@ public final class DurableCommits {
       // In this order: a commit leaves the overlay only after it is in the log.
       overlay.forEachAfter(after, logged -> part.follows(logged, after) && part.add(logged));
       if (!part.isBegun) {
-        readLog(part);
+        try {
+          readLog(part);
+        } catch (StoreException e) {
+          throw snapshots.damage().note(e);
+        }
       } else {
         close();
         after = part.isFull ? part.commits.getLast().revision() : newest;

@@ -1,5 +1,7 @@
 package io.varve.mvcc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.varve.log.CommitLog;
 import io.varve.log.DeferredCommitLog;
 import io.varve.log.LogBounds;
@@ -147,11 +149,12 @@ final class LogOpening {
   }
 
   /**
-   * Opens the log of a store in a group. A log that is damaged, or does not reach the flushed
-   * revision, is made anew: the group has all of its records and sends what came after.
+   * Opens the log of a store in a group. A log that is damaged or not trusted, or does not reach
+   * the flushed revision, is made anew: the group has all of its records and sends what came after.
    */
   private OpenedLog openOfGroup(StoreMeta.LogRow row, LogThreads threads) throws IOException {
-    SegmentedCommitLog log = row.isMade() ? readWhole(row, threads) : null;
+    boolean isKept = row.isMade() && requireNonNull(logs.replication()).trustsOwnLog();
+    SegmentedCommitLog log = isKept ? readWhole(row, threads) : null;
     if (log == null) {
       log = make(row, threads);
     }

@@ -113,7 +113,11 @@ public final class MvccStore implements AutoCloseable {
    */
   public CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
     parts.snapshots.requireReached(revision);
-    return parts.history.commit(revision, shown, maxWrites);
+    try {
+      return parts.history.commit(revision, shown, maxWrites);
+    } catch (StoreException e) {
+      throw parts.damage.note(e);
+    }
   }
 
   /** The commits that survive any crash, in order. */
@@ -336,6 +340,15 @@ public final class MvccStore implements AutoCloseable {
   /** Why the store is not open; empty while it is. */
   public String stateReason() {
     return parts.gate.reason();
+  }
+
+  /**
+   * Returns the first {@code STORAGE_CORRUPTED} that a read or the engine has met since the store
+   * was opened, or null. Throws STORE_UNAVAILABLE once the engine is closed.
+   */
+  public @Nullable StoreException damage() {
+    StoreException ofRead = parts.damage.get();
+    return ofRead == null ? parts.storage.damage() : ofRead;
   }
 
   /** Whether an error has made the store read-only, and opening it again may cure that. */

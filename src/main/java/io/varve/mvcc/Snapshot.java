@@ -9,7 +9,9 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
+import io.varve.model.StoreException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,21 +33,21 @@ public final class Snapshot implements AutoCloseable {
 
   /** The entry of {@code key}, or null if there is none. */
   public @Nullable Entry get(Key key) {
-    return snapshots.reader().get(key, lease.revision());
+    return read(() -> snapshots.reader().get(key, lease.revision()));
   }
 
   /** The first entries of {@code range}, in the order of {@code options}. */
   public ScanPage scan(KeyRange range, ScanOptions options) {
-    return snapshots.scan().page(range, options, lease.revision());
+    return read(() -> snapshots.scan().page(range, options, lease.revision()));
   }
 
   /** Counts the first {@code limit} keys of {@code range}. */
   public KeyCount count(KeyRange range, long limit) {
-    return snapshots.scan().count(range, limit, lease.revision());
+    return read(() -> snapshots.scan().count(range, limit, lease.revision()));
   }
 
   public boolean hasKeys(KeyRange range) {
-    return snapshots.scan().hasKeys(range, lease.revision());
+    return read(() -> snapshots.scan().hasKeys(range, lease.revision()));
   }
 
   /**
@@ -54,9 +56,11 @@ public final class Snapshot implements AutoCloseable {
    */
   public ChangePage changes(KeyRange range, Revision since, ScanOptions options) {
     snapshots.requireReached(since);
-    ChangePage changes = snapshots.recent().page(range, since.value(), options, lease.revision());
+    ChangePage changes =
+        read(() -> snapshots.recent().page(range, since.value(), options, lease.revision()));
     if (changes == null) {
-      changes = snapshots.scan().changes(range, since.value(), options, lease.revision());
+      changes =
+          read(() -> snapshots.scan().changes(range, since.value(), options, lease.revision()));
     }
     lease.requireDeletesSince(since);
     return changes;
@@ -68,7 +72,8 @@ public final class Snapshot implements AutoCloseable {
    */
   public boolean hasChanged(KeyRange range, Revision since) {
     snapshots.requireReached(since);
-    boolean changed = snapshots.scan().hasChanged(range, since.value(), lease.revision());
+    boolean changed =
+        read(() -> snapshots.scan().hasChanged(range, since.value(), lease.revision()));
     if (!changed) {
       lease.requireDeletesSince(since);
     }
@@ -86,7 +91,24 @@ public final class Snapshot implements AutoCloseable {
    */
   public List<HistoryEntry> historyBefore(long before, Key key, int limit, long maxBytes) {
     long newest = Math.min(lease.revision(), before - 1);
-    return newest < 1 ? List.of() : snapshots.reader().history(key, newest, limit, maxBytes);
+    return newest < 1
+        ? List.of()
+        : read(() -> snapshots.reader().history(key, newest, limit, maxBytes));
+  }
+
+  /**
+   * Marks a snapshot on which no commit depends, so that conflict checks need not reach back to it.
+   */
+  void onlyKeeps() {
+    lease.onlyKeeps();
+  }
+
+  private <T extends @Nullable Object> T read(Supplier<T> reading) {
+    try {
+      return reading.get();
+    } catch (StoreException e) {
+      throw snapshots.damage().note(e);
+    }
   }
 
   /** Releases the revision. Idempotent. */

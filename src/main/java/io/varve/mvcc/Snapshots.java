@@ -4,6 +4,7 @@ import io.varve.commit.RevisionSource;
 import io.varve.commit.Visibility;
 import io.varve.commit.WriteGate;
 import io.varve.model.ErrorCode;
+import io.varve.model.FirstDamage;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -21,7 +22,8 @@ record Snapshots(
     CommitTimes times,
     VersionReader reader,
     VersionScan scan,
-    RecentChanges recent) {
+    RecentChanges recent,
+    FirstDamage damage) {
   private Snapshot reading(SnapshotRegistry.Lease lease) {
     return new Snapshot(lease, this);
   }

@@ -1,9 +1,11 @@
 package io.varve.mvcc;
 
+import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.storage.ColumnFamily;
@@ -17,7 +19,7 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A digest of the flushed content of a store at a revision.
+ * A digest of the content of a store at a revision.
  *
  * <p>The hash is taken over every live key, in order. Integers are big-endian:
  *
@@ -27,16 +29,48 @@ import org.jspecify.annotations.Nullable;
  * | expiry in ms since 1970, 8 bytes, if there is one |
  * </pre>
  *
+ * <p>Checkpoints store the digest, and nodes of different versions compare it, so the layout must
+ * not change.
+ *
  * @param keys the number of live keys
  * @param sha256 64 lower-case hexadecimal digits
  */
 public record StateDigest(long keys, String sha256) {
   private static final int KEYS_BETWEEN_LOOKS = 1024;
 
+  /** Bounds the memory of a digest: a page exceeds these bytes by at most one entry. */
+  private static final ScanOptions PAGE = new ScanOptions(1000, 1 << 20, false);
+
   /**
-   * Computes the digest, which reads everything. Throws {@code STORAGE_CORRUPTED} if a row cannot
-   * be read or not all of the revision is flushed, and {@code SHUTTING_DOWN} once the thread is
-   * interrupted.
+   * Computes the digest of what readers of an open store see at {@code revision}, flushed or not.
+   * Takes no lock, and keeps the revision readable until it returns. Throws what {@link
+   * MvccStore#snapshotAt(Revision)} and a scan throw.
+   *
+   * @param afterPage called after each page of keys; may throw to end the computation
+   */
+  public static StateDigest of(MvccStore store, Revision revision, Runnable afterPage) {
+    MessageDigest hash = newHash();
+    long keys = 0;
+    try (Snapshot snapshot = store.snapshotAt(revision)) {
+      snapshot.onlyKeeps();
+      KeyRange rest = KeyRange.ALL;
+      while (rest != null) {
+        ScanPage page = snapshot.scan(rest, PAGE);
+        for (Entry entry : page.entries()) {
+          add(hash, entry.key(), entry.revision().value(), entry.value());
+        }
+        keys += page.entries().size();
+        rest = page.rest();
+        afterPage.run();
+      }
+    }
+    return new StateDigest(keys, HexFormat.of().formatHex(hash.digest()));
+  }
+
+  /**
+   * Computes the digest of the flushed content, which reads everything. Throws {@code
+   * STORAGE_CORRUPTED} if a row cannot be read or not all of the revision is flushed, and {@code
+   * SHUTTING_DOWN} once the thread is interrupted.
    */
   public static StateDigest of(StorageService storage, Revision revision) {
     requireFlushed(storage, revision);

@@ -6,6 +6,7 @@ import io.varve.commit.RevisionSource;
 import io.varve.commit.Visibility;
 import io.varve.commit.WriteGate;
 import io.varve.log.Commit;
+import io.varve.model.FirstDamage;
 import io.varve.model.StoreId;
 import io.varve.overlay.Overlay;
 import io.varve.storage.ReadOnlyStorage;
@@ -18,6 +19,7 @@ import java.util.function.LongConsumer;
 final class StoreParts {
   final ReentrantLock commitLock = new ReentrantLock();
   final WriteGate gate = new WriteGate();
+  final FirstDamage damage = new FirstDamage();
   final Visibility visibility = new Visibility();
   final SnapshotRegistry registry = new SnapshotRegistry();
 
@@ -92,7 +94,8 @@ final class StoreParts {
             times,
             reader,
             scan,
-            new RecentChanges(log.log(), reader));
+            new RecentChanges(log.log(), reader),
+            damage);
     this.pins = new LogPins(clock);
     this.durableCommits = new DurableCommits(overlay, log.log(), visibility, snapshots, pins);
     this.observer = new Observer(deleted, outcomes, expiries, logTime, listener);

@@ -74,8 +74,10 @@ final class StoreRecovery {
     }
     SyncedFile synced = new SyncedFile(settings.directory(), id);
     LogEvents events = new LogEvents(listener);
+    // A cluster has what the side file vouches for, so a damaged one must not stop its node.
+    long vouchedFor = settings.logs().replication() == null ? synced.read() : 0;
     OpenedLog log =
-        new LogOpening(storage, meta, settings, clock, events, id).open(synced.read(), left);
+        new LogOpening(storage, meta, settings, clock, events, id).open(vouchedFor, left);
     try {
       StoreParts parts = new StoreParts(storage, meta, id, log, synced, settings, clock, listener);
       events.bind(parts.commits);

@@ -70,6 +70,10 @@ public final class StoreSessions implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
+  /** Whether the store stays closed until {@link #whileClosed} has replaced it. */
+  @GuardedBy("this")
+  private boolean isSuspended;
+
   /** Consecutive failures. An opening counts as one until the store has stayed open for a while. */
   private final AtomicInteger failures = new AtomicInteger();
 
@@ -260,9 +264,22 @@ public final class StoreSessions implements AutoCloseable {
     }
   }
 
+  /**
+   * Ends the session without writing anything, and refuses all calls with {@code reason} until
+   * {@link #whileClosed} has replaced the store. Does nothing if the store is closed.
+   */
+  public synchronized void suspend(String reason) {
+    if (!closed) {
+      isSuspended = true;
+      end(StoreState.RESTORING, reason, StoreSession::abandon);
+      standing = new Standing(standing.session(), new Outage(StoreState.RESTORING, reason));
+    }
+  }
+
+  @GuardedBy("this")
   private boolean needsReopening() {
     Standing now = standing;
-    return now.outage() != null || now.session().store().needsReopening();
+    return !isSuspended && (now.outage() != null || now.session().store().needsReopening());
   }
 
   /**
@@ -350,6 +367,7 @@ public final class StoreSessions implements AutoCloseable {
       throw StoreErrors.shuttingDown();
     }
     end(StoreState.RESTORING, RESTORING, StoreSession::closeToBeReplaced);
+    isSuspended = false;
     boolean opened = false;
     T result;
     try {

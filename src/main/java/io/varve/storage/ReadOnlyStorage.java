@@ -3,6 +3,7 @@ package io.varve.storage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.StorageStats;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -57,6 +58,11 @@ public final class ReadOnlyStorage implements StorageService {
   @Override
   public StorageStats stats() {
     return engine().stats();
+  }
+
+  @Override
+  public @Nullable StoreException damage() {
+    return engine().damage();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.varve.storage;
 
 import io.varve.model.StorageStats;
+import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,14 @@ public interface StorageService extends AutoCloseable {
 
   /** Returns the current statistics of the engine. */
   StorageStats stats();
+
+  /**
+   * Returns the first {@code STORAGE_CORRUPTED} that a call or a background compaction has met
+   * since the engine was opened, or null.
+   */
+  default @Nullable StoreException damage() {
+    return null;
+  }
 
   /** Refuses new calls, waits for running ones, and closes the engine. Idempotent. */
   @Override

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,9 @@ final class AdminClusterIT {
       try (VarveClient ofFirst = VarveClient.connect(URI.create("http://" + n1.http()))) {
         ofFirst.admin().addMember(n2);
         assertThat(ofFirst.admin().cluster().members()).containsExactlyInAnyOrder(n1, n2);
+        ComparisonReport comparison = ofFirst.admin().compareNodes();
+        assertThat(comparison.verdicts()).isEqualTo(Map.of("n1", "AGREES", "n2", "AGREES"));
+        assertThat(comparison.ok()).isTrue();
         ofFirst.admin().transferLeadership("n2");
       }
       VarveAdmin admin = client.admin();

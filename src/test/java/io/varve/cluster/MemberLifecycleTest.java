@@ -31,7 +31,7 @@ final class MemberLifecycleTest {
   @Test
   void nodeThatHasFailed_takesARoleOnlyAfterARestart() {
     assertThat(after(FAILED)).containsExactlyInAnyOrder(STARTING, REPAIRING, DUPLICATE, CLOSED);
-    assertThat(after(REPAIRING)).containsExactlyInAnyOrder(STARTING, DUPLICATE, CLOSED);
+    assertThat(after(REPAIRING)).containsExactlyInAnyOrder(STARTING, FAILED, DUPLICATE, CLOSED);
     assertThat(after(STARTING)).contains(FOLLOWER);
   }
 

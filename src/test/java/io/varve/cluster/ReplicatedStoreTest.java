@@ -39,7 +39,7 @@ final class ReplicatedStoreTest {
   private long groupTerm;
 
   ReplicatedStoreTest(@TempDir Path home) {
-    store = new ReplicatedStore(home);
+    store = new ReplicatedStore(home, TestGroup.settingsOfOne(home));
     MvccSettings mvcc = MvccSettings.defaults(home);
     sessions =
         TestSessions.open(

@@ -15,6 +15,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.Survivors;
 import io.varve.overlay.OverlayLimits;
 import io.varve.session.StoreSessions;
 import io.varve.session.TestSessions;
@@ -60,6 +61,7 @@ final class TestGroup implements AutoCloseable {
 
   private final Path directory;
   private final Duration electionTimeout;
+  private final Duration compareInterval;
   private final List<Node> nodes = new ArrayList<>();
 
   /** A node whose disk outlives it. One thread starts and stops it; others may use it meanwhile. */
@@ -82,22 +84,20 @@ final class TestGroup implements AutoCloseable {
     void start() {
       isKilled = false;
       Path home = mvcc.directory();
-      ReplicatedStore store = new ReplicatedStore(home);
+      ReplicatedStore store = new ReplicatedStore(home, settings);
       store.prepare();
       replicated = store;
-      StoreLogs logs = new StoreLogs(mvcc.logs().directory(), 1 << 20).with(store);
       StoreSessions opened =
           TestSessions.open(
-              () -> {
-                if (isKilled) {
-                  throw StoreErrors.io("open the store", "it was killed", null);
+              (listener, before) -> {
+                try {
+                  return open(mvcc, store, listener, before);
+                } catch (StoreException e) {
+                  return open(
+                      MvccSettings.defaults(store.placeholderAfter(e)), store, listener, null);
                 }
-                DataDirectoryRestore.finish(home);
-                return RocksDbStorageService.open(RocksDbSettings.defaults(home.resolve("db")));
               },
-              mvcc.with(logs),
-              new FlushesSoon(),
-              System::nanoTime);
+              new FlushesSoon());
       sessions = opened;
       // Both clocks move, as if the node had been started with the wrong time.
       var clock =
@@ -106,6 +106,21 @@ final class TestGroup implements AutoCloseable {
       GroupMember joined = new GroupMember(settings, store, clock);
       joined.start(opened);
       member = joined;
+    }
+
+    private MvccStore open(
+        MvccSettings of, ReplicatedStore store, MvccListener listener, @Nullable Survivors before) {
+      if (isKilled) {
+        throw StoreErrors.io("open the store", "it was killed", null);
+      }
+      DataDirectoryRestore.finish(of.directory());
+      return MvccStore.open(
+          RocksDbStorageService.open(RocksDbSettings.defaults(of.directory().resolve("db"))),
+          of.with(new StoreLogs(of.logs().directory(), 1 << 20).with(store)),
+          InstantSource.system(),
+          StoreId.of(1),
+          listener,
+          before);
     }
 
     /** As the jobs of the service do. */
@@ -259,7 +274,8 @@ final class TestGroup implements AutoCloseable {
     }
   }
 
-  private TestGroup(Path directory, Duration electionTimeout) {
+  private TestGroup(Path directory, Duration electionTimeout, Duration compareInterval) {
+    this.compareInterval = compareInterval;
     this.electionTimeout = electionTimeout;
     this.directory = directory;
   }
@@ -270,7 +286,12 @@ final class TestGroup implements AutoCloseable {
   }
 
   static TestGroup start(Path directory, int size, Duration electionTimeout) {
-    TestGroup group = begin(directory, size, electionTimeout);
+    return start(directory, size, electionTimeout, Duration.ZERO);
+  }
+
+  static TestGroup start(
+      Path directory, int size, Duration electionTimeout, Duration compareInterval) {
+    TestGroup group = begin(directory, size, electionTimeout, compareInterval);
     group.nodes.forEach(node -> node.awaitMembers(size));
     // Only then may the members change again, and the lead.
     await()
@@ -281,11 +302,12 @@ final class TestGroup implements AutoCloseable {
 
   /** A group of {@code size} nodes, all started, which become members one after the other. */
   static TestGroup begin(Path directory, int size) {
-    return begin(directory, size, ELECTION_TIMEOUT);
+    return begin(directory, size, ELECTION_TIMEOUT, Duration.ZERO);
   }
 
-  private static TestGroup begin(Path directory, int size, Duration electionTimeout) {
-    TestGroup group = new TestGroup(directory, electionTimeout);
+  private static TestGroup begin(
+      Path directory, int size, Duration electionTimeout, Duration compareInterval) {
+    TestGroup group = new TestGroup(directory, electionTimeout, compareInterval);
     List<Member> members = new ArrayList<>();
     for (int port : FreePorts.find(size)) {
       members.add(member(members.size() + 1, port));
@@ -316,8 +338,17 @@ final class TestGroup implements AutoCloseable {
             electionTimeout,
             Duration.ofSeconds(10),
             true,
+            compareInterval,
             null),
         home);
+  }
+
+  /** The settings of a node in {@code directory} that is alone, and is never started. */
+  static ClusterSettings settingsOfOne(Path directory) {
+    Member only = member(1, 1);
+    return new TestGroup(directory, ELECTION_TIMEOUT, Duration.ZERO)
+        .node(only, List.of(only))
+        .settings;
   }
 
   /** A node with the settings of another one, but for its port and its disk; not started. */
@@ -351,7 +382,7 @@ final class TestGroup implements AutoCloseable {
 
   /** Two nodes each of which is the first member in its own settings; started. */
   static TestGroup startInDisagreement(Path directory) {
-    TestGroup group = new TestGroup(directory, ELECTION_TIMEOUT);
+    TestGroup group = new TestGroup(directory, ELECTION_TIMEOUT, Duration.ZERO);
     List<Integer> ports = FreePorts.find(2);
     Member first = member(1, ports.getFirst());
     Member second = member(2, ports.getLast());

@@ -6,6 +6,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.Survivors;
 import io.varve.storage.StorageService;
 import io.varve.txn.ReadLeases;
 import io.varve.txn.RegistrySettings;
@@ -16,10 +17,12 @@ import io.varve.txn.TransactionSettings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Sessions as a service has them, for tests. */
 @NullMarked
@@ -60,6 +63,17 @@ public final class TestSessions {
       MvccListener listener,
       LongSupplier nanoTime) {
     return open(storage, settings, TransactionSettings.DEFAULTS, listener, nanoTime, () -> true);
+  }
+
+  /** Sessions over the stores that {@code opening} opens, one after the other. */
+  public static StoreSessions open(
+      BiFunction<MvccListener, @Nullable Survivors, MvccStore> opening, MvccListener listener) {
+    return new StoreSessions(
+        opening,
+        store -> over(store, TransactionSettings.DEFAULTS, System::nanoTime),
+        listener,
+        PAUSES,
+        () -> true);
   }
 
   private static StoreSessions open(

@@ -1,6 +1,7 @@
 package io.varve.storage;
 
 import io.varve.model.StorageStats;
+import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -59,6 +60,11 @@ public class ForwardingStorageService implements StorageService {
   @Override
   public StorageStats stats() {
     return delegate.stats();
+  }
+
+  @Override
+  public @Nullable StoreException damage() {
+    return delegate.damage();
   }
 
   @Override

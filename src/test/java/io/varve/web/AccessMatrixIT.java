@@ -270,6 +270,7 @@ final class AccessMatrixIT {
         Endpoint.of("GET", "/v1/cluster", "", ALL),
         Endpoint.of("POST", path + "/members", node, ADMIN),
         new Endpoint("DELETE", path + "/members/{id}", path + "/members/n2", "", ADMIN),
+        Endpoint.of("POST", path + "/compare", "", OPERATE),
         Endpoint.of("POST", path + "/transfer", "{}", OPERATE));
   }
 

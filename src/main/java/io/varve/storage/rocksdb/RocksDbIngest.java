@@ -1,5 +1,6 @@
 package io.varve.storage.rocksdb;
 
+import io.varve.model.FirstDamage;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.SortedRows;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ final class RocksDbIngest implements SortedIngest {
   private final Target target;
   private final OperationGate gate;
   private final int entry;
+  private final FirstDamage damage;
   private final SortedFiles rows;
   private final SortedFiles rest;
   private boolean closed;
@@ -36,7 +38,9 @@ final class RocksDbIngest implements SortedIngest {
    * Takes ownership of the entry into the gate. {@code filePrefix} must be unique to this
    * ingestion.
    */
-  RocksDbIngest(Target target, String filePrefix, OperationGate gate, int entry) {
+  RocksDbIngest(
+      Target target, String filePrefix, OperationGate gate, int entry, FirstDamage damage) {
+    this.damage = damage;
     this.target = target;
     this.gate = gate;
     this.entry = entry;
@@ -80,7 +84,7 @@ final class RocksDbIngest implements SortedIngest {
           .ingestExternalFile(
               target.family(), files.stream().map(Path::toString).toList(), target.ingestion());
     } catch (RocksDBException e) {
-      throw RocksDbErrors.translate("take sorted files in", e);
+      throw damage.note(RocksDbErrors.translate("take sorted files in", e));
     }
   }
 

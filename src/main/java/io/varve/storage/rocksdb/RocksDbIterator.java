@@ -1,5 +1,6 @@
 package io.varve.storage.rocksdb;
 
+import io.varve.model.FirstDamage;
 import io.varve.storage.StorageIterator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -13,6 +14,7 @@ import org.rocksdb.RocksIterator;
 final class RocksDbIterator implements StorageIterator {
   private final OperationGate gate;
   private final int entry;
+  private final FirstDamage damage;
   private final ReadOptions options;
   private final RocksIterator cursor;
 
@@ -23,7 +25,13 @@ final class RocksDbIterator implements StorageIterator {
 
   /** Takes ownership of the options and of the entry into the gate. */
   RocksDbIterator(
-      RocksDB db, ColumnFamilyHandle family, ReadOptions options, OperationGate gate, int entry) {
+      RocksDB db,
+      ColumnFamilyHandle family,
+      ReadOptions options,
+      OperationGate gate,
+      int entry,
+      FirstDamage damage) {
+    this.damage = damage;
     this.gate = gate;
     this.entry = entry;
     this.options = NativeHandles.track(options);
@@ -82,7 +90,7 @@ final class RocksDbIterator implements StorageIterator {
       cursor.status();
       return false;
     } catch (RocksDBException e) {
-      throw RocksDbErrors.translate("read", e);
+      throw damage.note(RocksDbErrors.translate("read", e));
     }
   }
 

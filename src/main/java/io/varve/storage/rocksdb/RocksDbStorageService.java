@@ -1,8 +1,10 @@
 package io.varve.storage.rocksdb;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.FirstDamage;
 import io.varve.model.StorageStats;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.StorageBatch;
@@ -44,6 +46,7 @@ public final class RocksDbStorageService implements StorageService {
   private final RocksDbDirectory directory;
   private final RocksDbOptionsFactory options;
   private final OperationGate gate = new OperationGate();
+  private final FirstDamage damage = new FirstDamage();
   private final RocksDbDatabase database;
   private final RocksDB db;
   private final WriteBatchEncoder encoder;
@@ -173,7 +176,7 @@ public final class RocksDbStorageService implements StorageService {
     requireWritable();
     RocksDbIngest.Target target = database.ingestTarget(family);
     String prefix = directory.staging().resolve(ingestions.incrementAndGet() + "-").toString();
-    return holding(entry -> new RocksDbIngest(target, prefix, gate, entry));
+    return holding(entry -> new RocksDbIngest(target, prefix, gate, entry, damage));
   }
 
   @Override
@@ -189,7 +192,7 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public StorageIterator iterate(ColumnFamily family) {
     ColumnFamilyHandle handle = database.family(family);
-    return holding(entry -> new RocksDbIterator(db, handle, options.read(), gate, entry));
+    return holding(entry -> new RocksDbIterator(db, handle, options.read(), gate, entry, damage));
   }
 
   @Override
@@ -252,6 +255,27 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   @Override
+  public @Nullable StoreException damage() {
+    return inside(
+        "look for damage",
+        () -> {
+          if (damage.get() == null && db.getLongProperty("rocksdb.background-errors") > 0) {
+            noteBackgroundError();
+          }
+          return damage.get();
+        });
+  }
+
+  /** RocksDB only counts background errors, but refuses each write with the one that stopped it. */
+  private void noteBackgroundError() {
+    try (var nothing = new WriteBatch()) {
+      db.write(synced, nothing);
+    } catch (RocksDBException e) {
+      var _ = damage.note(RocksDbErrors.translate("compact", e));
+    }
+  }
+
+  @Override
   public void close() {
     closing.lock();
     try {
@@ -304,7 +328,7 @@ public final class RocksDbStorageService implements StorageService {
     try {
       return call.run();
     } catch (RocksDBException e) {
-      throw RocksDbErrors.translate(operation, e);
+      throw damage.note(RocksDbErrors.translate(operation, e));
     } finally {
       gate.exit(entry);
     }

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * and watches; all else goes to the leader.
  */
 public final class LeaderGate implements Filter {
-  /** Calls about this node, or that work on its own files. */
+  /** Calls about this node, or that work on its own files. Any node runs a comparison. */
   private static final Pattern OF_THIS_NODE =
       Pattern.compile(
-          "/v1/(?:status|limits|cluster|admin/(?:audit|checkpoints.*|compact|flush|prune))");
+          "/v1/(?:status|limits|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|flush|prune))");
 
   /** Reads that need nothing but the versions of keys, which all nodes have alike. */
   private static final Pattern OF_ANY_NODE =

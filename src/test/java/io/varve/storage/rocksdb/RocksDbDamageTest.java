@@ -4,8 +4,11 @@ import static io.varve.storage.ColumnFamily.META;
 import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.model.ErrorCode;
+import io.varve.model.StorageStats;
 import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
@@ -13,7 +16,9 @@ import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,6 +163,50 @@ final class RocksDbDamageTest {
       assertThatDamaged(() -> RocksDbTestStore.countRows(storage, VERSIONS), name);
       assertThatDamaged(() -> storage.compact(VERSIONS), name);
     }
+  }
+
+  @Test
+  void damageThatAReadMeets_isRemembered() throws Exception {
+    Path directory = storeWithDamagedRows();
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
+      assertThat(storage.damage()).isNull();
+      assertThatThrownBy(() -> RocksDbTestStore.countRows(storage, VERSIONS))
+          .isSameAs(storage.damage());
+    }
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
+      assertThatThrownBy(
+              () ->
+                  IntStream.range(0, ROWS)
+                      .mapToObj(RocksDbTestStore::key)
+                      .forEach(key -> storage.get(VERSIONS, key)))
+          .isSameAs(storage.damage());
+    }
+  }
+
+  @Test
+  void damageThatABackgroundCompactionMeets_isRemembered() throws Exception {
+    try (StorageService storage = RocksDbTestStore.open(storeWithDamagedRows())) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> {
+                StorageStats stats = storage.stats();
+                if (stats.level0Files() < 4) { // then a compaction is due
+                  RocksDbTestStore.ingest(storage, VERSIONS, 0, ROWS);
+                }
+                return stats.backgroundErrors() > 0;
+              });
+      assertThat(storage.damage()).hasMessageContaining("checksum mismatch");
+    }
+  }
+
+  private Path storeWithDamagedRows() throws Exception {
+    Path directory = temporary.resolve("db");
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
+      RocksDbTestStore.ingest(storage, VERSIONS, 0, ROWS);
+    }
+    RocksDbTestStore.damage(RocksDbTestStore.files(directory, ".sst").getFirst(), 0.5);
+    return directory;
   }
 
   @Test

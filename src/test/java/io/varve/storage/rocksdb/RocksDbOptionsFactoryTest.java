@@ -3,6 +3,7 @@ package io.varve.storage.rocksdb;
 import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.model.FirstDamage;
 import io.varve.storage.ColumnFamily;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -170,7 +171,8 @@ final class RocksDbOptionsFactoryTest {
     var gate = new OperationGate();
     String prefix = directory.resolve("test-").toString();
     try (var ingest =
-        new RocksDbIngest(database.ingestTarget(VERSIONS), prefix, gate, gate.enter())) {
+        new RocksDbIngest(
+            database.ingestTarget(VERSIONS), prefix, gate, gate.enter(), new FirstDamage())) {
       ingest.put(RocksDbTestStore.key(1), new byte[10_000]); // compresses
       ingest.put(RocksDbTestStore.key(2), new byte[10_000]);
       ingest.commit();

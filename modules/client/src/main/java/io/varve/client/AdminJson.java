@@ -7,6 +7,8 @@ import static io.varve.client.Json.text;
 import static io.varve.client.Json.textOrNull;
 
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the responses to the calls of {@link VarveAdmin}, by the rules of {@link Json}. */
@@ -102,6 +104,13 @@ final class AdminJson {
         textOrNull(json, "leader"),
         list(json.required("members"), AdminJson::member),
         json.toString());
+  }
+
+  static ComparisonReport comparison(JsonNode json) {
+    Map<String, String> verdicts = new HashMap<>();
+    json.required("nodes").forEach(node -> verdicts.put(text(node, "id"), text(node, "verdict")));
+    return new ComparisonReport(
+        json.required("ok").booleanValue(), number(json, "revision"), verdicts, json.toString());
   }
 
   private static ClusterInfo.Member member(JsonNode json) {

@@ -20,8 +20,8 @@ import tools.jackson.databind.JsonNode;
  * UnknownOutcomeException}. An id or a name that is empty is an {@link IllegalArgumentException}.
  *
  * <p><b>Timeouts.</b> Work that grows with the store has no request timeout: flush, prune,
- * creating, verifying and restoring a checkpoint, and adding a member. Interrupt the thread to stop
- * waiting; the server continues.
+ * creating, verifying and restoring a checkpoint, adding a member, and comparing the nodes.
+ * Interrupt the thread to stop waiting; the server continues.
  */
 public final class VarveAdmin {
   private static final String CHECKPOINTS = "/v1/admin/checkpoints";
@@ -185,6 +185,14 @@ public final class VarveAdmin {
    */
   public void transferLeadership(@Nullable String id) {
     change(post("/v1/admin/cluster/transfer").json(RequestJson.member("to", id)));
+  }
+
+  /**
+   * Compares the stores of all nodes at one revision, which makes each read its whole store. A node
+   * that differs from the majority begins to repair itself; this does not wait for that.
+   */
+  public ComparisonReport compareNodes() {
+    return runJob(post("/v1/admin/cluster/compare")).read(AdminJson::comparison);
   }
 
   private <T> List<T> list(String target, String member, Function<JsonNode, T> element) {

@@ -56,6 +56,7 @@ final class AdminTest {
         named("detachMirror", admin -> admin.detachMirror("m")),
         named("addMember", admin -> admin.addMember(member)),
         named("removeMember", admin -> admin.removeMember("n2")),
+        named("compareNodes", VarveAdmin::compareNodes),
         named("transferLeadership", admin -> admin.transferLeadership(null)));
   }
 

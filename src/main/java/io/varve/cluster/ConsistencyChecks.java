@@ -1,0 +1,119 @@
+package io.varve.cluster;
+
+import io.varve.model.StoreErrors;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.protocol.RaftPeer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the stores of a cluster, on a schedule and on demand, and repairs the store of this node
+ * if it differs or is damaged. Thread-safe.
+ */
+final class ConsistencyChecks implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ConsistencyChecks.class);
+
+  private static final long POLL_MS = 100;
+
+  private final Duration interval;
+  private final ReplicatedStore store;
+  private final StoreRepair.Host host;
+  private final StoreCalls calls;
+  private final StoreComparer comparer;
+  private final StoreTransfer transfer;
+
+  /** Two threads, so that a long comparison does not delay a repair. */
+  private final ScheduledExecutorService threads =
+      Executors.newScheduledThreadPool(
+          2, Thread.ofPlatform().name("varve-consistency-", 1).daemon().factory());
+
+  /** Held for a comparison that this node runs. */
+  private final ReentrantLock comparing = new ReentrantLock();
+
+  ConsistencyChecks(
+      ClusterSettings settings, ReplicatedStore store, OtherNodes others, StoreRepair.Host host) {
+    this.host = host;
+    this.interval = settings.compareInterval();
+    this.store = store;
+    this.calls = new StoreCalls(host.node().id(), others::channelTo);
+    this.comparer = new StoreComparer(store, calls);
+    this.transfer = new StoreTransfer(store, calls);
+  }
+
+  /** Starts to serve the other nodes, and starts the schedule and the repairs. Called once. */
+  void start() {
+    Map<StoreCalls.Method, StoreCalls.Handler> handlers = new EnumMap<>(comparer.handlers());
+    handlers.put(StoreCalls.Method.COPY, transfer::send);
+    host.node().serve(calls.service(handlers));
+    repeat(new StoreRepair(store, comparer, transfer, host)::runOnce);
+    if (interval.isPositive()) {
+      repeat(this::compareIfDue);
+    }
+  }
+
+  private interface Task {
+    void run() throws InterruptedException;
+  }
+
+  private void repeat(Task task) {
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          } catch (RuntimeException e) {
+            log.warn("A consistency check has failed; it runs again", e);
+          }
+        };
+    var _ = threads.scheduleWithFixedDelay(guarded, 0, POLL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Every node knows when the last comparison was, so a new leader keeps the schedule. */
+  private void compareIfDue() {
+    if (store.isLeading()
+        && comparer.sinceCompared().compareTo(interval) >= 0
+        && host.node().members().size() > 1) {
+      var _ = compare();
+    }
+  }
+
+  /**
+   * Compares the stores of all members, and tells each its verdict. Waits for a comparison that
+   * this node runs already. Throws {@code STORE_UNAVAILABLE} if there are no members.
+   */
+  Comparison compare() {
+    List<RaftPeer> peers = List.copyOf(host.node().members());
+    if (peers.isEmpty()) {
+      throw StoreErrors.unavailable("This node is not a member of a cluster. Try another node.");
+    }
+    comparing.lock();
+    try {
+      Comparison comparison = comparer.compare(peers);
+      comparer.announce(comparison, peers);
+      return comparison;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    } finally {
+      comparing.unlock();
+    }
+  }
+
+  /** Whether the last comparison in which this node took part found no majority. */
+  boolean isUndecided() {
+    return comparer.isUndecided();
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}

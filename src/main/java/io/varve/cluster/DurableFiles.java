@@ -1,0 +1,49 @@
+package io.varve.cluster;
+
+import io.varve.model.StoreErrors;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+
+/** Changes small files atomically and on stable storage. Failures throw {@code STORAGE_IO}. */
+final class DurableFiles {
+  private DurableFiles() {}
+
+  /** Creates or replaces {@code file}, and creates its directory if necessary. */
+  static void write(Path file, byte[] content) {
+    Path written = file.resolveSibling(file.getFileName() + ".tmp");
+    try {
+      Files.createDirectories(directoryOf(file));
+      Files.write(written, content);
+      sync(written);
+      Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+      sync(directoryOf(file));
+    } catch (IOException e) {
+      throw StoreErrors.io("write " + file, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Deletes {@code file} if it exists. */
+  static void delete(Path file) {
+    try {
+      Files.deleteIfExists(file);
+      sync(directoryOf(file));
+    } catch (IOException e) {
+      throw StoreErrors.io("delete " + file, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Syncs a file, or the entries of a directory. */
+  static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+
+  private static Path directoryOf(Path file) {
+    return file.toAbsolutePath().resolveSibling("");
+  }
+}

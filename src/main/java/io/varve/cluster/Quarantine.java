@@ -1,0 +1,192 @@
+package io.varve.cluster;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records, across restarts, that the store of this node differs or is damaged, until a copy has
+ * replaced it. Thread-safe.
+ */
+final class Quarantine {
+  /*
+   * Two files are beside the Raft log, since the store cannot be trusted with them:
+   *
+   *   REPAIR     exists during a quarantine; holds the reason, for operators
+   *   POSITION   | term (8) | index (8) | revision (8) | CRC-32C of these (4) |
+   *
+   * POSITION repeats the position that the store has noted, and is written before the Raft log is
+   * trimmed up to it. So the Raft server can start without a store that opens, and goes on voting
+   * and acknowledging entries.
+   *
+   * REPAIR is deleted only when the copy is open. A crash at any earlier point repeats the repair.
+   */
+  private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
+
+  static final String REFUSAL =
+      "This node is replacing its store with a copy from another node. Try another node.";
+
+  private static final int ROW_BYTES = 3 * Long.BYTES;
+
+  private final Path marker;
+  private final Path positionFile;
+  private final Path workDirectory;
+  private final boolean hasPeers;
+  private final AtomicLong count = new AtomicLong();
+  private final AtomicLong failedOpenings = new AtomicLong();
+
+  /** Written under the lock of this object, read without it. */
+  private volatile boolean isActive;
+
+  private volatile boolean isClosed;
+  private volatile Runnable listener = () -> {};
+
+  Quarantine(Path dataDirectory, ClusterSettings settings) {
+    this.marker = settings.directory().resolve("REPAIR");
+    this.positionFile = settings.directory().resolve("POSITION");
+    this.workDirectory = dataDirectory.resolve("repair");
+    this.hasPeers = settings.members().size() > 1;
+  }
+
+  /** Resumes the quarantine of an earlier run, and deletes that run's unfinished copies. */
+  synchronized void prepare() {
+    StoreCopies.delete(workDirectory);
+    if (Files.exists(marker)) {
+      log.warn("The repair of this node was interrupted ({} exists); starting it again", marker);
+      count.incrementAndGet();
+      isActive = true;
+      isClosed = true;
+    }
+  }
+
+  /** Calls {@code changed} whenever a quarantine has begun or ended. It must not block. */
+  void onChange(Runnable changed) {
+    listener = changed;
+  }
+
+  /** Returns the directory for copies in transfer, which is on the disk of the store. */
+  Path workDirectory() {
+    return workDirectory;
+  }
+
+  /** Whether the store must not be served. */
+  boolean isActive() {
+    return isActive;
+  }
+
+  /** Whether the store also takes no more entries. A leader hands over before that. */
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Returns how many quarantines this process has begun or resumed. */
+  long count() {
+    return count.get();
+  }
+
+  /** Returns how often a placeholder was opened instead of the store. */
+  long failedOpenings() {
+    return failedOpenings.get();
+  }
+
+  /** Throws {@code STORE_UNAVAILABLE} during a quarantine. */
+  void requireTrusted() {
+    if (isActive) {
+      throw StoreErrors.unavailable(REFUSAL);
+    }
+  }
+
+  /**
+   * Begins a quarantine, unless one is under way. Throws {@code STORAGE_IO} if the marker cannot be
+   * written; the quarantine then lasts until the process ends.
+   *
+   * @param reason a sentence that says what is wrong with the store
+   */
+  synchronized void begin(String reason) {
+    if (!isActive) {
+      log.error("{} This node stops serving, and takes a copy from another node", reason);
+      count.incrementAndGet();
+      isActive = true;
+      listener.run();
+      DurableFiles.write(marker, (reason + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Begins a quarantine for a {@code STORAGE_CORRUPTED}; otherwise like {@link #begin(String)}. */
+  void begin(StoreException damage) {
+    begin("The store is damaged: " + StoreErrors.damage(damage));
+  }
+
+  void markClosed() {
+    isClosed = true;
+  }
+
+  /** Ends the quarantine, if there is one. */
+  synchronized void end() {
+    if (isActive) {
+      StoreCopies.delete(placeholder());
+      DurableFiles.delete(marker);
+      isClosed = false;
+      isActive = false;
+      listener.run();
+    }
+  }
+
+  /** Implements {@link io.varve.log.LogReplication#placeholderAfter}. */
+  Path placeholderAfter(StoreException failure) {
+    if (failure.code() != ErrorCode.STORAGE_CORRUPTED
+        || !hasPeers
+        || position().equals(Position.START)) {
+      throw failure;
+    }
+    begin(failure);
+    markClosed();
+    failedOpenings.incrementAndGet();
+    return placeholder();
+  }
+
+  private Path placeholder() {
+    return workDirectory.resolve("placeholder");
+  }
+
+  /** Returns the position that was noted last; the start if there is none that can be read. */
+  Position position() {
+    try {
+      byte[] content = Files.readAllBytes(positionFile);
+      Position found = Position.read(ByteBuffer.wrap(Arrays.copyOf(content, ROW_BYTES)));
+      return Arrays.equals(content, encode(found)) ? found : Position.START;
+    } catch (NoSuchFileException _) {
+      return Position.START;
+    } catch (IOException e) {
+      throw StoreErrors.io("read " + positionFile, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Notes the position of the store on stable storage. One thread at a time. */
+  void notePosition(Position position) {
+    if (!position.equals(position())) {
+      DurableFiles.write(positionFile, encode(position));
+    }
+  }
+
+  private static byte[] encode(Position position) {
+    byte[] row = position.toRow();
+    CRC32C sum = new CRC32C();
+    sum.update(row);
+    return ByteBuffer.allocate(ROW_BYTES + Integer.BYTES)
+        .put(row)
+        .putInt((int) sum.getValue())
+        .array();
+  }
+}

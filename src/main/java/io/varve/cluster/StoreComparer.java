@@ -1,0 +1,249 @@
+package io.varve.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.varve.cluster.StoreCalls.Method;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StateDigest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Compares the stores of the members, and takes part in their comparisons. Thread-safe. */
+final class StoreComparer {
+  /*
+   * Any node can run a comparison. It calls all members at once, three times:
+   *
+   *   Revision   -> | 1 if it leads, else 0 (1) | newest revision (8) |
+   *   Digest     | revision (8) |  ->  an empty response per page, then | keys (8) | SHA-256, hex |
+   *   Verdict    | revision (8) | name of the verdict |
+   *
+   * The agreed revision is the leader's newest. Only committed entries are visible, so every node
+   * reaches that revision with the same state. Each opens a snapshot as soon as it has the revision,
+   * and the snapshot keeps it from prune. A node that has pruned it by then has no digest, and
+   * never a wrong one.
+   */
+  private static final Logger log = LoggerFactory.getLogger(StoreComparer.class);
+
+  /** How long a node may take to reach the agreed revision. */
+  private static final Duration CATCH_UP = Duration.ofSeconds(10);
+
+  private static final Executor THREAD_PER_CALL =
+      call -> Thread.ofPlatform().name("varve-compare-call").daemon().start(call);
+
+  private final ReplicatedStore store;
+  private final StoreCalls calls;
+
+  /** When this node last received a verdict, or was started. */
+  private volatile long comparedNanos = System.nanoTime();
+
+  private volatile boolean isUndecided;
+
+  /** The newest revision of a node. */
+  private record Newest(boolean isLeader, long revision) {}
+
+  StoreComparer(ReplicatedStore store, StoreCalls calls) {
+    this.store = store;
+    this.calls = calls;
+  }
+
+  /** Returns the handlers of the three calls. */
+  Map<Method, StoreCalls.Handler> handlers() {
+    return Map.of(
+        Method.REVISION, (_, responses) -> sendRevision(responses),
+        Method.DIGEST, this::sendDigest,
+        Method.VERDICT, (argument, _) -> takeVerdict(argument));
+  }
+
+  /** Returns the time since this node last took part in a comparison, or since its start. */
+  Duration sinceCompared() {
+    return Duration.ofNanos(System.nanoTime() - comparedNanos);
+  }
+
+  /** Whether the last comparison in which this node took part found no majority. */
+  boolean isUndecided() {
+    return isUndecided;
+  }
+
+  /** Collects the digests of {@code members}, which changes nothing on them. */
+  Comparison compare(Collection<RaftPeer> members) throws InterruptedException {
+    List<RaftPeer> peers = List.copyOf(members);
+    List<CompletableFuture<Newest>> newest = callAll(peers, this::revisionOf);
+    long revision =
+        newest.stream()
+            .filter(each -> !each.isCompletedExceptionally())
+            .map(CompletableFuture::join)
+            .max(Comparator.comparing(Newest::isLeader).thenComparingLong(Newest::revision))
+            .map(Newest::revision)
+            .orElse(0L);
+    List<CompletableFuture<Comparison.Node>> nodes =
+        callAll(
+            peers,
+            peer -> {
+              CompletableFuture<Newest> asked = newest.get(peers.indexOf(peer));
+              return asked.isCompletedExceptionally()
+                  ? unavailable(peer, asked.exceptionNow())
+                  : digestOf(peer, revision);
+            });
+    return new Comparison(
+        new Revision(revision),
+        nodes.stream()
+            .map(CompletableFuture::join)
+            .sorted(Comparator.comparing(Comparison.Node::id))
+            .toList());
+  }
+
+  /** Tells each of {@code members} that has a digest the verdict on it, and logs the outcome. */
+  void announce(Comparison comparison, Collection<RaftPeer> members) throws InterruptedException {
+    comparedNanos = System.nanoTime();
+    isUndecided = comparison.majority() == null;
+    for (Comparison.Node node : comparison.nodes()) {
+      Comparison.Verdict verdict = comparison.verdict(node);
+      log.atLevel(verdict == Comparison.Verdict.AGREES ? Level.INFO : Level.WARN)
+          .log("Comparison at revision {}: {} Verdict: {}", comparison.revision(), node, verdict);
+    }
+    var _ = callAll(List.copyOf(members), peer -> tell(peer, comparison));
+  }
+
+  /** Runs {@code call} for all peers at once, and waits until each has returned or failed. */
+  private static <T> List<CompletableFuture<T>> callAll(
+      List<RaftPeer> peers, Function<RaftPeer, T> call) throws InterruptedException {
+    List<CompletableFuture<T>> results =
+        peers.stream()
+            .map(peer -> CompletableFuture.supplyAsync(() -> call.apply(peer), THREAD_PER_CALL))
+            .toList();
+    for (CompletableFuture<T> result : results) {
+      try {
+        var _ = result.get();
+      } catch (ExecutionException e) {
+        log.debug("A call of a comparison has failed", e);
+      }
+    }
+    return results;
+  }
+
+  private Newest revisionOf(RaftPeer peer) {
+    ByteBuffer response = call(peer, Method.REVISION, ByteString.EMPTY).asReadOnlyByteBuffer();
+    return new Newest(response.get() == 1, response.getLong());
+  }
+
+  private Comparison.Node digestOf(RaftPeer peer, long revision) {
+    try {
+      ByteString response = call(peer, Method.DIGEST, encode(revision, ""));
+      StateDigest digest = new StateDigest(number(response), text(response));
+      return new Comparison.Node(Member.idOf(peer.getId()), digest, null);
+    } catch (RuntimeException e) {
+      return unavailable(peer, e);
+    }
+  }
+
+  private static Comparison.Node unavailable(RaftPeer peer, Throwable failure) {
+    return new Comparison.Node(Member.idOf(peer.getId()), null, StoreCalls.reason(failure));
+  }
+
+  /** Returns whether the node got a verdict. */
+  private boolean tell(RaftPeer peer, Comparison comparison) {
+    String id = Member.idOf(peer.getId());
+    Comparison.Verdict verdict =
+        comparison.nodes().stream()
+            .filter(node -> node.id().equals(id))
+            .map(comparison::verdict)
+            .findFirst()
+            .orElse(Comparison.Verdict.UNAVAILABLE);
+    if (verdict == Comparison.Verdict.UNAVAILABLE) {
+      return false;
+    }
+    try {
+      var _ = call(peer, Method.VERDICT, encode(comparison.revision().value(), verdict.name()));
+      return true;
+    } catch (RuntimeException e) {
+      log.warn("Cannot send the verdict to node {}: {} Compare again", id, StoreCalls.reason(e));
+      return false;
+    }
+  }
+
+  /** Returns the last response of a call. A node need not be able to reach its own address. */
+  private ByteString call(RaftPeer peer, Method method, ByteString argument) {
+    AtomicReference<ByteString> last = new AtomicReference<>(ByteString.EMPTY);
+    try {
+      if (calls.isSelf(peer)) {
+        requireNonNull(handlers().get(method)).serve(argument, last::set);
+      } else {
+        calls.call(peer, method, argument, last::set);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return requireNonNull(last.get());
+  }
+
+  private void sendRevision(StoreCalls.Responses responses) throws IOException {
+    store.quarantine().requireTrusted();
+    ByteBuffer response = ByteBuffer.allocate(1 + Long.BYTES);
+    response.put((byte) (store.isLeading() ? 1 : 0)).putLong(store.sessions().visible().value());
+    responses.accept(ByteString.copyFrom(response.flip()));
+  }
+
+  private void sendDigest(ByteString argument, StoreCalls.Responses responses) throws IOException {
+    Revision revision = new Revision(number(argument));
+    MvccStore open = store.sessions().store();
+    try {
+      var _ = open.awaitVisible(revision, CATCH_UP); // the snapshot says what is missing
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    }
+    StateDigest digest = StateDigest.of(open, revision, () -> sendProgress(responses));
+    responses.accept(encode(digest.keys(), digest.sha256()));
+  }
+
+  private void sendProgress(StoreCalls.Responses responses) {
+    store.quarantine().requireTrusted();
+    try {
+      responses.accept(ByteString.EMPTY);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void takeVerdict(ByteString argument) {
+    Comparison.Verdict verdict = Comparison.Verdict.valueOf(text(argument));
+    comparedNanos = System.nanoTime();
+    isUndecided = verdict == Comparison.Verdict.UNDECIDED;
+    if (verdict == Comparison.Verdict.DIFFERS) {
+      store
+          .quarantine()
+          .begin("The store differs from the majority at revision " + number(argument) + ".");
+    }
+  }
+
+  private static ByteString encode(long number, String text) {
+    return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(number).flip())
+        .concat(ByteString.copyFromUtf8(text));
+  }
+
+  private static long number(ByteString message) {
+    return message.asReadOnlyByteBuffer().getLong();
+  }
+
+  private static String text(ByteString message) {
+    return message.substring(Long.BYTES).toStringUtf8();
+  }
+}

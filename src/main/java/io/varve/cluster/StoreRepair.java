@@ -1,0 +1,151 @@
+package io.varve.cluster;
+
+import static java.util.stream.Collectors.joining;
+
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a store that differs or is damaged with a copy from another node. Used by one thread.
+ */
+final class StoreRepair {
+  /*
+   * The node keeps its Raft log, term and vote, since it has acknowledged entries. Its Raft server
+   * keeps running, so a repair does not cost the cluster its majority. The store is closed, entries
+   * are skipped, and the log is not trimmed.
+   *
+   * The position of the copy must lie within the committed part of that log. Below its start,
+   * entries would be missing. Above it, the log could keep entries that were never committed, or
+   * miss a change of members. Ratis accepts a new position only at its start, so the server is
+   * restarted around the replacement.
+   */
+  private static final Logger log = LoggerFactory.getLogger(StoreRepair.class);
+
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+  /** Each attempt makes the other nodes read their whole store. */
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
+
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  private final ReplicatedStore store;
+  private final Quarantine quarantine;
+  private final StoreComparer comparer;
+  private final StoreTransfer transfer;
+  private final Host host;
+
+  /**
+   * What a repair needs from its node.
+   *
+   * @param supervisor the single thread that starts and stops the Raft server
+   * @param handOver transfers the lead if this node has it
+   */
+  record Host(RaftNode node, ExecutorService supervisor, Runnable handOver) {}
+
+  StoreRepair(ReplicatedStore store, StoreComparer comparer, StoreTransfer transfer, Host host) {
+    this.store = store;
+    this.quarantine = store.quarantine();
+    this.comparer = comparer;
+    this.transfer = transfer;
+    this.host = host;
+  }
+
+  /** Looks for damage, and repairs a store that is in quarantine. Returns once there is none. */
+  void runOnce() throws InterruptedException {
+    lookForDamage();
+    Duration pause = FIRST_PAUSE;
+    while (quarantine.isActive()) {
+      try {
+        attempt();
+      } catch (IOException | ExecutionException | RuntimeException e) {
+        String reason = StoreCalls.reason(e);
+        log.warn("Cannot repair the store; retrying in {} s. {}", pause.toSeconds(), reason);
+        log.debug("The repair has failed", e);
+        Thread.sleep(pause);
+        pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
+      }
+    }
+  }
+
+  /** A node without peers has no source for a copy, and goes on serving what it can read. */
+  private void lookForDamage() {
+    try {
+      StoreException damage = store.sessions().store().damage();
+      if (damage != null && host.node.members().size() > 1) {
+        quarantine.begin(damage);
+      }
+    } catch (StoreException e) {
+      log.debug("The store is not open at the moment", e);
+    }
+  }
+
+  private void attempt() throws IOException, ExecutionException, InterruptedException {
+    host.handOver.run();
+    store.replacement().closeIfQuarantined();
+    RaftPeer source = chooseSource();
+    Path copy = quarantine.workDirectory().resolve("received");
+    long repair = quarantine.count();
+    try {
+      log.info("Fetching a copy of the store from node {}", Member.idOf(source.getId()));
+      long index = transfer.receive(source, store.position().flushed().entry().getIndex(), copy);
+      while (isUnderWay(repair) && committedIndex() < index) {
+        Thread.sleep(POLL);
+      }
+      var _ = host.supervisor.submit(() -> install(copy, repair)).get();
+    } finally {
+      StoreCopies.delete(copy);
+    }
+  }
+
+  /** Returns a node whose store has just been read in full, and agrees with the others. */
+  private RaftPeer chooseSource() throws IOException, InterruptedException {
+    List<RaftPeer> members = new ArrayList<>(host.node.members());
+    Comparison comparison = comparer.compare(members);
+    List<String> sources = comparison.sources();
+    Collections.shuffle(members); // one source may fail each time
+    return members.stream()
+        .filter(peer -> sources.contains(Member.idOf(peer.getId())))
+        .findFirst()
+        .orElseThrow(
+            () -> new IOException("No node has a store to trust. " + describe(comparison)));
+  }
+
+  private static String describe(Comparison comparison) {
+    return comparison.nodes().stream().map(Comparison.Node::toString).collect(joining(" "));
+  }
+
+  /** Ratis may end a repair itself, with the copy that it sends to a node that is far behind. */
+  private boolean isUnderWay(long repair) {
+    return quarantine.isActive() && quarantine.count() == repair;
+  }
+
+  private long committedIndex() {
+    RaftServer.Division division = host.node.division();
+    return division == null || division.getInfo().getCurrentRole() == null // while it starts
+        ? -1
+        : division.getRaftLog().getLastCommittedIndex();
+  }
+
+  /** If this fails, the Raft server stays stopped until the supervisor restarts it. */
+  private void install(Path copy, long repair) {
+    host.node.restart(
+        () -> {
+          if (isUnderWay(repair)) {
+            store.replacement().replaceWith(copy);
+            log.info("The store is repaired, at revision {}", store.sessions().visible());
+          }
+          store.position().rewind();
+        });
+  }
+}

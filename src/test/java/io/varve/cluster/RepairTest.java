@@ -1,0 +1,321 @@
+package io.varve.cluster;
+
+import static io.varve.cluster.Comparison.Verdict.AGREES;
+import static io.varve.cluster.Comparison.Verdict.DIFFERS;
+import static io.varve.cluster.Comparison.Verdict.UNAVAILABLE;
+import static io.varve.cluster.Comparison.Verdict.UNDECIDED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.cluster.TestGroup.Node;
+import io.varve.log.Commit;
+import io.varve.log.Write;
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
+import io.varve.model.StoreException;
+import io.varve.model.Value;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.PruneRequest;
+import io.varve.mvcc.Snapshot;
+import io.varve.txn.KeyExpiry;
+import io.varve.txn.TransactionOptions;
+import io.varve.txn.WriteView;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of clusters whose nodes are compared and repaired. */
+@NullMarked
+@Timeout(180)
+@Tag("system")
+final class RepairTest {
+  private static final Key KEY = Key.of("k");
+
+  /** Long enough that a busy machine does not change the leader. */
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+  @TempDir private Path directory;
+
+  @Test
+  void healthyNodes_agree_whenEmptyAndUnderLoad() {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      Comparison empty = follower(group, 0).member().compare();
+      assertThat(verdicts(empty)).containsOnly(AGREES);
+      assertThat(empty.majority()).extracting(digest -> digest.keys()).isEqualTo(0L);
+
+      // Not in the common pool: Ratis needs it, and it may have one thread.
+      CompletableFuture<Void> load =
+          CompletableFuture.runAsync(() -> churn(group), Thread::startVirtualThread);
+      do {
+        assertThat(verdicts(group.leader().member().compare())).containsOnly(AGREES);
+      } while (!load.isDone());
+      load.join();
+      assertThat(verdicts(group.leader().member().compare())).containsOnly(AGREES);
+      assertThat(group.nodes()).allMatch(node -> node.member().repairs() == 0);
+    }
+  }
+
+  /** Writes, expires and deletes keys, while each node flushes and prunes at its own times. */
+  private static void churn(TestGroup group) {
+    Random random = new Random(1);
+    for (int round = 0; round < 25; round++) {
+      write(
+          group,
+          view -> {
+            view.deleteRange(KeyRange.prefix(Key.of("k" + random.nextInt(100))));
+            for (int i = 0; i < 100; i++) {
+              Value value = Value.of("v" + random.nextInt());
+              view.put(Key.of("k" + random.nextInt(3000)), i < 10 ? value.expiringAt(1) : value);
+            }
+          });
+      if (round % 3 == 0) {
+        var leader = group.leader().sessions();
+        var _ = new KeyExpiry(leader.store(), leader.transactions()).expireOverdue();
+      }
+      MvccStore store = group.nodes().get(random.nextInt(3)).sessions().store();
+      var _ = store.flush();
+      var _ = store.prune(new PruneRequest(null, false, Duration.ofSeconds(1)));
+    }
+  }
+
+  @Test
+  void followerThatDiffers_isFoundOnSchedule_andRepairedWithItsLog() {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT, Duration.ofSeconds(1))) {
+      Node bad = follower(group, 0);
+      Revision forged = diverge(group, bad);
+
+      awaitRepaired(bad);
+      assertThatThrownBy(() -> bad.sessions().store().commit(forged, KeyRanges.ALL, 1))
+          .as("the forged commit is not in the log any more")
+          .isInstanceOf(StoreException.class);
+      assertHealthy(group, bad);
+    }
+  }
+
+  @Test
+  void leaderThatDiffers_handsOver_andIsRepaired() {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(group, 0);
+      var _ = diverge(group, bad);
+      group.leader().member().transfer(bad.asMember().id());
+      eventually(() -> bad.member().isLeader());
+      long term = bad.member().status().term();
+
+      assertThat(verdict(bad.member().compare(), bad)).isEqualTo(DIFFERS);
+
+      awaitRepaired(bad);
+      assertThat(group.leader().member().status().term()).isGreaterThan(term);
+      assertHealthy(group, bad);
+    }
+  }
+
+  @Test
+  void withoutAMajority_noNodeIsReplaced() {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(group, 0);
+      Node absent = follower(group, 1);
+      var _ = diverge(group, bad);
+      absent.stop();
+
+      assertThat(verdicts(group.leader().member().compare()))
+          .containsExactlyInAnyOrder(UNDECIDED, UNDECIDED, UNAVAILABLE);
+      assertThat(bad.member().isComparisonUndecided()).isTrue();
+      assertThat(bad.member().repairs()).isZero();
+
+      absent.start();
+      eventually(() -> verdict(group.leader().member().compare(), bad) == DIFFERS);
+      assertThat(bad.member().isComparisonUndecided()).isFalse();
+    }
+  }
+
+  @Test
+  void damagedFile_isFoundByTheDigest_andRepaired() throws IOException {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(group, 0);
+      write(group, RepairTest::putNoise);
+      put(group, "right");
+      eventually(() -> "right".equals(read(bad)));
+      bad.stop();
+      flipByteOfLargestFile(database(bad));
+      bad.start();
+      assertThat(bad.member().repairs()).as("the start does not read that block").isZero();
+
+      eventually(
+          () -> {
+            assertThat(verdicts(group.leader().member().compare())).doesNotContain(DIFFERS);
+            return bad.member().repairs() > 0;
+          });
+
+      awaitRepaired(bad);
+      assertHealthy(group, bad);
+    }
+  }
+
+  private static void putNoise(WriteView view) {
+    Random random = new Random(1);
+    for (int i = 0; i < 200; i++) {
+      byte[] noise = new byte[1000];
+      random.nextBytes(noise);
+      view.put(Key.of("noise/" + i), Value.wrap(noise, null));
+    }
+  }
+
+  /** The third node is down, so there is no leader without the vote of the one in repair. */
+  @Test
+  void storeThatDoesNotOpen_isRepaired_fromTheOnlyOtherNode() throws IOException {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      put(group, "right");
+      Node bad = follower(group, 0);
+      Node absent = follower(group, 1);
+      bad.stop();
+      absent.stop();
+      Files.writeString(database(bad).resolve("CURRENT"), "damaged");
+
+      bad.start();
+
+      awaitRepaired(bad);
+      assertThat(read(bad)).isEqualTo("right");
+      put(group, "after");
+      eventually(() -> "after".equals(read(bad)));
+    }
+  }
+
+  @Test
+  void repairThatIsKilled_servesNothing_andIsResumed() {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(group, 0);
+      var _ = diverge(group, bad);
+      List<Node> others = group.nodes().stream().filter(node -> node != bad).toList();
+      others.forEach(Node::stop);
+      bad.replicated().quarantine().begin("The test says so.");
+      assertThat(bad.member().state()).isEqualTo(MemberState.REPAIRING);
+
+      bad.kill();
+      bad.start();
+
+      assertThat(bad.member().state()).isEqualTo(MemberState.REPAIRING);
+      assertThat(bad.member().isReady()).isFalse();
+      assertThatThrownBy(() -> read(bad)).hasMessage(Quarantine.REFUSAL);
+      assertThatThrownBy(() -> bad.replicated().copyTo(directory.resolve("copy")))
+          .hasMessage(Quarantine.REFUSAL);
+      others.forEach(Node::start);
+      awaitRepaired(bad);
+      assertHealthy(group, bad);
+
+      bad.kill();
+      bad.start();
+      assertThat(bad.member().repairs()).as("the repair is over for good").isZero();
+    }
+  }
+
+  /** Gives a follower a commit of its own, so that it skips the leader's. Returns its revision. */
+  private static Revision diverge(TestGroup group, Node follower) {
+    long before = put(group, "before").value();
+    eventually(() -> follower.sessions().visible().value() == before);
+    TermIndex place = follower.replicated().position().applied().entry();
+    List<Write> wrong = List.of(new Write(KEY, Value.of("wrong")));
+    Commit forged = new Commit(before + 1, before, System.currentTimeMillis(), null, null, wrong);
+    follower.replicated().apply(place, new GroupEntry(place.getTerm(), List.of(forged)), null);
+    assertThat(put(group, "right").value()).isEqualTo(forged.revision());
+    return new Revision(forged.revision());
+  }
+
+  private static void awaitRepaired(Node node) {
+    eventually(() -> node.member().repairs() == 1 && node.member().isReady());
+  }
+
+  private static void assertHealthy(TestGroup group, Node repaired) {
+    eventually(() -> "right".equals(read(repaired)));
+    put(group, "after");
+    eventually(
+        () -> verdicts(group.leader().member().compare()).equals(List.of(AGREES, AGREES, AGREES)));
+    assertThat(read(repaired)).isEqualTo("after");
+    assertThat(group.nodes().stream().mapToLong(node -> node.member().repairs()).sum()).isOne();
+  }
+
+  private static void eventually(Callable<Boolean> condition) {
+    await().atMost(TestGroup.PATIENCE).ignoreException(StoreException.class).until(condition);
+  }
+
+  private static Node follower(TestGroup group, int number) {
+    Node leader = group.leader();
+    return group.nodes().stream().filter(node -> node != leader).toList().get(number);
+  }
+
+  private static List<Comparison.Verdict> verdicts(Comparison comparison) {
+    return comparison.nodes().stream().map(comparison::verdict).toList();
+  }
+
+  private static Comparison.Verdict verdict(Comparison comparison, Node node) {
+    return comparison.nodes().stream()
+        .filter(each -> each.id().equals(node.asMember().id()))
+        .map(comparison::verdict)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static Revision put(TestGroup group, String value) {
+    return write(group, view -> view.put(KEY, Value.of(value)));
+  }
+
+  private static Revision write(TestGroup group, Consumer<WriteView> work) {
+    return group
+        .leader()
+        .sessions()
+        .transactions()
+        .execute(
+            TransactionOptions.DEFAULTS,
+            view -> {
+              work.accept(view);
+              return true;
+            })
+        .revision();
+  }
+
+  private static @Nullable String read(Node node) {
+    try (Snapshot now = node.sessions().store().snapshot()) {
+      Entry found = now.get(KEY);
+      return found == null ? null : found.value().utf8();
+    }
+  }
+
+  private Path database(Node node) {
+    return directory.resolve(node.asMember().id()).resolve("db");
+  }
+
+  private static void flipByteOfLargestFile(Path database) throws IOException {
+    try (Stream<Path> files = Files.list(database)) {
+      Path largest =
+          files
+              .filter(file -> file.toString().endsWith(".sst"))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
+              .orElseThrow();
+      try (var file = new RandomAccessFile(largest.toFile(), "rw")) {
+        file.seek(file.length() / 2);
+        int before = file.read();
+        file.seek(file.length() / 2);
+        file.write(~before);
+      }
+    }
+  }
+}
