@@ -1,94 +1,119 @@
 package io.varve.bench;
 
+import io.varve.bench.faults.ClusterSetup;
+import io.varve.bench.faults.ClusterSetup.Product;
+import io.varve.bench.faults.Fault;
 import io.varve.bench.faults.FaultReport;
 import io.varve.bench.faults.FaultRun;
+import io.varve.bench.faults.Sandbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 
-/** Lets faults happen to a group of three nodes. */
+/** Injects faults into a cluster, checks its responses, and measures its availability. */
 @CommandLine.Command(
     name = "cluster-faults",
     sortOptions = false,
+    showDefaultValues = true,
+    mixinStandardHelpOptions = true,
     description = {
-      "Kills, stops and cuts off the nodes of a group of three, while clients write and know every"
-          + " right answer.",
+      "Injects faults into a cluster on this machine, while clients check every response and"
+          + " measure the availability. See docs/cluster-faults.md.",
       "",
-      "The nodes are processes on this machine. A run ends with cluster-faults.md."
+      "As root on Linux it runs in namespaces of its own. Otherwise it has no faults of network and"
+          + " disk."
     },
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:PASS: nothing acknowledged was lost, and no read was stale", "1:FAIL"})
+    exitCodeList = {
+      "0:PASS: nothing was lost, stale or doubled, and the sound nodes accepted writes",
+      "1:FAIL",
+      "2:wrong arguments"
+    })
 final class ClusterFaultsCommand implements Callable<Integer> {
-  @CommandLine.Option(
-      names = "--rounds",
-      defaultValue = "200",
-      paramLabel = "N",
-      description = "Faults, one after the other. Default: ${DEFAULT-VALUE}.")
-  private int rounds;
+  private static final class Server {
+    @Option(names = "--jar", paramLabel = "FILE", description = "The jar of the service.")
+    private Path jar;
 
-  @CommandLine.Option(
-      names = "--minutes",
-      defaultValue = "1440",
-      paramLabel = "N",
-      description = "Begins no round after so long. Default: ${DEFAULT-VALUE}.")
-  private int minutes;
+    @Option(
+        names = "--etcd",
+        paramLabel = "FILE",
+        description = "Measures the availability of this etcd program instead.")
+    private Path etcd;
+  }
 
-  @CommandLine.Option(
-      names = "--faults",
-      split = ",",
-      paramLabel = "NAME",
-      completionCandidates = Faults.class,
-      description = "Which ones, in this order. Default: all of ${COMPLETION-CANDIDATES}.")
-  private List<String> faults = FaultRun.faults();
-
-  private static final class Faults implements Iterable<String> {
+  private static final class Labels implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return FaultRun.faults().iterator();
+      return Stream.of(Fault.values()).map(Fault::label).iterator();
     }
   }
 
-  @CommandLine.Option(
-      names = "--clients",
-      defaultValue = "3",
+  @CommandLine.Spec private CommandSpec spec;
+
+  @CommandLine.ArgGroup(multiplicity = "1")
+  private Server server;
+
+  @Option(names = "--nodes", paramLabel = "N", description = "3 or 5.")
+  private int nodes = 3;
+
+  @Option(names = "--tls", description = "Encrypts HTTP and the connections between the nodes.")
+  private boolean usesTls;
+
+  @Option(
+      names = "--faults",
+      split = ",",
+      paramLabel = "NAME",
+      completionCandidates = Labels.class,
+      description = "Which ones, in random order. Default: all of ${COMPLETION-CANDIDATES}.")
+  private List<String> labels;
+
+  @Option(
+      names = "--rounds",
       paramLabel = "N",
-      description = "Clients of each of four kinds. Default: ${DEFAULT-VALUE}.")
-  private int clients;
+      description = "Faults, one after the other. Default: each one once.")
+  private Integer rounds;
 
-  @CommandLine.Option(
-      names = "--seed",
-      defaultValue = "1",
+  @Option(names = "--hold", paramLabel = "SECONDS", description = "How long a fault lasts.")
+  private int holdSeconds = 4;
+
+  @Option(
+      names = "--give-up",
+      paramLabel = "SECONDS",
+      description = "How much longer it lasts if the sound nodes accept no writes; then it fails.")
+  private int giveUpSeconds = 60;
+
+  @Option(
+      names = "--pace",
       paramLabel = "N",
-      description = "What happens when. Default: ${DEFAULT-VALUE}.")
-  private long seed;
+      description = "The most operations per second of all checking clients together.")
+  private int pace = 50;
 
-  @CommandLine.Option(
-      names = "--jar",
-      required = true,
-      paramLabel = "FILE",
-      description = "The jar of the service, for instance target/varve-0.2.0.jar.")
-  private Path jar;
+  @Option(names = "--seed", paramLabel = "N", description = "Of the random choices.")
+  private long seed = 1;
 
-  @CommandLine.Option(
+  @Option(
       names = "--java-options",
-      defaultValue = "-Xmx400m",
       split = " ",
       paramLabel = "TEXT",
-      description = "For the nodes. Default: ${DEFAULT-VALUE}.")
+      defaultValue = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
+      description = "For the nodes.")
   private List<String> javaOptions;
 
-  @CommandLine.Option(
+  @Option(
       names = "--out",
-      defaultValue = "cluster-faults.md",
-      paramLabel = "FILE",
-      description = "Where the report goes. Default: ${DEFAULT-VALUE}.")
-  private Path out;
+      paramLabel = "DIR",
+      description = "Receives a new directory with the report and the logs of the nodes.")
+  private Path out = Path.of("target", "cluster-faults");
 
   /** Returns the command that starts the service from its jar, without settings. */
   static List<String> server(Path jar, List<String> javaOptions) {
@@ -102,24 +127,82 @@ final class ClusterFaultsCommand implements Callable<Integer> {
     return server;
   }
 
+  /** Runs the current command line again in a sandbox, and returns its exit code. */
+  static int runInSandbox(CommandSpec spec) throws IOException {
+    return Sandbox.run(BenchmarkMain.class, arguments(spec));
+  }
+
+  /** Makes sure that an interrupted run leaves no nodes behind, least of all paused ones. */
+  static void killNodesOnExit() {
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+  }
+
+  private static List<String> arguments(CommandSpec spec) {
+    return spec.root().commandLine().getParseResult().originalArgs();
+  }
+
   @Override
   public Integer call() throws IOException {
-    Path directory = Files.createTempDirectory("varve-cluster-faults");
-    FaultReport report =
-        new FaultRun(
-                directory,
-                server(jar, javaOptions),
-                faults,
-                rounds,
-                Duration.ofMinutes(minutes),
-                clients,
-                seed,
-                System.out::println)
-            .run();
-    String command = "benchmarks.jar cluster-faults --rounds " + rounds + " --seed " + seed;
-    Files.writeString(out, report.toMarkdown(command));
-    System.out.println(report.toMarkdown(command));
-    System.out.println("The data of the nodes is in " + directory + ".");
-    return report.wrong().isEmpty() ? 0 : 1;
+    ClusterSetup setup = setup();
+    if (Sandbox.canEnter()) {
+      return runInSandbox(spec);
+    }
+    FaultRun.Plan plan = plan();
+    Path directory = Files.createTempDirectory(Files.createDirectories(out), "run-");
+    print("The report and the logs of the nodes go to " + directory + ".");
+    killNodesOnExit();
+    FaultReport report = FaultRun.run(plan, setup, directory, ClusterFaultsCommand::print);
+    String page = report.toMarkdown("benchmarks.jar " + String.join(" ", arguments(spec)));
+    Files.writeString(directory.resolve("report.md"), page);
+    System.out.print("\n" + page);
+    return report.isPass() ? 0 : 1;
+  }
+
+  /** Prints a line with the time, by which it can be found in the logs of the nodes. */
+  private static void print(String line) {
+    System.out.printf("%tT %s%n", LocalTime.now(), line);
+  }
+
+  private ClusterSetup setup() {
+    Path program = server.jar == null ? server.etcd : server.jar;
+    require(Files.isRegularFile(program), "There is no file " + program + ".");
+    require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5.");
+    require(server.etcd == null || !usesTls, "--tls cannot be combined with --etcd.");
+    return server.etcd == null
+        ? new ClusterSetup(Product.VARVE, server(program, javaOptions), nodes, usesTls)
+        : new ClusterSetup(
+            Product.ETCD, List.of(program.toAbsolutePath().toString()), nodes, false);
+  }
+
+  private FaultRun.Plan plan() {
+    List<String> possible =
+        Fault.available().stream()
+            .filter(fault -> server.etcd == null || !fault.isQuiet())
+            .map(Fault::label)
+            .toList();
+    List<String> chosen = labels == null ? possible : labels;
+    require(
+        possible.containsAll(chosen),
+        "This run can have the faults " + possible + ". Those of network and disk need root.");
+    int count = rounds == null ? chosen.size() : rounds;
+    require(
+        count > 0 && holdSeconds > 0 && giveUpSeconds > 0 && pace > 0,
+        "--rounds, --hold, --give-up and --pace must be at least 1.");
+    return new FaultRun.Plan(
+        chosen.stream().map(Fault::of).toList(),
+        count,
+        Duration.ofSeconds(holdSeconds),
+        Duration.ofSeconds(giveUpSeconds),
+        pace,
+        seed);
+  }
+
+  private void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new CommandLine.ParameterException(spec.commandLine(), otherwise);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.bench;
 
+import io.varve.bench.faults.Sandbox;
 import io.varve.bench.faults.Target;
 import io.varve.bench.histories.HistoryRun;
 import io.varve.bench.histories.Verdict;
@@ -68,7 +69,9 @@ final class HistoriesCommand implements Callable<Integer> {
   @CommandLine.ArgGroup(multiplicity = "1")
   private Source source;
 
-  @Option(names = "--group", description = "Starts three nodes instead of one.")
+  @Option(
+      names = "--group",
+      description = "Starts three nodes instead of one. Faults of network and disk need root.")
   private boolean isGroup;
 
   @Option(
@@ -141,6 +144,9 @@ final class HistoriesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     checkArguments();
+    if (isGroup && source.jar != null && Sandbox.canEnter()) {
+      return ClusterFaultsCommand.runInSandbox(spec);
+    }
     boolean isValid = true;
     for (Path file : source.files == null ? record() : source.files) {
       Verdict verdict = verdictOf(file);
@@ -218,11 +224,7 @@ final class HistoriesCommand implements Callable<Integer> {
     List<String> server = ClusterFaultsCommand.server(source.jar, javaOptions);
     Path nodes = Files.createTempDirectory(Files.createDirectories(out), "nodes-");
     Target target = isGroup ? Target.group(nodes, server) : Target.single(nodes, server);
-    // An interrupted run must not leave nodes behind, least of all suspended ones.
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+    ClusterFaultsCommand.killNodesOnExit();
     return target;
   }
 }

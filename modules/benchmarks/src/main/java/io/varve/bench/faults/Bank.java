@@ -93,7 +93,6 @@ final class Bank {
             + ","
             + put(to, before.getLast().amount + amount)
             + "]}";
-    long begun = System.nanoTime();
     HttpResponse<String> answer;
     try {
       answer = client.post("/v1/txn", body);
@@ -102,7 +101,6 @@ final class Bank {
       throw e;
     }
     if (answer.statusCode() == OK && answer.body().contains("\"succeeded\":true")) {
-      client.acknowledged(begun);
       transfers.incrementAndGet();
     }
   }

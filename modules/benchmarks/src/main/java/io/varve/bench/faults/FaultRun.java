@@ -1,172 +1,170 @@
 package io.varve.bench.faults;
 
+import io.varve.bench.faults.FaultReport.Round;
+import io.varve.bench.faults.Group.Leader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Lets one fault after the other happen to a group under load. */
+/** Injects one fault after the other into a cluster under load. */
 public final class FaultRun {
-  /** Longer than a slow machine takes to start a node; what waits for ever is still found. */
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  /**
+   * What a run does.
+   *
+   * @param faults each happens once, in random order, before any happens again
+   * @param rounds the number of faults
+   * @param hold how long a fault lasts, unless the sound nodes accept no writes by then
+   * @param giveUp how much longer it then lasts before it counts as an outage
+   * @param pace the most steps per second of all checking clients together
+   */
+  public record Plan(
+      List<Fault> faults, int rounds, Duration hold, Duration giveUp, int pace, long seed) {}
 
-  private static final long LOOK_EVERY_MS = 10;
-  private static final long LONGEST_MS = 8_000;
-  private static final long NANOS_PER_MS = 1_000_000;
-
-  private final Path directory;
-  private final List<String> server;
-  private final List<Fault> faults;
-  private final int rounds;
-  private final Duration longest;
-  private final int clients;
-  private final long seed;
+  private final Plan plan;
+  private final Group group;
+  private final @Nullable Work work;
   private final Consumer<String> progress;
+  private final SplittableRandom random;
+  private final List<Round> rounds = new ArrayList<>();
+  private final List<String> wrong = new ArrayList<>();
+  private final List<String> outages = new ArrayList<>();
 
-  /** How long writes were away after each fault of a kind, in milliseconds. */
-  private final Map<Fault, List<Long>> awayMs = new EnumMap<>(Fault.class);
+  private FaultRun(Plan plan, Group group, @Nullable Work work, Consumer<String> progress) {
+    this.plan = plan;
+    this.group = group;
+    this.work = work;
+    this.progress = progress;
+    random = new SplittableRandom(plan.seed);
+  }
 
   /**
-   * A run.
+   * Starts a cluster, and runs until the last round or until the cluster does not recover.
    *
-   * @param directory where the nodes keep their data
-   * @param server the command that starts a server, without settings
-   * @param faults one after the other, and then again; see {@link #faults}
-   * @param longest no round begins after it
-   * @param clients of each of four kinds
-   * @param progress is told of each round
+   * @param directory receives the data and the logs of the nodes
+   * @param progress receives a line for each injection, repair and failure
+   * @throws IllegalStateException if the cluster does not form
    */
-  public FaultRun(
-      Path directory,
-      List<String> server,
-      List<String> faults,
-      int rounds,
-      Duration longest,
-      int clients,
-      long seed,
-      Consumer<String> progress) {
-    this.directory = directory;
-    this.server = List.copyOf(server);
-    this.faults = faults.stream().map(Fault::valueOf).toList();
-    this.rounds = rounds;
-    this.longest = longest;
-    this.clients = clients;
-    this.seed = seed;
-    this.progress = progress;
-  }
-
-  /** The names of all faults. */
-  public static List<String> faults() {
-    return Stream.of(Fault.values()).map(Fault::name).toList();
-  }
-
-  /** Runs until the last round, until time is up, or until something is wrong. */
-  public FaultReport run() throws IOException {
-    long began = System.nanoTime();
-    SplittableRandom random = new SplittableRandom(seed);
-    try (Group group = new Group(directory, server)) {
-      await("the group is formed", group::isWhole);
-      try (Work work = new Work(group, clients, seed)) {
-        List<String> wrong = new ArrayList<>();
-        int round = 0;
-        try {
-          while (round < rounds
-              && work.wrong().isEmpty()
-              && System.nanoTime() - began < longest.toNanos()) {
-            run(group, work, random, round + 1);
-            round++;
-          }
-          await("the group is whole", group::isWhole);
-        } catch (IllegalStateException e) {
-          wrong.add("In round " + (round + 1) + ": " + e.getMessage());
-        }
-        wrong.addAll(work.end());
-        wrong.addAll(compareNodes(group));
-        return new FaultReport(
-            round,
-            Duration.ofNanos(System.nanoTime() - began),
-            work.acknowledged(),
-            work.unknown(),
-            work.reads(),
-            awayMs,
-            wrong);
+  public static FaultReport run(
+      Plan plan, ClusterSetup setup, Path directory, Consumer<String> progress) throws IOException {
+    try (Group group = new Group(directory, setup, plan.faults)) {
+      group.awaitWhole();
+      try (Work work =
+          setup.product() == ClusterSetup.Product.VARVE
+              ? new Work(group, plan.pace, new SplittableRandom(plan.seed))
+              : null) {
+        return new FaultRun(plan, group, work, progress).runRounds();
       }
     }
   }
 
-  private void run(Group group, Work work, SplittableRandom random, int round) throws IOException {
-    Fault fault = faults.get((round - 1) % faults.size());
-    int leader = group.leader();
-    while (leader == 0) {
-      pause();
-      leader = group.leader();
-    }
-    group.cause(fault, leader);
-    long at = System.nanoTime();
-    if (fault.leavesMajority()) {
-      await("writes are back after: " + fault.label(), () -> work.lastBegunNanos() > at);
-      noteAway(fault, at);
-      long lasts = random.nextLong(LONGEST_MS);
-      await("", () -> System.nanoTime() - at > lasts * NANOS_PER_MS);
-    }
-    group.mend();
-    long mended = System.nanoTime();
-    await("writes are back after it was mended", () -> work.lastBegunNanos() > mended);
-    if (!fault.leavesMajority()) {
-      noteAway(fault, at);
-    }
-    await("the group is whole after: " + fault.label(), group::isWhole);
-    progress.accept(
-        "round " + round + ": " + fault.label() + ", " + work.acknowledged() + " acknowledged");
-  }
-
-  private void noteAway(Fault fault, long at) {
-    awayMs
-        .computeIfAbsent(fault, _ -> new ArrayList<>())
-        .add((System.nanoTime() - at) / NANOS_PER_MS);
-  }
-
-  /** What the nodes have must be the same, byte for byte. */
-  private static List<String> compareNodes(Group group) {
-    String page = "/v1/entries?prefix=&limit=1000&consistency=local";
-    String first = group.get(group.nodes().getFirst(), page);
-    List<String> wrong = new ArrayList<>();
-    for (Node node : group.nodes()) {
-      try {
-        await("", () -> group.get(node, page).equals(group.get(group.nodes().getFirst(), page)));
-      } catch (IllegalStateException _) {
-        wrong.add("Node " + node.id() + " has other data than node n1.");
-      }
-    }
-    if (first.isEmpty()) {
-      wrong.add("Node n1 cannot be read.");
-    }
-    return wrong;
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > end) {
-        throw new IllegalStateException("Not within " + PATIENCE + ": " + what);
-      }
-      pause();
-    }
-  }
-
-  private static void pause() {
+  private FaultReport runRounds() {
+    long beganNanos = System.nanoTime();
+    List<Fault> remaining = new ArrayList<>();
+    String stage = "Start";
     try {
-      Thread.sleep(LOOK_EVERY_MS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted");
+      while (rounds.size() < plan.rounds) {
+        if (remaining.isEmpty()) {
+          remaining.addAll(plan.faults);
+          Collections.shuffle(remaining, random);
+        }
+        Fault fault = remaining.removeLast();
+        stage = "Round " + (rounds.size() + 1) + ", " + fault.label();
+        rounds.add(fault.isQuiet() ? runQuietRound(fault, stage) : runRound(fault, stage));
+        progress.accept(stage + ": " + rounds.getLast().summary());
+        collectWrong(stage);
+      }
+      stage = "Final check";
+      if (work != null) {
+        work.finish();
+      }
+    } catch (IOException | IllegalStateException e) {
+      fail(outages, stage + ": " + Objects.requireNonNullElse(e.getMessage(), e.toString()));
     }
+    collectWrong(stage);
+    return new FaultReport(
+        rounds, Waits.since(beganNanos), work == null ? null : work.load(), wrong, outages);
+  }
+
+  private Round runRound(Fault fault, String stage) throws IOException {
+    Leader before = group.awaitLeader();
+    Nemesis nemesis = inject(fault, before.node(), stage);
+    try (Probes probes = new Probes(group)) {
+      Waits.sleep(plan.hold);
+      Duration writesBack = awaitWrites(probes, nemesis.soundNodes(), stage);
+      Recovery recovery = repair(nemesis);
+      long terms = group.awaitLeader().term() - before.term();
+      return new Round(
+          fault, writesBack, recovery.allServe, recovery.start, probes.finish(), terms);
+    }
+  }
+
+  private @Nullable Duration awaitWrites(Probes probes, List<Node> sound, String stage) {
+    List<Duration> back = new ArrayList<>();
+    if (!sound.isEmpty()
+        && !Waits.holdsWithin(
+            plan.giveUp, () -> probes.writesBack(sound).map(back::add).isPresent())) {
+      failWithoutWrites(sound, stage);
+    }
+    return back.isEmpty() ? null : back.getFirst();
+  }
+
+  private Round runQuietRound(Fault fault, String stage) throws IOException {
+    try (QuietPhase quiet = new QuietPhase(group, Objects.requireNonNull(work))) {
+      quiet.hiccup(group.awaitLeader().node());
+      Leader before = group.awaitLeader();
+      Nemesis nemesis = inject(fault, before.node(), stage);
+      Duration writesBack = quiet.writeOnce(nemesis.soundNodes(), plan.giveUp).orElse(null);
+      if (writesBack == null) {
+        failWithoutWrites(nemesis.soundNodes(), stage);
+      }
+      quiet.readAt(before.node());
+      Recovery recovery = repair(nemesis);
+      long terms = group.awaitLeader().term() - before.term();
+      return new Round(fault, writesBack, recovery.allServe, recovery.start, null, terms);
+    }
+  }
+
+  private Nemesis inject(Fault fault, Node leader, String stage) throws IOException {
+    Nemesis nemesis = new Nemesis(group, fault, leader, random.split());
+    nemesis.inject();
+    progress.accept(
+        stage + ": injected; leader " + leader.id() + ", sound " + idsOf(nemesis.soundNodes()));
+    return nemesis;
+  }
+
+  private static List<String> idsOf(List<Node> nodes) {
+    return nodes.stream().map(Node::id).toList();
+  }
+
+  private record Recovery(Duration allServe, Duration start) {}
+
+  private Recovery repair(Nemesis nemesis) throws IOException {
+    nemesis.finish();
+    long beganNanos = System.nanoTime();
+    Duration start = nemesis.repair();
+    group.awaitWhole();
+    return new Recovery(Waits.since(beganNanos), start);
+  }
+
+  private void failWithoutWrites(List<Node> sound, String stage) {
+    fail(outages, stage + ": writes did not come back on all of " + idsOf(sound) + ".");
+  }
+
+  private void collectWrong(String stage) {
+    if (work != null) {
+      work.takeWrong().stream().distinct().forEach(each -> fail(wrong, stage + ": " + each));
+    }
+  }
+
+  private void fail(List<String> failures, String failure) {
+    failures.add(failure);
+    progress.accept("FAIL " + failure);
   }
 }

@@ -2,161 +2,166 @@ package io.varve.bench.faults;
 
 import io.varve.FreePorts;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Three nodes and the network between them. */
+/**
+ * The nodes of a cluster. In a {@link Sandbox} each node is a host of a {@link Network}, and may
+ * have a {@link Disk}; elsewhere they share the loopback interface.
+ */
 final class Group implements AutoCloseable {
-  private static final int SIZE = 3;
-  private static final Pattern LEADER = Pattern.compile("\"leader\":\"n([0-9])\"");
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final int HTTP_PORT = 8080;
+  private static final int PEER_PORT = 9600;
 
-  private final List<Node> nodes = new ArrayList<>();
-  private final List<Link> links = new ArrayList<>();
-  private final String members;
-  private final HttpClient client =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
+  private final List<Node> nodes;
+  private final @Nullable Network network;
+  private final Map<Node, Disk> disks = new HashMap<>();
+  private final Http http;
+  private final Database database;
 
-  /** Starts three nodes below {@code directory}; see {@link Node} for {@code server}. */
-  Group(Path directory, List<String> server) throws IOException {
-    List<Integer> ports = FreePorts.find(2 * SIZE);
-    StringBuilder told = new StringBuilder();
-    for (int i = 1; i <= SIZE; i++) {
-      int http = ports.get(i - 1);
-      int raft = ports.get(SIZE + i - 1);
-      nodes.add(new Node(i, http, raft, directory.resolve("n" + i), server));
-      Link link = new Link(i, raft, this::nodeOfConnection);
-      links.add(link);
-      told.append(i == 1 ? "" : ",").append("n" + i + "=127.0.0.1:" + link.port() + "/" + http);
-    }
-    members = told.toString();
+  /** A node that considers itself the leader of a term. */
+  record Leader(Node node, long term) {}
+
+  /** Starts the nodes in a directory, with what these faults need, and does not wait for them. */
+  Group(Path directory, ClusterSetup setup, List<Fault> faults) throws IOException {
+    Path home = Files.createDirectories(directory).toAbsolutePath();
+    List<String> ids = IntStream.rangeClosed(1, setup.size()).mapToObj(i -> "n" + i).toList();
+    network = Sandbox.isInside() ? new Network(ids) : null;
+    nodes = createNodes(home, ids, setup.usesTls() ? "https://" : "http://");
+    NodeKeyStore keyStore =
+        setup.usesTls() ? NodeKeyStore.generate(home.resolve("nodes.p12"), ids) : null;
+    http = new Http(keyStore == null ? null : keyStore.clientContext());
+    database =
+        switch (setup.product()) {
+          case VARVE -> new VarveDatabase(setup.server(), nodes, http, keyStore);
+          case ETCD -> new EtcdDatabase(setup.server(), nodes, http);
+        };
     for (Node node : nodes) {
-      node.start(members);
+      if (faults.stream().anyMatch(Fault::needsDisk)) {
+        disks.put(node, new Disk(node.volume()));
+      }
+      start(node);
     }
   }
 
-  private int nodeOfConnection(int fromPort, int toPort) {
-    String socket = Sockets.name(fromPort, toPort);
-    for (Node node : nodes) {
-      if (socket != null && node.isAlive() && Sockets.has(node.pid(), socket)) {
-        return node.number();
-      }
+  private static List<Node> createNodes(Path home, List<String> ids, String scheme) {
+    List<Node> nodes = new ArrayList<>();
+    List<Integer> ports = new ArrayList<>(FreePorts.find(Sandbox.isInside() ? 0 : 2 * ids.size()));
+    for (String id : ids) {
+      String authority =
+          Sandbox.isInside() ? id + ":" + HTTP_PORT : "127.0.0.1:" + ports.removeLast();
+      int peerPort = Sandbox.isInside() ? PEER_PORT : ports.removeLast();
+      nodes.add(new Node(id, URI.create(scheme + authority), peerPort, home.resolve(id)));
     }
-    return 0;
+    return List.copyOf(nodes);
+  }
+
+  private void start(Node node) throws IOException {
+    List<String> command = new ArrayList<>(database.command(node));
+    if (network != null) {
+      command.addAll(0, Network.launcher(node.id()));
+    }
+    node.start(command);
+  }
+
+  /** Starts the nodes that have ended, and returns how long it took until all of them listened. */
+  Duration restartEnded() throws IOException {
+    long beganNanos = System.nanoTime();
+    List<Node> ended = nodes.stream().filter(node -> !node.isAlive()).toList();
+    for (Node node : ended) {
+      start(node);
+    }
+    ended.forEach(Node::awaitListening);
+    return ended.isEmpty() ? Duration.ZERO : Waits.since(beganNanos);
   }
 
   List<Node> nodes() {
     return nodes;
   }
 
-  HttpClient client() {
-    return client;
+  List<Node> allBut(Node node) {
+    return nodes.stream().filter(other -> !other.equals(node)).toList();
   }
 
-  /** What a node answers to a GET; empty if it does not, or refuses. */
-  String get(Node node, String path) {
-    try {
-      HttpResponse<String> answer =
-          client.send(
-              HttpRequest.newBuilder(node.uri(path)).timeout(TIMEOUT).build(),
-              HttpResponse.BodyHandlers.ofString());
-      return answer.statusCode() == 200 ? answer.body() : "";
-    } catch (IOException _) {
-      return "";
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return "";
-    }
+  Http http() {
+    return http;
   }
 
-  /** No file of a node can grow beyond it while its disk is said to be full. */
-  private static final Long FULL_AT_BYTES = 4096L;
-
-  /** Who leads by the word of the leader itself; 0 if nobody does. */
-  int leader() {
-    for (Node node : nodes) {
-      Matcher leader = LEADER.matcher(node.isAlive() ? get(node, "/v1/cluster") : "");
-      if (leader.find() && Integer.parseInt(leader.group(1)) == node.number()) {
-        return node.number();
-      }
-    }
-    return 0;
+  Database database() {
+    return database;
   }
 
-  /** Whether all nodes are ready, and members. */
+  Network network() {
+    return Objects.requireNonNull(network, "the nodes share the loopback interface");
+  }
+
+  Disk disk(Node node) {
+    return Objects.requireNonNull(disks.get(node), "the nodes have no disks of their own");
+  }
+
+  /** Returns the leader of the highest term among these nodes, if they have one now. */
+  Optional<Leader> leaderAmong(List<Node> candidates) {
+    return candidates.stream()
+        .filter(Node::isRunning)
+        .flatMap(
+            node -> database.termAsLeader(node).stream().mapToObj(term -> new Leader(node, term)))
+        .max(Comparator.comparingLong(Leader::term));
+  }
+
+  Leader awaitLeader() {
+    List<Leader> found = new ArrayList<>();
+    Waits.await("a leader", () -> leaderAmong(nodes).map(found::add).isPresent());
+    return found.getFirst();
+  }
+
+  /** Returns whether every node is ready, and serves a write and a read. */
   boolean isWhole() {
-    return leader() != 0
+    return nodes.stream().allMatch(database::isReady)
         && nodes.stream()
             .allMatch(
                 node ->
-                    !get(node, "/readyz").isEmpty()
-                        && get(node, "/v1/cluster").split("\"id\"", -1).length == SIZE + 1);
+                    database.write(node, Database.STATUS_TIMEOUT)
+                        && database.read(node, Database.STATUS_TIMEOUT));
   }
 
-  /** Lets {@code fault} happen; {@code leader} leads. */
-  void cause(Fault fault, int leader) throws IOException {
-    Node victim = nodes.get(fault.isAboutLeader() ? leader - 1 : leader % SIZE);
-    switch (fault) {
-      case KILL_LEADER, KILL_FOLLOWER -> victim.kill();
-      case KILL_ALL -> nodes.parallelStream().forEach(Node::kill);
-      case SUSPEND_LEADER, SUSPEND_FOLLOWER -> victim.suspend();
-      case CUT_LEADER, CUT_FOLLOWER -> {
-        mute(victim.number());
-        deafen(victim.number());
-      }
-      case MUTE_LEADER -> mute(victim.number());
-      case FILL_DISK_OF_LEADER, FILL_DISK_OF_FOLLOWER -> victim.limitFiles(FULL_AT_BYTES);
-      case STOP_LEADER -> victim.stop();
+  /** Waits until {@link #isWhole}; throws {@link IllegalStateException} if a node ends instead. */
+  void awaitWhole() {
+    Waits.await("all nodes to serve", () -> !nodes.stream().allMatch(Node::isAlive) || isWhole());
+    nodes.forEach(Node::requireAlive);
+  }
+
+  /** Ends the faults of the network and the disks, and continues paused nodes. */
+  void heal() throws IOException {
+    if (network != null) {
+      network.heal();
     }
-  }
-
-  /** Nobody hears this node. */
-  private void mute(int victim) {
-    for (int other = 1; other <= SIZE; other++) {
-      if (other != victim) {
-        links.get(other - 1).cutFrom(victim);
-        links.get(victim - 1).cutTo(other);
-      }
+    for (Disk disk : disks.values()) {
+      disk.repair();
     }
-  }
-
-  /** This node hears nobody. */
-  private void deafen(int victim) {
-    for (int other = 1; other <= SIZE; other++) {
-      if (other != victim) {
-        links.get(victim - 1).cutFrom(other);
-        links.get(other - 1).cutTo(victim);
-      }
-    }
-  }
-
-  /** Starts what is dead, wakes what stands still, and mends the network. */
-  void mend() throws IOException {
-    links.forEach(Link::mend);
     for (Node node : nodes) {
-      if (node.isAlive()) {
-        node.resume();
-        node.limitFiles(null);
-      } else {
-        node.start(members);
-      }
+      node.resume();
     }
   }
 
   @Override
   public void close() throws IOException {
+    http.close();
+    for (Disk disk : disks.values()) {
+      disk.repair(); // a process that waits for a frozen disk cannot be killed
+    }
     for (Node node : nodes) {
       node.close();
-    }
-    for (Link link : links) {
-      link.close();
     }
   }
 }

@@ -27,6 +27,7 @@ final class Lists {
   private static final int IDS_TOGETHER = 300;
   private static final int LISTS = 5;
   private static final int RECENT = 100;
+  private static final int AT_LEAST_ONE_IN = 4;
   private static final int OK = 200;
   private static final int CREATED = 201;
   private static final int NOT_FOUND = 404;
@@ -66,7 +67,6 @@ final class Lists {
     } else {
       put.header("If-Match", before.headers().firstValue("ETag").orElseThrow());
     }
-    long begun = System.nanoTime();
     HttpResponse<String> answer;
     try {
       answer = client.send(put, path(id));
@@ -76,7 +76,6 @@ final class Lists {
     }
     Matcher revision = REVISION.matcher(answer.body());
     if ((answer.statusCode() == OK || answer.statusCode() == CREATED) && revision.find()) {
-      client.acknowledged(begun);
       acknowledged.put(id, Long.parseLong(revision.group(1)));
       recent.addLast(id);
       if (recent.size() > RECENT) {
@@ -87,17 +86,23 @@ final class Lists {
     }
   }
 
-  /**
-   * Reads a list to which an id was appended, at any node, in one of the ways that must show it.
-   */
+  /** Reads the list of the last append, in one of the ways that must show that append. */
   void read(Client client) throws IOException {
+    read(client, client.nextInt(AT_LEAST_ONE_IN) != 0);
+  }
+
+  /** Reads the list of the last append without naming its revision. */
+  void readLinearizably(Client client) throws IOException {
+    read(client, true);
+  }
+
+  private void read(Client client, boolean isLinearizable) throws IOException {
     Integer id = recent.peekLast();
     if (id == null) {
-      Work.pause();
       return;
     }
     Long revision = acknowledged.get(id);
-    String how = client.nextInt(2) == 0 ? "" : "?atLeast=" + revision;
+    String how = isLinearizable ? "" : "?atLeast=" + revision;
     HttpResponse<String> answer = client.get(path(id) + how);
     if (answer.statusCode() == OK && has(answer.body(), id)) {
       reads.incrementAndGet();

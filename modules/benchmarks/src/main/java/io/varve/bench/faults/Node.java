@@ -1,84 +1,116 @@
 package io.varve.bench.faults;
 
-import java.io.File;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A node of the group as a process, which can be killed, stopped and started again. */
+/**
+ * A server process that can be killed, paused and started again. One thread at a time may change
+ * it; any thread may ask for its state.
+ */
 final class Node implements AutoCloseable {
-  private final int number;
-  private final int httpPort;
-  private final int raftPort;
+  private static final int CONNECT_TIMEOUT_MS = 1000;
+
+  private final String id;
+  private final URI uri;
+  private final int peerPort;
   private final Path directory;
-  private final List<String> server;
   private volatile @Nullable Process process;
+  private volatile boolean isPaused;
 
   /**
-   * A node that is not started yet.
+   * Creates a node that is not started yet.
    *
-   * @param server the command that starts a server, without its settings
+   * @param uri of its HTTP API
+   * @param peerPort where it listens for other nodes
+   * @param directory receives its log, and its data unless that is on a {@link Disk}
    */
-  Node(int number, int httpPort, int raftPort, Path directory, List<String> server) {
-    this.number = number;
-    this.httpPort = httpPort;
-    this.raftPort = raftPort;
+  Node(String id, URI uri, int peerPort, Path directory) {
+    this.id = id;
+    this.uri = uri;
+    this.peerPort = peerPort;
     this.directory = directory;
-    this.server = server;
-  }
-
-  int number() {
-    return number;
   }
 
   String id() {
-    return "n" + number;
+    return id;
   }
 
   URI uri(String path) {
-    return URI.create("http://127.0.0.1:" + httpPort + path);
+    return uri.resolve(path);
   }
 
-  /** Starts it; {@code members} is what the group's nodes are told of each other. */
-  void start(String members) throws IOException {
-    start(
-        List.of(
-            "--varve.cluster.enabled=true",
-            "--varve.cluster.node-id=" + id(),
-            "--varve.cluster.port=" + raftPort,
-            "--varve.cluster.members=" + members));
+  int httpPort() {
+    return uri.getPort();
   }
 
-  /** Starts it as a single store, outside any group. */
-  void startAlone() throws IOException {
-    start(List.of());
+  int peerPort() {
+    return peerPort;
   }
 
-  private void start(List<String> settings) throws IOException {
-    Files.createDirectories(directory);
-    List<String> command = new ArrayList<>(server);
-    command.add("--server.port=" + httpPort);
-    command.add("--varve.data-dir=" + directory.resolve("data"));
-    command.addAll(settings);
-    File log = directory.resolve("log").toFile();
+  /** Returns {@code host:port} for connections from other nodes. */
+  String peerAddress() {
+    return uri.getHost() + ":" + peerPort;
+  }
+
+  /** Returns the directory at which a {@link Disk} may be mounted. */
+  Path volume() {
+    return directory.resolve("disk");
+  }
+
+  Path dataDirectory() {
+    return volume().resolve("data");
+  }
+
+  /** Returns a directory that is emptied before each start: a killed JVM leaves large files. */
+  Path temporaryDirectory() {
+    return directory.resolve("tmp");
+  }
+
+  void start(List<String> command) throws IOException {
+    deleteRecursively(temporaryDirectory());
+    Files.createDirectories(temporaryDirectory());
+    isPaused = false;
     process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
             .start();
   }
 
-  long pid() {
-    return process().pid();
+  /** Waits until the HTTP port accepts connections; throws if the process ends instead. */
+  void awaitListening() {
+    Waits.await("the HTTP port of node " + id, () -> !isAlive() || isListening());
+    requireAlive();
+  }
+
+  /** Throws {@link IllegalStateException} if the process has ended. */
+  void requireAlive() {
+    if (!isAlive()) {
+      throw new IllegalStateException(
+          "Node " + id + " has ended by itself; see " + directory.resolve("log") + ".");
+    }
+  }
+
+  private boolean isListening() {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_TIMEOUT_MS);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private Process process() {
-    return Objects.requireNonNull(process, "it was never started");
+    return Objects.requireNonNull(process, "the node was never started");
   }
 
   boolean isAlive() {
@@ -86,49 +118,61 @@ final class Node implements AutoCloseable {
     return started != null && started.isAlive();
   }
 
-  /** Ends it as {@code kill -9} does. */
+  /** Returns whether the process is alive and not paused. */
+  boolean isRunning() {
+    return isAlive() && !isPaused;
+  }
+
+  /** Sends {@code SIGKILL}, and waits for the end of the process. */
   void kill() {
     process().destroyForcibly().onExit().join();
   }
 
-  /** Lets it stand still, as a machine that is suspended, until {@link #resume}. */
-  void suspend() throws IOException {
-    signal("-STOP");
-  }
-
-  void resume() throws IOException {
-    signal("-CONT");
-  }
-
-  /** Ends it as an operator does, and waits until it has ended. */
+  /** Sends {@code SIGTERM}, and waits for the end of the process. */
   void stop() {
     process().destroy();
-    process().onExit().join();
+    Waits.await("the end of node " + id, () -> !isAlive());
   }
 
-  /** Has each write fail that would make a file larger than so many bytes; null for no limit. */
+  /** Sends {@code SIGSTOP}. */
+  void pause() throws IOException {
+    isPaused = true;
+    Programs.run("kill", "-STOP", process().pid());
+  }
+
+  /** Continues the process if it is paused. */
+  void resume() throws IOException {
+    if (isPaused) {
+      Programs.run("kill", "-CONT", process().pid());
+      isPaused = false;
+    }
+  }
+
+  /** Makes each write beyond an offset in any file fail; null removes the limit. */
   void limitFiles(@Nullable Long maxBytes) throws IOException {
-    run(
-        "prlimit",
-        "--pid=" + pid(),
-        "--fsize=" + (maxBytes == null ? "unlimited" : maxBytes.toString()) + ":");
+    String limit = maxBytes == null ? "unlimited" : maxBytes.toString();
+    Programs.run("prlimit", "--pid=" + process().pid(), "--fsize=" + limit + ":");
   }
 
-  private void signal(String name) throws IOException {
-    run("kill", name, Long.toString(pid()));
+  void deleteData() throws IOException {
+    deleteRecursively(dataDirectory());
   }
 
-  private static void run(String... command) throws IOException {
-    int status = new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue();
-    if (status != 0) {
-      throw new IOException(command[0] + " ended with " + status);
+  private static void deleteRecursively(Path root) throws IOException {
+    if (Files.exists(root)) {
+      try (Stream<Path> paths = Files.walk(root)) {
+        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(path);
+        }
+      }
     }
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     if (process != null) {
       kill();
     }
+    deleteRecursively(temporaryDirectory());
   }
 }

@@ -6,21 +6,22 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /** Servers that clients call, and the faults that can happen to their processes and network. */
 public interface Target extends Closeable {
   /** Starts one node below {@code directory}; {@code server} is its command without settings. */
   static Target single(Path directory, List<String> server) throws IOException {
-    Node node = new Node(1, FreePorts.find(1).getFirst(), 0, directory, server);
-    node.startAlone();
-    return new Single(node);
+    URI uri = URI.create("http://127.0.0.1:" + FreePorts.find(1).getFirst());
+    Node node = new Node("n1", uri, 0, directory.toAbsolutePath());
+    return new Single(node, VarveDatabase.singleCommand(server, node));
   }
 
-  /** Starts a group of three below {@code directory}. */
+  /** Starts three nodes below {@code directory}. Only in a {@link Sandbox} they have all faults. */
   static Target group(Path directory, List<String> server) throws IOException {
-    return new Three(new Group(directory, server));
+    return new Three(directory, server);
   }
 
   List<URI> uris();
@@ -39,9 +40,12 @@ public interface Target extends Closeable {
   /** One node of its own. */
   final class Single implements Target {
     private final Node node;
+    private final List<String> command;
 
-    private Single(Node node) {
+    private Single(Node node, List<String> command) throws IOException {
       this.node = node;
+      this.command = command;
+      node.start(command);
     }
 
     @Override
@@ -59,7 +63,7 @@ public interface Target extends Closeable {
       if (fault.equals("kill")) {
         node.kill();
       } else {
-        node.suspend();
+        node.pause();
       }
     }
 
@@ -68,7 +72,7 @@ public interface Target extends Closeable {
       if (node.isAlive()) {
         node.resume();
       } else {
-        node.startAlone();
+        node.start(command);
       }
     }
 
@@ -78,18 +82,21 @@ public interface Target extends Closeable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
       node.close();
     }
   }
 
-  /** A group of three. */
+  /** A cluster of three nodes. */
   final class Three implements Target {
     private final Group group;
-    private int leader = 1;
+    private final List<Fault> faults;
+    private final SplittableRandom random = new SplittableRandom(0);
+    private @Nullable Nemesis nemesis;
 
-    private Three(Group group) {
-      this.group = group;
+    private Three(Path directory, List<String> server) throws IOException {
+      faults = Fault.available().stream().filter(fault -> !fault.isQuiet()).toList();
+      group = new Group(directory, ClusterSetup.threeNodes(server), faults);
     }
 
     @Override
@@ -99,29 +106,23 @@ public interface Target extends Closeable {
 
     @Override
     public List<String> faults() {
-      return Stream.of(Fault.values())
-          .map(fault -> fault.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-          .toList();
+      return faults.stream().map(Fault::label).toList();
     }
 
     @Override
     public void cause(String fault) throws IOException {
-      group.cause(Fault.valueOf(fault.toUpperCase(Locale.ROOT).replace('-', '_')), leader);
+      nemesis = new Nemesis(group, Fault.of(fault), group.awaitLeader().node(), random.split());
+      nemesis.inject();
     }
 
     @Override
     public void mend() throws IOException {
-      group.mend();
+      var _ = Objects.requireNonNull(nemesis, "no fault was caused").repair();
     }
 
-    /** Also notes the leader, for the next fault. */
     @Override
     public boolean isWhole() {
-      int found = group.isWhole() ? group.leader() : 0;
-      if (found != 0) {
-        leader = found;
-      }
-      return found != 0;
+      return group.isWhole();
     }
 
     @Override

@@ -5,83 +5,108 @@ import java.net.ConnectException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/** Clients that write and read through any node for as long as it is open. Thread-safe. */
+/**
+ * Clients that write and read at every node of a Varve cluster, and check the responses.
+ *
+ * <p>Besides the checks of {@link Lists}, {@link Bank} and {@link Counter}, responses must follow
+ * real time: none may have an older revision than a response that arrived before its request was
+ * sent, from whichever node. Thread-safe.
+ */
 final class Work implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final long PAUSE_MS = 20;
+  /** Shorter than most faults, so that some outcomes stay unknown. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private static final int CLIENTS_PER_NODE = 5;
   private static final int BAD_REQUEST = 400;
+  private static final int NOT_FOUND = 404;
   private static final int FAILED = 500;
 
   private final Group group;
-  private final Lists lists;
-  private final Bank bank;
-  private final List<Thread> threads = new ArrayList<>();
+  private final Duration meanPause;
+  private final Lists lists = new Lists();
+  private final Bank bank = new Bank();
+  private final Counter counter = new Counter();
+  private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
   private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
   private final AtomicLong unknown = new AtomicLong();
+  private final AtomicLong newestRevision = new AtomicLong();
 
-  /** When the last write began that was acknowledged. */
-  private final AtomicLong lastBegunNanos = new AtomicLong(Long.MIN_VALUE);
+  /** Clients share it for each step that writes; a quiet phase holds it alone. */
+  private final ReadWriteLock writing = new ReentrantReadWriteLock();
 
   private volatile boolean isOver;
 
   /** One step of a client. */
-  interface Step {
+  private interface Step {
     void run(Client client) throws IOException;
   }
 
-  /** A client of the group: each call goes to a node that is chosen at random. */
+  /** A client of one node, so that a node that hangs holds up no clients of the others. */
   final class Client {
+    private final Node node;
     private final SplittableRandom random;
+    private final Duration timeout;
 
-    Client(long seed) {
-      random = new SplittableRandom(seed);
+    private Client(Node node, SplittableRandom random, Duration timeout) {
+      this.node = node;
+      this.random = random;
+      this.timeout = timeout;
+    }
+
+    /** Returns a client of a random node, for use in the same thread. */
+    Client atAnyNode() {
+      return new Client(group.nodes().get(nextInt(group.nodes().size())), random, timeout);
     }
 
     int nextInt(int bound) {
       return random.nextInt(bound);
     }
 
+    boolean isOver() {
+      return isOver;
+    }
+
     HttpResponse<String> send(HttpRequest.Builder request, String path) throws IOException {
-      Node node = group.nodes().get(random.nextInt(group.nodes().size()));
-      try {
-        HttpResponse<String> answer =
-            group
-                .client()
-                .send(
-                    request.uri(node.uri(path)).timeout(TIMEOUT).build(),
-                    HttpResponse.BodyHandlers.ofString());
-        if (answer.statusCode() == BAD_REQUEST || answer.statusCode() == FAILED) {
-          wrong("Node " + node.id() + " answered to a valid request: " + answer.body());
-        }
-        return answer;
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException(e);
+      long knownRevision = newestRevision.get();
+      HttpResponse<String> response = group.http().send(node, path, request, timeout);
+      if (response.statusCode() == BAD_REQUEST || response.statusCode() == FAILED) {
+        wrong("A valid request got " + response.body());
       }
+      if (claimsToBeCurrent(response)) {
+        response
+            .headers()
+            .firstValueAsLong("Varve-Revision")
+            .ifPresent(revision -> checkRealTime(path, revision, knownRevision));
+      }
+      return response;
+    }
+
+    private void checkRealTime(String path, long revision, long knownRevision) {
+      if (revision < knownRevision) {
+        wrong(
+            "Stale response: %s had revision %s, but a client had seen %s before the request."
+                .formatted(path, revision, knownRevision));
+      }
+      newestRevision.accumulateAndGet(revision, Math::max);
     }
 
     HttpResponse<String> get(String path) throws IOException {
-      return send(HttpRequest.newBuilder().GET(), path);
+      return send(HttpRequest.newBuilder(), path);
     }
 
     HttpResponse<String> post(String path, String json) throws IOException {
-      return send(
-          HttpRequest.newBuilder()
-              .header("Content-Type", "application/json")
-              .POST(HttpRequest.BodyPublishers.ofString(json)),
-          path);
-    }
-
-    /** Notes that a write which began at {@code begunNanos} was acknowledged. */
-    void acknowledged(long begunNanos) {
-      lastBegunNanos.accumulateAndGet(begunNanos, Math::max);
+      return send(Http.postOf(json), path);
     }
 
     /** Notes a write that was not answered. */
@@ -95,93 +120,133 @@ final class Work implements AutoCloseable {
       unknown.incrementAndGet();
     }
 
-    /** Notes an answer that should not have been given. */
+    /** Notes a response that breaks a guarantee. */
     void wrong(String what) {
-      wrong.add(what);
+      wrong.add("At " + node.id() + ": " + what);
     }
   }
 
-  /** Begins with {@code clients} of each kind. */
-  Work(Group group, int clients, long seed) {
+  /** Starts the clients, which together take at most {@code pace} steps per second. */
+  Work(Group group, int pace, SplittableRandom random) {
     this.group = group;
-    this.lists = new Lists();
-    this.bank = new Bank();
-    bank.open(new Client(seed));
-    for (int i = 0; i < clients; i++) {
-      start(lists::append, seed + 4L * i + 1);
-      start(lists::read, seed + 4L * i + 2);
-      start(bank::transfer, seed + 4L * i + 3);
-      start(bank::audit, seed + 4L * i + 4);
+    meanPause = Duration.ofSeconds((long) CLIENTS_PER_NODE * group.nodes().size()).dividedBy(pace);
+    bank.open(patientClient(group.nodes().getFirst()));
+    for (Node node : group.nodes()) {
+      for (Step step :
+          List.<Step>of(
+              writer(lists::append),
+              writer(bank::transfer),
+              writer(counter::increment),
+              lists::read,
+              bank::audit)) {
+        Client client = new Client(node, random.split(), TIMEOUT);
+        clients.execute(() -> repeat(step, client));
+      }
     }
   }
 
-  private void start(Step step, long seed) {
-    Client client = new Client(seed);
-    threads.add(
-        Thread.ofVirtual()
-            .start(
-                () -> {
-                  while (!isOver) {
-                    try {
-                      step.run(client);
-                    } catch (IOException _) {
-                      pause(); // the node is gone
-                    }
-                  }
-                }));
+  /** A read that names a revision may be behind, and so may the replay of an earlier response. */
+  private static boolean claimsToBeCurrent(HttpResponse<String> response) {
+    return (Http.isSuccess(response) || response.statusCode() == NOT_FOUND)
+        && !response.uri().toString().contains("atLeast=")
+        && response.headers().firstValue("Idempotency-Replayed").isEmpty();
   }
 
-  static void pause() {
+  private Client patientClient(Node node) {
+    return new Client(node, new SplittableRandom(0), Probes.TIMEOUT);
+  }
+
+  private Step writer(Step step) {
+    return client -> {
+      Lock shared = writing.readLock();
+      shared.lock();
+      try {
+        step.run(client);
+      } finally {
+        shared.unlock();
+      }
+    };
+  }
+
+  private void repeat(Step step, Client client) {
+    while (!isOver) {
+      attempt(step, client);
+      Waits.sleep(Duration.ofNanos(client.random.nextLong(2 * meanPause.toNanos() + 1)));
+    }
+  }
+
+  private static void attempt(Step step, Client client) {
     try {
-      Thread.sleep(PAUSE_MS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      step.run(client);
+    } catch (IOException _) {
+      // The node is down or slow, which breaks no guarantee.
+    } catch (RuntimeException e) {
+      client.wrong("A client failed with " + e);
     }
   }
 
-  /** When the last write began that was acknowledged; {@link System#nanoTime}. */
-  long lastBegunNanos() {
-    return lastBegunNanos.get();
+  /** Waits for the writes under way, and begins no more until this thread resumes them. */
+  void suspendWrites() {
+    writing.writeLock().lock();
   }
 
-  /** Writes that were acknowledged. */
+  void resumeWrites() {
+    writing.writeLock().unlock();
+  }
+
+  /** Attempts one write at a node while the others are suspended; returns whether it succeeded. */
+  boolean writeAt(Node node) {
+    long before = lists.acknowledged();
+    attempt(lists::append, patientClient(node));
+    return lists.acknowledged() > before;
+  }
+
+  /** Checks that a linearizable read at a node sees the last write, if the node responds. */
+  void readAt(Node node) {
+    attempt(lists::readLinearizably, patientClient(node));
+  }
+
+  /** Returns the number of acknowledged writes. */
   long acknowledged() {
-    return lists.acknowledged() + bank.transfers();
+    return lists.acknowledged() + bank.transfers() + counter.acknowledged();
   }
 
-  /** Writes of which nobody knows. */
-  long unknown() {
-    return unknown.get();
+  FaultReport.Load load() {
+    return new FaultReport.Load(
+        acknowledged(), unknown.get(), counter.retried(), lists.reads() + bank.audits());
   }
 
-  /** Reads of lists and of the whole bank that were right. */
-  long reads() {
-    return lists.reads() + bank.audits();
+  /** Removes and returns the broken guarantees that were found since the last call. */
+  List<String> takeWrong() {
+    List<String> taken = List.copyOf(wrong);
+    taken.forEach(_ -> wrong.remove());
+    return taken;
   }
 
-  /** What was wrong so far. */
-  List<String> wrong() {
-    return List.copyOf(wrong);
-  }
-
-  /** Ends the clients, and compares all that is there with all that was acknowledged. */
-  List<String> end() throws IOException {
+  /** Ends the clients, and compares the data of each node with what was acknowledged. */
+  void finish() throws IOException {
     close();
-    Client last = new Client(0);
+    Client last = patientClient(group.nodes().getFirst());
     lists.check(last);
     bank.audit(last);
-    return wrong();
+    counter.check(last);
+    if (!Waits.holdsWithin(Probes.TIMEOUT, this::nodesHaveSameData)) {
+      wrong.add("The nodes have different data, or one of them cannot be read.");
+    }
+  }
+
+  private boolean nodesHaveSameData() {
+    String page = "/v1/entries?prefix=&limit=10000&consistency=local";
+    List<String> pages =
+        group.nodes().stream()
+            .flatMap(node -> group.http().get(node, page, Probes.TIMEOUT).stream())
+            .toList();
+    return pages.size() == group.nodes().size() && pages.stream().distinct().count() == 1;
   }
 
   @Override
   public void close() {
     isOver = true;
-    for (Thread thread : threads) {
-      try {
-        thread.join();
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    clients.close();
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Three nodes of one group as processes of their own, to which everything happens that a machine or
- * a network can do, while clients write and know every right answer.
+ * Runs the nodes of a cluster as processes, injects faults into their network, disks and processes,
+ * and checks the responses that clients get meanwhile. See {@code docs/cluster-faults.md}.
  */
 @NullMarked
 package io.varve.bench.faults;

@@ -1,8 +1,10 @@
 package io.varve.bench.faults;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.ServerProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,30 +14,37 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One fault of each kind; {@code benchmarks.jar cluster-faults} goes on for longer. */
+/** A short run with faults that need no root; {@link ClusterFaultsLabIT} has all faults. */
 @Timeout(600)
 final class ClusterFaultsIT {
   private static final Logger log = LoggerFactory.getLogger(ClusterFaultsIT.class);
 
+  private static final List<Fault> FAULTS =
+      List.of(
+          Fault.KILL_LEADER,
+          Fault.KILL_ALL,
+          Fault.STOP_LEADER,
+          Fault.PAUSE_LEADER,
+          Fault.PAUSE_FOLLOWER,
+          Fault.FAIL_LEADER_WRITES,
+          Fault.FAIL_FOLLOWER_WRITES,
+          Fault.TRANSFERS);
+
   @TempDir private Path directory;
 
   @Test
-  void faults_loseNothing() throws Exception {
-    List<String> server = ServerProcess.command("-Xmx256m");
-    FaultReport report =
-        new FaultRun(
-                directory,
-                server,
-                FaultRun.faults(),
-                Fault.values().length,
-                Duration.ofMinutes(9),
-                2,
-                1,
-                log::info)
-            .run();
+  void faultsOfProcesses_loseNothing() throws IOException {
+    FaultRun.Plan plan =
+        new FaultRun.Plan(FAULTS, FAULTS.size(), Duration.ofSeconds(2), Waits.PATIENCE, 100, 1);
+    ClusterSetup setup = ClusterSetup.threeNodes(ServerProcess.command("-Xmx256m"));
+
+    FaultReport report = FaultRun.run(plan, setup, directory, log::info);
+
     assertThat(report.wrong()).isEmpty();
-    assertThat(report.rounds()).isEqualTo(Fault.values().length);
-    assertThat(report.acknowledged()).isPositive();
-    assertThat(report.reads()).isPositive();
+    assertThat(report.outages()).isEmpty();
+    assertThat(report.rounds()).hasSameSizeAs(FAULTS);
+    FaultReport.Load load = requireNonNull(report.load());
+    assertThat(load.acknowledged()).isPositive();
+    assertThat(load.reads()).isPositive();
   }
 }
