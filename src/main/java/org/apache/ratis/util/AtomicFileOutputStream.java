@@ -1,0 +1,66 @@
+package org.apache.ratis.util;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Replaces a small file as a whole when it is closed, or leaves it as it was. Used by one thread.
+ *
+ * <p>This class hides the one of Ratis 3.3.0 with the same name, and has the members that Ratis
+ * uses. That one puts its temporary file in place even if writing it has failed. So a full disk
+ * erases the term and the vote of a node, which then cannot start; see
+ * findings/ratis-erases-its-vote-on-a-full-disk.sh. Ratis has no way to plug in another writer.
+ * Delete this class once Ratis is fixed.
+ */
+public final class AtomicFileOutputStream extends FilterOutputStream {
+  public static final String TMP_EXTENSION = ".tmp";
+
+  private final ByteArrayOutputStream content;
+  private final Path target;
+  private boolean isClosed;
+
+  public AtomicFileOutputStream(File target) {
+    this(new ByteArrayOutputStream(), target);
+  }
+
+  private AtomicFileOutputStream(ByteArrayOutputStream content, File target) {
+    super(content);
+    this.content = content;
+    this.target = target.toPath().toAbsolutePath();
+  }
+
+  public static File getTemporaryFile(File target) {
+    return new File(target.getPath() + TMP_EXTENSION);
+  }
+
+  /** Writes the file, and returns when it survives a power failure. */
+  @Override
+  public void close() throws IOException {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    Path temporary = getTemporaryFile(target.toFile()).toPath();
+    try {
+      Files.write(temporary, content.toByteArray());
+      sync(temporary);
+      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+    sync(target.resolveSibling("."));
+  }
+
+  private static void sync(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}
