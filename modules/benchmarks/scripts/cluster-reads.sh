@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
 # Measures the processor time of a linearizable read in a cluster, of its three nodes together.
 #
-#   ./mvnw -Pbench -DskipTests package
 #   modules/benchmarks/scripts/cluster-reads.sh JAR...
 #
-# Each jar gets a new cluster on loopback, one after the other. Every node has the same number of
-# connections, which read values of 64 bytes in a closed loop. The time is from /proc/PID/stat.
+# Each jar gets a new cluster on loopback, one after the other. Each client reads a small value
+# from one node after the other, in a closed loop. The time is from /proc/PID/stat.
 #
-# Environment: ROUNDS (3), SECONDS_EACH (15), WARMUP (60), CONNECTIONS (16 for each node), and those
+# Environment: ROUNDS (3), SECONDS_EACH (15), WARMUP (60), CLIENTS (48; a list), and those
 # of servers.sh.
 set -euo pipefail
 
 rounds=${ROUNDS:-3}
 seconds=${SECONDS_EACH:-15}
 warmup=${WARMUP:-60}
-connections=${CONNECTIONS:-16}
+read -ra clients <<< "${CLIENTS:-48}"
+value=the-value
 # shellcheck source=modules/benchmarks/scripts/servers.sh
 source "$(dirname "$0")/servers.sh"
 nodes=()
@@ -45,26 +45,10 @@ stop_cluster() {
   done
 }
 
-# Reads at the node $1; further arguments are options.
-read_at() {
-  local node=$1
-  shift
-  "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$target/benchmarks.jar" http --url "${urls[$node]}" \
-    --workload get --keys 1000 --connections "$connections" --warmup 0 "$@" > "$work/$node.out" 2>&1 ||
-    fail "reads at $node failed: $(cat "$work/$node.out")"
-}
-
-# Reads at all nodes for $1 seconds, and leaves the result of each in a CSV file.
+# Reads with $1 clients for $2 seconds, and prints the number of reads.
 read_everywhere() {
-  local node reader readers=()
-  rm -f "$work"/*.csv
-  for node in "${nodes[@]}"; do
-    read_at "$node" --skip-load --seconds "$1" --csv "$work/$node.csv" &
-    readers+=($!)
-  done
-  for reader in "${readers[@]}"; do
-    wait "$reader"
-  done
+  "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$(dirname "$0")/RoundRobinReads.java" "$1" "$2" $value \
+    "${urls[${nodes[1]}]}" "${urls[${nodes[2]}]}" "${urls[${nodes[3]}]}"
 }
 
 # Prints the user and system time of all nodes, in clock ticks.
@@ -75,25 +59,23 @@ ticks() {
   done | awk '{ sum += $14 + $15 } END { print sum }'
 }
 
-# Measures one round, and prints its result after the label $1.
+# Measures one round with $2 clients, and prints its result after the label $1.
 measure() {
-  local before
+  local before reads
   before=$(ticks)
-  read_everywhere "$seconds"
-  awk -F, -v label="$1" -v ticks=$(($(ticks) - before)) -v hertz="$(getconf CLK_TCK)" -v seconds="$seconds" '
-    FNR == 1 { for (i = 1; i <= NF; i++) if ($i == "requests_per_second") column = i; next }
-    { rate += $column; rates = rates sprintf(" %.0f", $column) }
-    END { printf "%s: %.1f us per read; reads per second at the nodes:%s\n", label, 1e6 * ticks / hertz / (rate * seconds), rates }
-  ' "$work"/*.csv
+  reads=$(read_everywhere "$2" "$seconds")
+  echo "$1, $2 clients: $((($(ticks) - before) * 1000000 / $(getconf CLK_TCK) / reads)) us per read, $((reads / seconds)) reads per second"
 }
 
 (($#)) || fail "name at least one jar of the service"
 for ((number = 1; number <= $#; number++)); do
   start_cluster "jar$number" "${!number}"
-  read_at "${nodes[1]}" --seconds 1 # writes the keys
-  read_everywhere "$warmup"
+  curl -sf -o /dev/null -X PUT -d $value "${urls[${nodes[1]}]}/v1/kv/x"
+  read_everywhere "${clients[0]}" "$warmup" > /dev/null
   for ((round = 1; round <= rounds; round++)); do
-    measure "${!number}, round $round"
+    for count in "${clients[@]}"; do
+      measure "${!number}, round $round" "$count"
+    done
   done
   stop_cluster
 done

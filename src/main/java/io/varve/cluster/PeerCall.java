@@ -55,6 +55,13 @@ enum PeerCall {
             .build();
   }
 
+  /** Whether {@code method} is one of the calls of reads, whose handlers never block. */
+  static boolean isOfReads(MethodDescriptor<?, ?> method) {
+    String name = method.getFullMethodName();
+    return name.equals(TERM.method.getFullMethodName())
+        || name.equals(READ_INDEX.method.getFullMethodName());
+  }
+
   /** Sends the call. Fails with the status of gRPC if no response comes within a second. */
   CompletableFuture<Long> send(Channel channel, RaftPeerId to, long term) {
     ByteString head = ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, term));

@@ -137,6 +137,7 @@ final class RaftNode implements AutoCloseable {
         parameters,
         (server, _) -> {
           server.fallbackHandlerRegistry(services);
+          server.directExecutor().callExecutor(new CallExecutors());
           // Firewalls drop idle connections, and those for entries are idle while nobody writes.
           server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
           return tls == null ? server : server.sslContext(new ServerTls(tls));
