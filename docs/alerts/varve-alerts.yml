@@ -673,7 +673,7 @@ groups:
           severity: warning
         annotations:
           summary: The store on {{ $labels.instance }} differed from its cluster or was damaged.
-          description: The node is replacing it with a copy from another node, or has done so within fifteen minutes. Check its hardware.
+          description: The node needs a copy from another node, or has taken one within fifteen minutes. Check its hardware.
           runbook_url: docs/runbooks.md#varvenoderepair
 
       - alert: VarveNodesDisagree

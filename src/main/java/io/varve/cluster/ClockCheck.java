@@ -21,6 +21,10 @@ final class ClockCheck {
    * started with a wrong system clock, or suspended. The node must be elected after that. So a
    * comparison at each election comes before any commit with a wrong time. The periodic comparison
    * finds drift.
+   *
+   * In a tie, neither the earlier nor the later clock is the safe one. A late clock ends the leases
+   * that exist; an early one writes deadlines that end too soon under the next leader. So only a
+   * clock that a majority has confirmed since its start may lead then.
    */
   private static final Logger log = LoggerFactory.getLogger(ClockCheck.class);
 
@@ -45,6 +49,10 @@ final class ClockCheck {
 
   /** Written under the lock of this object, read without it. */
   private volatile boolean isWrong;
+
+  /** Whether the last comparison that a majority decided was in favor of this clock. */
+  @GuardedBy("this")
+  private boolean isConfirmed;
 
   /** Until this time, greetings may have been compared with the clock as it was before a step. */
   @GuardedBy("this")
@@ -87,11 +95,15 @@ final class ClockCheck {
           "A majority of the cluster confirms the system clock; the store's clock steps by {} ms",
           offsetMs);
       staleUntilMs = clock.millis() + GREETING_AGE_MS;
+      isConfirmed = true;
       isWrong = false;
       return;
     }
+    long agreeing = aheadMs.stream().filter(ClockCheck::agrees).count();
+    boolean isOutvoted = aheadMs.size() - agreeing > needed;
+    isConfirmed = agreeing >= needed || (isConfirmed && !isOutvoted);
     boolean wasWrong = isWrong;
-    isWrong = isOutvoted(aheadMs, needed);
+    isWrong = !isConfirmed;
     if (isWrong && !wasWrong) {
       log.warn(
           "The clock of this node is more than 10 s away from those of other nodes, which are ahead"
@@ -141,17 +153,6 @@ final class ClockCheck {
     return Math.abs(offsetMs) > MIN_STEP_MS
         && agrees(remainderMs)
         && Math.abs(remainderMs) <= Math.abs(offsetMs) / STEP_PER_REMAINDER;
-  }
-
-  /**
-   * Whether most nodes disagree with this one. If too few respond to decide that, the earlier clock
-   * leads: a time that is too late cannot be taken out of the log again.
-   */
-  private static boolean isOutvoted(List<Long> aheadMs, int needed) {
-    long agreeing = aheadMs.stream().filter(ClockCheck::agrees).count();
-    return agreeing < needed
-        && (aheadMs.size() - agreeing > needed
-            || aheadMs.stream().anyMatch(ms -> ms < -Greeting.MAX_APART_MS));
   }
 
   private static boolean agrees(long aheadMs) {

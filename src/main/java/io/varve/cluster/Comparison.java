@@ -17,8 +17,11 @@ public record Comparison(Revision revision, List<Node> nodes) {
    *
    * @param digest null if the node has not computed one
    * @param problem why it has not; null if it has
+   * @param needsRepair whether it has none because, by its own response, its store is damaged or in
+   *     quarantine
    */
-  public record Node(String id, @Nullable StateDigest digest, @Nullable String problem) {
+  public record Node(
+      String id, @Nullable StateDigest digest, @Nullable String problem, boolean needsRepair) {
     /** Returns the digest or the problem, as a sentence for the log. */
     @Override
     public String toString() {
@@ -65,13 +68,15 @@ public record Comparison(Revision revision, List<Node> nodes) {
   }
 
   /**
-   * Returns the ids of the nodes from which a node in quarantine may take a copy: the majority, or
-   * else all nodes with a digest if none contradicts another. Two damaged nodes of three could
-   * otherwise never recover.
+   * Returns the ids of the nodes from which a repair may take a copy: the majority, or else a
+   * minority that agrees, if all other members need a repair. Two damaged nodes of three could
+   * otherwise never recover. A member that is only absent may have the store that contradicts it.
    */
   List<String> sources() {
     List<StateDigest> digests = digests();
-    StateDigest trusted = digests.size() == 1 ? digests.getFirst() : majority();
+    boolean isNoneAbsent =
+        nodes.stream().allMatch(node -> node.digest() != null || node.needsRepair());
+    StateDigest trusted = digests.size() == 1 && isNoneAbsent ? digests.getFirst() : majority();
     return trusted == null ? List.of() : having(trusted);
   }
 

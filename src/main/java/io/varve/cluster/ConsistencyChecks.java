@@ -1,6 +1,8 @@
 package io.varve.cluster;
 
 import io.varve.model.StoreErrors;
+import io.varve.session.checkpoint.CheckpointContent;
+import io.varve.session.checkpoint.CheckpointEngine;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -29,22 +31,26 @@ final class ConsistencyChecks implements AutoCloseable {
   private final StoreComparer comparer;
   private final StoreTransfer transfer;
 
-  /** Two threads, so that a long comparison does not delay a repair. */
+  /** One thread for each task, since comparisons and repairs take long. */
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(
-          2, Thread.ofPlatform().name("varve-consistency-", 1).daemon().factory());
+          3, Thread.ofPlatform().name("varve-consistency-", 1).daemon().factory());
 
   /** Held for a comparison that this node runs. */
   private final ReentrantLock comparing = new ReentrantLock();
 
   ConsistencyChecks(
-      ClusterSettings settings, ReplicatedStore store, OtherNodes others, StoreRepair.Host host) {
+      ClusterSettings settings,
+      ReplicatedStore store,
+      OtherNodes others,
+      StoreRepair.Host host,
+      CheckpointEngine engine) {
     this.host = host;
     this.interval = settings.compareInterval();
     this.store = store;
     this.calls = new StoreCalls(host.node().id(), others::channelTo);
     this.comparer = new StoreComparer(store, calls);
-    this.transfer = new StoreTransfer(store, calls);
+    this.transfer = new StoreTransfer(store, calls, new CheckpointContent(engine));
   }
 
   /** Starts to serve the other nodes, and starts the schedule and the repairs. Called once. */
@@ -52,7 +58,9 @@ final class ConsistencyChecks implements AutoCloseable {
     Map<StoreCalls.Method, StoreCalls.Handler> handlers = new EnumMap<>(comparer.handlers());
     handlers.put(StoreCalls.Method.COPY, transfer::send);
     host.node().serve(calls.service(handlers));
-    repeat(new StoreRepair(store, comparer, transfer, host)::runOnce);
+    StoreRepair repair = new StoreRepair(store, comparer, transfer, host);
+    repeat(repair::runOnce);
+    repeat(repair::closeIfJustQuarantined);
     if (interval.isPositive()) {
       repeat(this::compareIfDue);
     }

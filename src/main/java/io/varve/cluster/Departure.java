@@ -109,12 +109,15 @@ public final class Departure {
    * was restored from a checkpoint is in no group, and stays as it is.
    *
    * @param opening opens the store as a member of a group
+   * @param acceptsDataLoss whether a store that awaits a repair may leave
+   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not
    */
-  public void run(Function<LogReplication, MvccStore> opening) {
+  public void run(Function<LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
     Own own = new Own();
     try (MvccStore store = opening.apply(own)) {
       Replica replica = store.replica();
       if (replica.position() != null) {
+        requireTrusted(acceptsDataLoss);
         forEachEntry(entry -> apply(entry, replica, own.log()));
         var _ = store.flush();
         replica.forgetPosition();
@@ -129,6 +132,22 @@ public final class Departure {
       throw cannotRead(e);
     }
     StoreCopies.delete(directory);
+  }
+
+  /** A store that differs may have the longest log, and would then seed the next cluster. */
+  private void requireTrusted(boolean acceptsDataLoss) throws IOException {
+    String reason = Quarantine.recordedReason(directory);
+    if (reason == null) {
+      return;
+    }
+    if (!acceptsDataLoss) {
+      throw StoreErrors.unavailable(
+          "This store awaits a repair, so it cannot leave its cluster. "
+              + reason
+              + " Use another node, or restore a checkpoint with varve.restore. To keep this store"
+              + " although its data may be wrong, set varve.recovery.accept-data-loss=true.");
+    }
+    log.warn("This store leaves its cluster without a repair; its data may be wrong. {}", reason);
   }
 
   private static void apply(LogEntryProto entry, Replica replica, RaftCommitLog own) {

@@ -5,6 +5,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.session.StoreSessions;
+import io.varve.session.checkpoint.CheckpointEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +40,7 @@ public final class GroupMember implements AutoCloseable {
   private final ClusterSettings settings;
   private final ReplicatedStore store;
   private final StoreClock clock;
+  private final CheckpointEngine engine;
   private final ScheduledExecutorService tending =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-group").daemon().factory());
@@ -60,7 +62,9 @@ public final class GroupMember implements AutoCloseable {
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
    */
-  public GroupMember(ClusterSettings settings, ReplicatedStore store, StoreClock clock) {
+  public GroupMember(
+      ClusterSettings settings, ReplicatedStore store, StoreClock clock, CheckpointEngine engine) {
+    this.engine = engine;
     this.settings = settings;
     this.clock = clock;
     this.store = store;
@@ -83,7 +87,7 @@ public final class GroupMember implements AutoCloseable {
     ClusterParts parts = ClusterParts.of(settings, node, others, store, lifecycle, clock);
     MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle);
     var host = new StoreRepair.Host(node, tending, this::stepAside);
-    var consistency = new ConsistencyChecks(settings, store, others, host);
+    var consistency = new ConsistencyChecks(settings, store, others, host, engine);
     running = new Running(parts, monitor, consistency);
     monitor.start();
     consistency.start();
@@ -275,6 +279,11 @@ public final class GroupMember implements AutoCloseable {
   public long stalls() {
     Running now = running;
     return now == null ? 0 : now.monitor.stalls();
+  }
+
+  /** Whether the store differs or is damaged, and has not been replaced yet. */
+  public boolean needsRepair() {
+    return store.quarantine().needsRepair();
   }
 
   /** How often this node has begun to replace a store that differed or was damaged. */

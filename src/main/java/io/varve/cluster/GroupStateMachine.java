@@ -142,7 +142,7 @@ final class GroupStateMachine extends BaseStateMachine {
    */
   @Override
   public long takeSnapshot() {
-    if (store.quarantine().isClosed() || store.copies().isSending()) {
+    if (store.quarantine().keepsLog() || store.copies().isSending()) {
       return RaftLog.INVALID_LOG_INDEX;
     }
     try {

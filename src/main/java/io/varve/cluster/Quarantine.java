@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +32,16 @@ final class Quarantine {
    * and acknowledging entries.
    *
    * REPAIR is deleted only when the copy is open. A crash at any earlier point repeats the repair.
+   *
+   * Damage in an open store is only noted, in memory. The store is served until a verified copy has
+   * arrived: all nodes may have the same damage, since their files are copies of each other.
    */
   private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
 
   static final String REFUSAL =
       "This node is replacing its store with a copy from another node. Try another node.";
 
+  private static final String MARKER = "REPAIR";
   private static final int ROW_BYTES = 3 * Long.BYTES;
 
   private final Path marker;
@@ -50,10 +55,12 @@ final class Quarantine {
   private volatile boolean isActive;
 
   private volatile boolean isClosed;
+  private volatile boolean isAwaitingCopy;
+  private volatile @Nullable StoreException damage;
   private volatile Runnable listener = () -> {};
 
   Quarantine(Path dataDirectory, ClusterSettings settings) {
-    this.marker = settings.directory().resolve("REPAIR");
+    this.marker = settings.directory().resolve(MARKER);
     this.positionFile = settings.directory().resolve("POSITION");
     this.workDirectory = dataDirectory.resolve("repair");
     this.hasPeers = settings.members().size() > 1;
@@ -90,6 +97,20 @@ final class Quarantine {
     return isClosed;
   }
 
+  /** Whether the store is in quarantine, or is damaged and still served. */
+  boolean needsRepair() {
+    return isActive || damage != null;
+  }
+
+  /** Whether the Raft log must keep its entries, for a copy that will replace the store. */
+  boolean keepsLog() {
+    return isClosed || isAwaitingCopy;
+  }
+
+  void setAwaitingCopy(boolean isAwaiting) {
+    isAwaitingCopy = isAwaiting;
+  }
+
   /** Returns how many quarantines this process has begun or resumed. */
   long count() {
     return count.get();
@@ -123,17 +144,45 @@ final class Quarantine {
     }
   }
 
-  /** Begins a quarantine for a {@code STORAGE_CORRUPTED}; otherwise like {@link #begin(String)}. */
-  void begin(StoreException damage) {
-    begin("The store is damaged: " + StoreErrors.damage(damage));
+  /** Notes a {@code STORAGE_CORRUPTED} of the open store, until the store is replaced. */
+  synchronized void noteDamage(StoreException found) {
+    if (!needsRepair()) {
+      log.error(
+          "{} This node serves what it can read, until another node has an intact copy",
+          describe(found));
+      damage = found;
+    }
+  }
+
+  /** Begins a quarantine for the damage that was noted, if any, as {@link #begin} does. */
+  synchronized void beginIfDamaged() {
+    StoreException noted = damage;
+    if (noted != null) {
+      begin(describe(noted));
+    }
+  }
+
+  private static String describe(StoreException corrupted) {
+    return "The store is damaged: " + StoreErrors.damage(corrupted);
+  }
+
+  /** Returns the reason of the quarantine that is recorded in {@code raftDirectory}, or null. */
+  static @Nullable String recordedReason(Path raftDirectory) throws IOException {
+    try {
+      byte[] reason = Files.readAllBytes(raftDirectory.resolve(MARKER));
+      return new String(reason, StandardCharsets.UTF_8).strip();
+    } catch (NoSuchFileException _) {
+      return null;
+    }
   }
 
   void markClosed() {
     isClosed = true;
   }
 
-  /** Ends the quarantine, if there is one. */
+  /** Ends the quarantine, if there is one, and forgets the damage: the store was replaced. */
   synchronized void end() {
+    damage = null;
     if (isActive) {
       StoreCopies.delete(placeholder());
       DurableFiles.delete(marker);
@@ -150,7 +199,7 @@ final class Quarantine {
         || position().equals(Position.START)) {
       throw failure;
     }
-    begin(failure);
+    begin(describe(failure));
     markClosed();
     failedOpenings.incrementAndGet();
     return placeholder();

@@ -82,6 +82,15 @@ final class StoreCalls {
     void serve(ByteString argument, Responses responses) throws IOException;
   }
 
+  /** Says that the called node has refused a call because its own store needs a repair. */
+  static final class NeedsRepairException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NeedsRepairException(String reason, Throwable cause) {
+      super(reason, cause);
+    }
+  }
+
   StoreCalls(RaftPeerId self, Function<Member, ManagedChannel> channels) {
     this.self = self;
     this.channels = channels;
@@ -108,7 +117,9 @@ final class StoreCalls {
         responses.accept(response.getValue());
       }
     } catch (StatusException e) {
-      throw new IOException(describe(e.getStatus()), e);
+      throw e.getStatus().getCode() == Status.Code.DATA_LOSS
+          ? new NeedsRepairException(String.valueOf(e.getStatus().getDescription()), e)
+          : new IOException(describe(e.getStatus()), e);
     } catch (TimeoutException e) {
       throw new IOException("The node was silent for " + method.idleTimeout.toSeconds() + " s.", e);
     } catch (InterruptedException _) {
@@ -176,7 +187,9 @@ final class StoreCalls {
         handler.serve(request.substring(addressee.size()), this);
         caller.onCompleted();
       } catch (IOException | RuntimeException e) {
-        caller.onError(Status.FAILED_PRECONDITION.withDescription(reason(e)).asException());
+        Status status =
+            e instanceof NeedsRepairException ? Status.DATA_LOSS : Status.FAILED_PRECONDITION;
+        caller.onError(status.withDescription(reason(e)).asException());
       }
     }
 

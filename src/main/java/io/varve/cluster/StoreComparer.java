@@ -3,8 +3,11 @@ package io.varve.cluster;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.cluster.StoreCalls.Method;
+import io.varve.cluster.StoreCalls.NeedsRepairException;
+import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StateDigest;
 import java.io.IOException;
@@ -67,9 +70,23 @@ final class StoreComparer {
   /** Returns the handlers of the three calls. */
   Map<Method, StoreCalls.Handler> handlers() {
     return Map.of(
-        Method.REVISION, (_, responses) -> sendRevision(responses),
-        Method.DIGEST, this::sendDigest,
+        Method.REVISION, reportingDamage((_, responses) -> sendRevision(responses)),
+        Method.DIGEST, reportingDamage(this::sendDigest),
         Method.VERDICT, (argument, _) -> takeVerdict(argument));
+  }
+
+  /** Lets the caller tell a store that needs a repair from one that is only behind or reopening. */
+  private StoreCalls.Handler reportingDamage(StoreCalls.Handler handler) {
+    return (argument, responses) -> {
+      try {
+        handler.serve(argument, responses);
+      } catch (StoreException e) {
+        if (e.code() == ErrorCode.STORAGE_CORRUPTED || store.quarantine().needsRepair()) {
+          throw new NeedsRepairException(e.detail(), e);
+        }
+        throw e;
+      }
+    };
   }
 
   /** Returns the time since this node last took part in a comparison, or since its start. */
@@ -148,14 +165,16 @@ final class StoreComparer {
     try {
       ByteString response = call(peer, Method.DIGEST, encode(revision, ""));
       StateDigest digest = new StateDigest(number(response), text(response));
-      return new Comparison.Node(Member.idOf(peer.getId()), digest, null);
+      return new Comparison.Node(Member.idOf(peer.getId()), digest, null, false);
     } catch (RuntimeException e) {
       return unavailable(peer, e);
     }
   }
 
   private static Comparison.Node unavailable(RaftPeer peer, Throwable failure) {
-    return new Comparison.Node(Member.idOf(peer.getId()), null, StoreCalls.reason(failure));
+    boolean needsRepair = failure.getCause() instanceof NeedsRepairException;
+    return new Comparison.Node(
+        Member.idOf(peer.getId()), null, StoreCalls.reason(failure), needsRepair);
   }
 
   /** Returns whether the node got a verdict. */

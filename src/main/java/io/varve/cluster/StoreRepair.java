@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a store that differs or is damaged with a copy from another node. Used by one thread.
+ * Replaces a store that differs or is damaged with a copy from another node. Used by one thread,
+ * except for {@link #closeIfJustQuarantined}.
  */
 final class StoreRepair {
   /*
@@ -29,6 +30,9 @@ final class StoreRepair {
    * entries would be missing. Above it, the log could keep entries that were never committed, or
    * miss a change of members. Ratis accepts a new position only at its start, so the server is
    * restarted around the replacement.
+   *
+   * A store that differs is closed at once. One that is damaged returns no wrong data, so it is
+   * closed only when a verified copy has arrived.
    */
   private static final Logger log = LoggerFactory.getLogger(StoreRepair.class);
 
@@ -36,6 +40,8 @@ final class StoreRepair {
 
   /** Each attempt makes the other nodes read their whole store. */
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
+
+  private static final Duration LONGEST_PAUSE_WHILE_SERVING = Duration.ofMinutes(15);
 
   private static final Duration POLL = Duration.ofMillis(50);
 
@@ -61,60 +67,102 @@ final class StoreRepair {
     this.host = host;
   }
 
-  /** Looks for damage, and repairs a store that is in quarantine. Returns once there is none. */
+  /** Looks for damage, and repairs the store if it needs that. Returns once it does not. */
   void runOnce() throws InterruptedException {
     lookForDamage();
     Duration pause = FIRST_PAUSE;
-    while (quarantine.isActive()) {
+    while (isDue()) {
+      long quarantines = quarantine.count();
       try {
         attempt();
       } catch (IOException | ExecutionException | RuntimeException e) {
+        Duration longest = quarantine.isActive() ? LONGEST_PAUSE : LONGEST_PAUSE_WHILE_SERVING;
+        pause = Collections.min(List.of(pause, longest));
         String reason = StoreCalls.reason(e);
         log.warn("Cannot repair the store; retrying in {} s. {}", pause.toSeconds(), reason);
         log.debug("The repair has failed", e);
-        Thread.sleep(pause);
-        pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
+        sleep(pause, quarantines);
+        pause = pause.multipliedBy(2);
       }
     }
   }
 
-  /** A node without peers has no source for a copy, and goes on serving what it can read. */
   private void lookForDamage() {
     try {
       StoreException damage = store.sessions().store().damage();
-      if (damage != null && host.node.members().size() > 1) {
-        quarantine.begin(damage);
+      if (damage != null) {
+        quarantine.noteDamage(damage);
       }
     } catch (StoreException e) {
       log.debug("The store is not open at the moment", e);
     }
   }
 
+  /** A node without peers has no source for a copy. */
+  private boolean isDue() {
+    return quarantine.isActive() || (quarantine.needsRepair() && host.node.members().size() > 1);
+  }
+
+  /** Sleeps for {@code pause}, or until a new quarantine has begun. */
+  private void sleep(Duration pause, long quarantines) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (System.nanoTime() - startNanos < pause.toNanos() && quarantine.count() == quarantines) {
+      Thread.sleep(POLL);
+    }
+  }
+
   private void attempt() throws IOException, ExecutionException, InterruptedException {
-    host.handOver.run();
-    store.replacement().closeIfQuarantined();
+    closeIfQuarantined();
+    transfer.requireRoom();
     RaftPeer source = chooseSource();
     Path copy = quarantine.workDirectory().resolve("received");
-    long repair = quarantine.count();
+    quarantine.setAwaitingCopy(true);
     try {
       log.info("Fetching a copy of the store from node {}", Member.idOf(source.getId()));
-      long index = transfer.receive(source, store.position().flushed().entry().getIndex(), copy);
+      long lowestIndex = flushedIndex();
+      long index = transfer.receive(source, lowestIndex, copy);
+      quarantine.beginIfDamaged();
+      closeIfQuarantined();
+      long repair = quarantine.count();
+      if (isUnderWay(repair) && flushedIndex() > lowestIndex) {
+        throw new IOException("The Raft log may have dropped entries that the copy lacks.");
+      }
       while (isUnderWay(repair) && committedIndex() < index) {
         Thread.sleep(POLL);
       }
       var _ = host.supervisor.submit(() -> install(copy, repair)).get();
     } finally {
+      quarantine.setAwaitingCopy(false);
       StoreCopies.delete(copy);
     }
   }
 
-  /** Returns a node whose store has just been read in full, and agrees with the others. */
+  /** Acts on a verdict at once, also while {@link #runOnce} is busy with a store that is served. */
+  void closeIfJustQuarantined() {
+    if (!quarantine.isClosed()) {
+      closeIfQuarantined();
+    }
+  }
+
+  private synchronized void closeIfQuarantined() {
+    if (quarantine.isActive()) {
+      host.handOver.run();
+      store.replacement().closeIfQuarantined();
+    }
+  }
+
+  private long flushedIndex() {
+    return store.position().flushed().entry().getIndex();
+  }
+
+  /** Returns another node whose store has just been read, and agrees with the others. */
   private RaftPeer chooseSource() throws IOException, InterruptedException {
     List<RaftPeer> members = new ArrayList<>(host.node.members());
     Comparison comparison = comparer.compare(members);
     List<String> sources = comparison.sources();
     Collections.shuffle(members); // one source may fail each time
     return members.stream()
+        .filter(peer -> !peer.getId().equals(host.node.id()))
         .filter(peer -> sources.contains(Member.idOf(peer.getId())))
         .findFirst()
         .orElseThrow(

@@ -18,6 +18,11 @@ final class StoreReplacement {
     this.dataDirectory = dataDirectory;
   }
 
+  /** Returns the directory with the engine's files of the store. */
+  Path database() {
+    return DataDirectoryRestore.nextDatabase(dataDirectory);
+  }
+
   /**
    * Replaces the store with {@code database}, a directory on its disk, as {@link #replace} does.
    */
@@ -54,8 +59,8 @@ final class StoreReplacement {
   }
 
   /**
-   * Closes a store that is in quarantine, which ends its watches, transactions and store.copies().
-   * Entries are skipped from now on, and stay in the Raft log.
+   * Closes a store that is in quarantine, which ends its watches, transactions and copies. Entries
+   * are skipped from now on, and stay in the Raft log.
    */
   void closeIfQuarantined() {
     replacing.lock();

@@ -6,6 +6,7 @@ import io.varve.cluster.GroupMember;
 import io.varve.cluster.ReplicatedStore;
 import io.varve.metrics.ClusterMeters;
 import io.varve.session.StoreSessions;
+import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.web.gate.GroupHttp;
 import io.varve.web.watch.ReadinessMonitor;
 import java.time.Duration;
@@ -50,8 +51,12 @@ final class ClusterConfiguration {
 
   /** Started and closed by {@link ClusterLifecycle}. */
   @Bean(destroyMethod = "")
-  GroupMember groupMember(ClusterSettings settings, ReplicatedStore replicated, StoreClock clock) {
-    return new GroupMember(settings, replicated, clock);
+  GroupMember groupMember(
+      ClusterSettings settings,
+      ReplicatedStore replicated,
+      StoreClock clock,
+      CheckpointEngine engine) {
+    return new GroupMember(settings, replicated, clock, engine);
   }
 
   /**

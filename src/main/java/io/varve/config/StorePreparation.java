@@ -58,7 +58,7 @@ record StorePreparation(
       }
     }
     if (departure != null) {
-      departure.run(opening);
+      departure.run(opening, store.recovery().acceptDataLoss());
     }
   }
 

@@ -244,7 +244,7 @@ public record StoreProperties(
    * The start after a crash.
    *
    * @param acceptDataLoss whether to accept writes although commits that were on stable storage are
-   *     missing
+   *     missing, or the store leaves its cluster while it awaits a repair
    * @param leaveGroup whether a store that is started without varve.cluster.enabled may leave a
    *     group that has other members
    */

@@ -60,11 +60,9 @@ public final class ClusterMeters implements MeterBinder {
   }
 
   private void bindRepairs(MeterRegistry registry) {
-    Gauge.builder(
-            "varve.cluster.repairing",
-            member,
-            self -> self.state() == MemberState.REPAIRING ? 1 : 0)
-        .description("Whether this node is replacing its store with a copy from another node")
+    Gauge.builder("varve.cluster.repairing", member, self -> self.needsRepair() ? 1 : 0)
+        .description(
+            "Whether this node replaces its store with a copy, or needs one and looks for it")
         .register(registry);
     FunctionCounter.builder("varve.cluster.repairs", member, GroupMember::repairs)
         .description("Times that this node began to replace a store that differed or was damaged")

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 final class ClockCheckTest {
@@ -23,7 +24,10 @@ final class ClockCheckTest {
   private final StoreClock clock = new StoreClock(() -> system, () -> 0);
   private final ClockCheck check = new ClockCheck("0", clock, ClockCheckTest::noResponse);
 
-  /** Times are seconds ahead of the store's clock here; "-" is a node that does not respond. */
+  /**
+   * Times are seconds ahead of the store's clock here; "-" is a node that does not respond. A
+   * majority has confirmed the clock here before.
+   */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -42,7 +46,7 @@ final class ClockCheckTest {
           suspended for a moment                 | 5    | 5 5         | true  | 5
           a small step that others do not have   | 5    | 2 2         | true  | 0
           two were suspended                     | 900  | 900 300     | true  | 900
-          no majority, and this clock is later   | 0    | -900 -      | false | 0
+          no majority, and this clock is later   | 0    | -900 -      | true  | 0
           no majority, and this clock is earlier | 0    | 900 -       | true  | 0
           no node responds                       | 900  | - -         | true  | 0
           two of five are no majority            | 900  | 900 0 - -   | true  | 0
@@ -50,6 +54,7 @@ final class ClockCheckTest {
           """)
   void mayLead_followsTheMajority(
       String story, long systemAhead, String othersAhead, boolean mayLead, long step) {
+    check.update(3, List.of(0L, 0L));
     system = START.plusSeconds(systemAhead);
     String[] others = othersAhead.split(" ", -1);
     List<Long> aheadMs =
@@ -60,6 +65,16 @@ final class ClockCheckTest {
     assertThat(check.mayLead(members(others.length + 1), aheadMs)).as(story).isEqualTo(mayLead);
     assertThat(check.isWrong()).isEqualTo(!mayLead);
     assertThat(clock.instant()).isEqualTo(START.plusSeconds(step));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-3_600_000, 3_600_000})
+  void mayLead_inATie_needsAMajorityThatHasConfirmedTheClock(long aheadMs) {
+    assertThat(check.mayLead(members(3), List.of(aheadMs))).as("just started").isFalse();
+    assertThat(check.mayLead(members(3), List.of(aheadMs, 0L))).isTrue();
+    assertThat(check.mayLead(members(3), List.of(aheadMs))).as("confirmed").isTrue();
+    assertThat(check.mayLead(members(3), List.of(aheadMs, aheadMs))).isFalse();
+    assertThat(check.mayLead(members(3), List.of(aheadMs))).as("outvoted since").isFalse();
   }
 
   @Test

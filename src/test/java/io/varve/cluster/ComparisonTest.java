@@ -13,7 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests for the verdicts of a {@link Comparison}. */
 @NullMarked
 final class ComparisonTest {
-  /** In {@code digests}, each letter is the digest of one node; a node with {@code -} has none. */
+  /**
+   * In {@code digests}, each letter is the digest of one node. A node with {@code -} is absent, and
+   * one with {@code !} needs a repair.
+   */
   @ParameterizedTest
   @CsvSource({
     "a,     AGREES,                                               0",
@@ -22,7 +25,10 @@ final class ComparisonTest {
     "aa-,   AGREES AGREES UNAVAILABLE,                            01",
     "ab-,   UNDECIDED UNDECIDED UNAVAILABLE,                      ''",
     "abc,   UNDECIDED UNDECIDED UNDECIDED,                        ''",
-    "a--,   UNDECIDED UNAVAILABLE UNAVAILABLE,                    0",
+    "a--,   UNDECIDED UNAVAILABLE UNAVAILABLE,                    ''",
+    "a!-,   UNDECIDED UNAVAILABLE UNAVAILABLE,                    ''",
+    "a!!,   UNDECIDED UNAVAILABLE UNAVAILABLE,                    0",
+    "ab!,   UNDECIDED UNDECIDED UNAVAILABLE,                      ''",
     "---,   UNAVAILABLE UNAVAILABLE UNAVAILABLE,                  ''",
     "aabb,  UNDECIDED UNDECIDED UNDECIDED UNDECIDED,              ''",
     "aab--, UNDECIDED UNDECIDED UNDECIDED UNAVAILABLE UNAVAILABLE, ''",
@@ -44,8 +50,9 @@ final class ComparisonTest {
   }
 
   private static Comparison.Node node(int id, char digest) {
-    return digest == '-'
-        ? new Comparison.Node(String.valueOf(id), null, "It is down.")
-        : new Comparison.Node(String.valueOf(id), new StateDigest(1, String.valueOf(digest)), null);
+    return digest == '-' || digest == '!'
+        ? new Comparison.Node(String.valueOf(id), null, "It has none.", digest == '!')
+        : new Comparison.Node(
+            String.valueOf(id), new StateDigest(1, String.valueOf(digest)), null, false);
   }
 }

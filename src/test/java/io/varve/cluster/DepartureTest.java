@@ -84,6 +84,27 @@ final class DepartureTest {
     }
   }
 
+  @Test
+  void storeThatAwaitsARepair_leavesOnlyIfDataLossIsAccepted() {
+    try (TestGroup group = TestGroup.start(directory, 1)) {
+      Node only = group.leader();
+      put(only.sessions(), "doubtful");
+      only.stop();
+      only.replicated().quarantine().begin("The test says so.");
+
+      assertThatThrownBy(() -> only.leave(true))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("The test says so.")
+          .hasMessageContaining("varve.recovery.accept-data-loss");
+      assertThat(only.raftDirectory().resolve("REPAIR")).exists();
+
+      only.leave(true, true);
+      try (StoreSessions alone = only.openAlone()) {
+        assertThat(has(alone, "doubtful")).isTrue();
+      }
+    }
+  }
+
   /** It would differ from the others, and no record would tell. */
   @Test
   void storeThatWroteAlone_doesNotRejoin() {

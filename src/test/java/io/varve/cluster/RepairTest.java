@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.varve.cluster.TestGroup.Node;
 import io.varve.log.Commit;
 import io.varve.log.Write;
@@ -16,6 +19,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
@@ -26,6 +30,7 @@ import io.varve.txn.TransactionOptions;
 import io.varve.txn.WriteView;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,12 +42,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Tests of clusters whose nodes are compared and repaired. */
 @NullMarked
@@ -54,7 +63,22 @@ final class RepairTest {
   /** Long enough that a busy machine does not change the leader. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(StoreRepair.class);
+
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
   @TempDir private Path directory;
+
+  @BeforeEach
+  void listen() {
+    log.start();
+    LOGGER.addAppender(log);
+  }
+
+  @AfterEach
+  void stopListening() {
+    LOGGER.detachAppender(log);
+  }
 
   @Test
   void healthyNodes_agree_whenEmptyAndUnderLoad() {
@@ -171,6 +195,70 @@ final class RepairTest {
     }
   }
 
+  @Test
+  void damageWithoutAnIntactSource_leavesAllNodesServing() throws IOException {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      write(group, RepairTest::putNoise);
+      put(group, "right");
+      for (Node node : group.nodes()) {
+        eventually(() -> "right".equals(read(node)));
+      }
+      group.nodes().forEach(Node::stop);
+      for (Node node : group.nodes()) {
+        flipByteOfLargestFile(database(node));
+        node.start();
+      }
+
+      eventually(
+          () ->
+              group.leader().member().compare().nodes().stream()
+                  .allMatch(Comparison.Node::needsRepair));
+
+      awaitLog("No node has a store to trust");
+      put(group, "after");
+      for (Node node : group.nodes()) {
+        eventually(() -> node.member().needsRepair() && node.member().isReady());
+        eventually(() -> "after".equals(read(node)));
+        assertThat(node.member().repairs()).isZero();
+      }
+    }
+  }
+
+  /** The damage of the sources is in the middle of old versions, which a digest skips. */
+  @Test
+  void copyThatIsDamaged_replacesNothing() throws IOException {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      Random random = new Random(1);
+      for (int i = 0; i < 60; i++) {
+        byte[] noise = new byte[10_000];
+        random.nextBytes(noise);
+        write(group, view -> view.put(KEY, Value.wrap(noise, null)));
+      }
+      put(group, "right");
+      for (Node node : group.nodes()) {
+        eventually(() -> "right".equals(read(node)));
+        var _ = node.sessions().store().flush();
+        flipByteOfLargestFile(database(node));
+      }
+      Node bad = follower(group, 0);
+
+      bad.replicated().quarantine().noteDamage(StoreErrors.corrupted("the test says so.", null));
+
+      awaitLog("The copy from node");
+      assertThat(bad.member().repairs()).isZero();
+      assertThat(read(bad)).isEqualTo("right");
+    }
+  }
+
+  @Test
+  void copyThatDoesNotFit_isRefusedBeforeItsFirstFile() {
+    ByteBuffer head = ByteBuffer.allocate(2 * Long.BYTES).putLong(7).putLong(1L << 60).flip();
+    assertThatThrownBy(
+            () -> new StoreTransfer.Download(directory).accept(ByteString.copyFrom(head)))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("Free disk space");
+  }
+
   private static void putNoise(WriteView view) {
     Random random = new Random(1);
     for (int i = 0; i < 200; i++) {
@@ -182,7 +270,7 @@ final class RepairTest {
 
   /** The third node is down, so there is no leader without the vote of the one in repair. */
   @Test
-  void storeThatDoesNotOpen_isRepaired_fromTheOnlyOtherNode() throws IOException {
+  void storeThatDoesNotOpen_waitsForRoom_andForASecondOpinion() throws IOException {
     try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
       put(group, "right");
       Node bad = follower(group, 0);
@@ -190,13 +278,22 @@ final class RepairTest {
       bad.stop();
       absent.stop();
       Files.writeString(database(bad).resolve("CURRENT"), "damaged");
+      Path sparse = database(bad).resolve("sparse");
+      try (var file = new RandomAccessFile(sparse.toFile(), "rw")) {
+        file.setLength(Files.getFileStore(directory).getTotalSpace());
+      }
 
       bad.start();
 
+      awaitLog("Free disk space");
+      Files.delete(sparse);
+      awaitLog("No node has a store to trust");
+      eventually(() -> put(group, "right").value() > 0);
+      assertThat(bad.member().state()).isEqualTo(MemberState.REPAIRING);
+
+      absent.start();
       awaitRepaired(bad);
-      assertThat(read(bad)).isEqualTo("right");
-      put(group, "after");
-      eventually(() -> "after".equals(read(bad)));
+      assertHealthy(group, bad);
     }
   }
 
@@ -238,6 +335,13 @@ final class RepairTest {
     follower.replicated().apply(place, new GroupEntry(place.getTerm(), List.of(forged)), null);
     assertThat(put(group, "right").value()).isEqualTo(forged.revision());
     return new Revision(forged.revision());
+  }
+
+  private void awaitLog(String text) {
+    eventually(
+        () ->
+            List.copyOf(log.list).stream()
+                .anyMatch(each -> each.getFormattedMessage().contains(text)));
   }
 
   private static void awaitRepaired(Node node) {

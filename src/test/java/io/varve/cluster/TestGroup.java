@@ -19,6 +19,7 @@ import io.varve.mvcc.Survivors;
 import io.varve.overlay.OverlayLimits;
 import io.varve.session.StoreSessions;
 import io.varve.session.TestSessions;
+import io.varve.session.checkpoint.CheckpointFixture;
 import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -103,7 +104,7 @@ final class TestGroup implements AutoCloseable {
       var clock =
           new StoreClock(
               () -> Instant.now().plus(ahead), () -> System.nanoTime() + ahead.toNanos());
-      GroupMember joined = new GroupMember(settings, store, clock);
+      GroupMember joined = new GroupMember(settings, store, clock, new CheckpointFixture.Engine());
       joined.start(opened);
       member = joined;
     }
@@ -208,6 +209,10 @@ final class TestGroup implements AutoCloseable {
 
     /** Takes the store of a node that is stopped out of the group. */
     void leave(boolean isForced) {
+      leave(isForced, false);
+    }
+
+    void leave(boolean isForced, boolean acceptsDataLoss) {
       new Departure(settings.directory(), isForced)
           .run(
               group ->
@@ -217,7 +222,8 @@ final class TestGroup implements AutoCloseable {
                       mvcc.with(mvcc.logs().with(group)),
                       InstantSource.system(),
                       StoreId.of(1),
-                      MvccListener.NONE));
+                      MvccListener.NONE),
+              acceptsDataLoss);
     }
 
     /** Opens the store of a node that is stopped, alone. */

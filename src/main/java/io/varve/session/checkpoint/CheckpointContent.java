@@ -4,6 +4,8 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.RestoredStore;
 import io.varve.mvcc.StateDigest;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,11 +13,11 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the databases of checkpoints and stores without changing them. */
-final class CheckpointContent {
+/** Reads the databases of checkpoints and stores without changing them. Thread-safe. */
+public final class CheckpointContent {
   private final CheckpointEngine engine;
 
-  CheckpointContent(CheckpointEngine engine) {
+  public CheckpointContent(CheckpointEngine engine) {
     this.engine = engine;
   }
 
@@ -24,6 +26,30 @@ final class CheckpointContent {
    */
   StateDigest digest(Path database, Revision revision) {
     return reading(database, storage -> StateDigest.of(storage, revision));
+  }
+
+  /**
+   * Reads every row of a closed database, with all versions, which verifies the checksums of the
+   * engine. Throws {@code STORAGE_CORRUPTED} if one does not match or the database does not open,
+   * and {@code SHUTTING_DOWN} once the thread is interrupted.
+   */
+  public void verifyChecksums(Path database) {
+    var _ = reading(database, CheckpointContent::countRows);
+  }
+
+  private static long countRows(StorageService storage) {
+    long count = 0;
+    for (ColumnFamily family : ColumnFamily.values()) {
+      try (StorageIterator rows = storage.iterate(family)) {
+        for (rows.seekToFirst(); rows.valid(); rows.next()) {
+          if (Thread.currentThread().isInterrupted()) {
+            throw StoreErrors.shuttingDown();
+          }
+          count++;
+        }
+      }
+    }
+    return count;
   }
 
   /** The highest revision that the store in {@code database} may have given out. */

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A store on disk, a model of it, and the checkpoints of both. */
 @NullMarked
-final class CheckpointFixture implements StoreSwap {
+public final class CheckpointFixture implements StoreSwap {
   static final long START_MS = 1_764_000_000_000L;
   private static final int EVERYTHING = 1_000_000;
   private static final long SEGMENT_BYTES = 32 << 10;
@@ -207,7 +207,7 @@ final class CheckpointFixture implements StoreSwap {
   }
 
   /** The engine as the service opens it, with small buffers. */
-  static final class Engine implements CheckpointEngine {
+  public static final class Engine implements CheckpointEngine {
     private static RocksDbSettings settings(Path directory) {
       return RocksDbSettings.defaults(directory)
           .withBlockCacheBytes(4 << 20)
