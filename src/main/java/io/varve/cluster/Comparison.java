@@ -27,7 +27,7 @@ public record Comparison(Revision revision, List<Node> nodes) {
     public String toString() {
       return digest == null
           ? "Node %s has no digest: %s".formatted(id, problem)
-          : "Node %s has %d keys with the digest %s.".formatted(id, digest.keys(), digest.sha256());
+          : "Node %s has %s keys with the digest %s.".formatted(id, digest.keys(), digest.sha256());
     }
   }
 

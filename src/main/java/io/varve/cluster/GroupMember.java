@@ -122,7 +122,7 @@ public final class GroupMember implements AutoCloseable {
     }
   }
 
-  private ClusterParts parts() {
+  ClusterParts parts() {
     return running().parts;
   }
 

@@ -33,6 +33,7 @@ final class MemberMonitor implements AutoCloseable {
   private final ReplicatedStore store;
   private final MemberLifecycle lifecycle;
   private final StallDetector detector = new StallDetector(PERIOD);
+  private final LostAcknowledgments acknowledgments;
   private final AtomicLong stalls = new AtomicLong();
   private final ScheduledExecutorService checking =
       Executors.newSingleThreadScheduledExecutor(
@@ -50,6 +51,7 @@ final class MemberMonitor implements AutoCloseable {
     this.parts = parts;
     this.store = store;
     this.lifecycle = lifecycle;
+    this.acknowledgments = new LostAcknowledgments(parts, PERIOD);
   }
 
   void start() {
@@ -75,9 +77,14 @@ final class MemberMonitor implements AutoCloseable {
     parts.watch().look();
     boolean wasStalled = lifecycle.state() == MemberState.STALLED;
     Pending pending = division == null ? null : pending(division, wasStalled);
+    boolean needsFollowers = division != null && waitsForFollowers(division.getRaftLog());
+    acknowledgments.check(
+        needsFollowers ? pending : null, division != null && division.getInfo().isLeaderReady());
+    // A leader that waits for its last follower is not at fault, and still answers reads.
+    boolean isToBlame = pending != null && (!needsFollowers || parts.transfer().canStepDown());
     Duration limit =
         wasStalled || !parts.peers().reachesMajority() ? limit().dividedBy(2) : limit();
-    if (detector.isStalled(pending, limit) && division != null && isToBlame(division)) {
+    if (detector.isStalled(isToBlame ? pending : null, limit)) {
       stall(limit);
     } else if (!wasStalled || hasRecovered(division, pending)) {
       if (lifecycle.enter(role(division)) && wasStalled) {
@@ -86,15 +93,9 @@ final class MemberMonitor implements AutoCloseable {
     }
   }
 
-  /** A leader that waits for its last follower is not at fault, and still answers reads. */
-  private boolean isToBlame(RaftServer.Division division) {
-    return !waitsForFollowers(division.getRaftLog()) || parts.transfer().canStepDown();
-  }
-
-  /** Whether the disk here has all entries, and a majority does not. */
+  /** Whether the disk here has the next entry to be committed, and a majority does not. */
   private static boolean waitsForFollowers(RaftLog entries) {
-    long last = entries.getNextIndex() - 1;
-    return entries.getFlushIndex() >= last && entries.getLastCommittedIndex() < last;
+    return entries.getFlushIndex() > entries.getLastCommittedIndex();
   }
 
   /** How long an entry may take. It has half of that if this node is suspect already. */

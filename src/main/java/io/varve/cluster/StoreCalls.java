@@ -112,8 +112,10 @@ final class StoreCalls {
       var call =
           ClientCalls.blockingV2ServerStreamingCall(
               channel, method.descriptor(), CallOptions.DEFAULT, request);
-      while (call.read(method.idleTimeout.toMillis(), TimeUnit.MILLISECONDS)
-          instanceof BytesValue response) {
+      long idleMs = method.idleTimeout.toMillis();
+      for (BytesValue response = call.read(idleMs, TimeUnit.MILLISECONDS);
+          response != null;
+          response = call.read(idleMs, TimeUnit.MILLISECONDS)) {
         responses.accept(response.getValue());
       }
     } catch (StatusException e) {

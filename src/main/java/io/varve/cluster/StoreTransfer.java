@@ -56,7 +56,7 @@ final class StoreTransfer {
       long index = store.copyTo(database).entry().getIndex();
       if (index < lowestIndex) {
         throw new IOException(
-            "The node has applied entry %d, and the copy must include entry %d."
+            "The node has applied entry %s, and the copy must include entry %s."
                 .formatted(index, lowestIndex));
       }
       long highestIndex = store.position().applied().entry().getIndex();
@@ -102,7 +102,7 @@ final class StoreTransfer {
     long freeBytes = Files.getFileStore(directory).getUsableSpace();
     if (freeBytes - SPARE_BYTES < bytes) {
       throw new IOException(
-          "A copy of the store needs %d MiB in %s, and %d MiB are free. Free disk space."
+          "A copy of the store needs %s MiB in %s, and %s MiB are free. Free disk space."
               .formatted((bytes + SPARE_BYTES) >> 20, directory, freeBytes >> 20));
     }
   }

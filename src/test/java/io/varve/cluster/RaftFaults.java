@@ -3,8 +3,10 @@ package io.varve.cluster;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -35,6 +37,27 @@ final class RaftFaults implements AutoCloseable {
     faults.hold(
         APPEND, nodeId, args -> ((AppendEntriesRequestProto) args[1]).getEntriesCount() > 0);
     return faults;
+  }
+
+  /**
+   * Breaks the connection on which the next entry arrives at a follower, by {@code disconnect}. The
+   * follower stores the entry, and its acknowledgment is lost.
+   */
+  static RaftFaults loseAcknowledgment(Runnable disconnect) {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    CodeInjectionForTesting.put(
+        APPEND,
+        (_, _, args) -> {
+          if (((AppendEntriesRequestProto) args[1]).getEntriesCount() == 0
+              || !isFirst.getAndSet(false)) {
+            return false;
+          }
+          CompletableFuture<Boolean> isBroken = new CompletableFuture<>();
+          Context.current().addListener(_ -> isBroken.complete(true), Runnable::run);
+          disconnect.run();
+          return isBroken.join();
+        });
+    return new RaftFaults();
   }
 
   private void hold(String point, String nodeId, Predicate<Object[]> isAffected) {

@@ -9,6 +9,7 @@ import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,6 +74,25 @@ final class StalledNodeTest {
         assertThat(leader.getCurrent("x")).isEqualTo("old");
       }
       writer.join();
+    }
+  }
+
+  /** Ratis learns what a follower has only from the acknowledgment of an entry. */
+  @Test
+  void lostAcknowledgmentOfTheLastFollower_isAskedForAgain() {
+    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = group.leader();
+      List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
+      others.getFirst().stop();
+      leader.put("x", "old");
+      RaftNode raft = leader.member().parts().node();
+      var follower = others.getLast().member().parts().node().id();
+      try (RaftFaults _ = RaftFaults.loseAcknowledgment(() -> raft.reconnect(follower))) {
+        var write =
+            CompletableFuture.runAsync(() -> leader.put("x", "new"), Thread::startVirtualThread);
+        assertThat(write).succeedsWithin(TestGroup.PATIENCE);
+      }
+      assertThat(others.getLast().getCurrent("x")).isEqualTo("new");
     }
   }
 
