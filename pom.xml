@@ -317,7 +317,7 @@
           throws, such as one of a fake.
         -->
         <error-prone.off>-Xep:CanIgnoreReturnValueSuggester:OFF -Xep:DoNotCallSuggester:OFF</error-prone.off>
-        <nullaway.options>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,org.springframework.boot.test.web.server.LocalServerPort</nullaway.options>
+        <nullaway.options>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,org.springframework.test.context.bean.override.convention.TestBean,org.springframework.boot.test.web.server.LocalServerPort</nullaway.options>
       </properties>
       <build>
         <plugins>
