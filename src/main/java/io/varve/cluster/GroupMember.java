@@ -275,6 +275,11 @@ public final class GroupMember implements AutoCloseable {
         && !now.parts.watch().isLagging();
   }
 
+  /** Whether the leader runs a version that cannot confirm the reads of followers. */
+  public boolean isLeaderOlder() {
+    return parts().watch().isLeaderOlder();
+  }
+
   /** How often the entries of this node have stopped committing while it led. */
   public long stalls() {
     Running now = running;

@@ -140,6 +140,15 @@ final class GroupWatch {
     return lagMs() <= settings.electionTimeout().plusSeconds(1).toMillis();
   }
 
+  /** Whether the leader runs a version that tells no state, and gives no read index. */
+  boolean isLeaderOlder() {
+    RaftServer.Division division = node.division();
+    RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
+    Peer leader = id == null ? null : peers.get(id);
+    Greeting greeting = leader == null ? null : leader.greeting();
+    return greeting != null && greeting.state() == null;
+  }
+
   /** The oldest revision that a follower in service reads, or may begin to read. */
   long oldestReadOfFollowers() {
     return peers.greetings().stream()

@@ -260,6 +260,21 @@ final class RaftNode implements AutoCloseable {
     return isStarted ? term : PeerCall.NONE;
   }
 
+  /**
+   * Makes this leader send heartbeats, which carry its commit index. Otherwise followers learn of
+   * the last commit up to half an election timeout later. Ratis has no call for this, but does it
+   * for its first read after a commit, whose result is ignored. Returns at once.
+   */
+  void announceCommitIndex() {
+    RaftClientRequest.Type read = RaftClientRequest.readRequestType();
+    Thread.ofVirtual()
+        .name("varve-announce")
+        .start(
+            () -> {
+              var _ = submit(read, Message.EMPTY);
+            });
+  }
+
   /** Replaces the connections of Ratis to a member, and resolves its name anew. Returns at once. */
   void reconnect(RaftPeerId member) {
     RaftServerRpc connections = server.getServerRpc();

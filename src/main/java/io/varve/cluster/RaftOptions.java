@@ -31,6 +31,8 @@ final class RaftOptions {
     RaftServerConfigKeys.setStorageDir(options, List.of(settings.directory().toFile()));
     setTimes(options, settings.electionTimeout());
     setLog(options);
+    // Only for its heartbeats, see RaftNode.announceCommitIndex.
+    RaftServerConfigKeys.Read.setOption(options, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     return options;
   }
 
@@ -40,6 +42,9 @@ final class RaftOptions {
     // A leader steps down without answers from most members: they have another one by then.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         options, time(electionTimeout.multipliedBy(2)));
+    // After this time an entry that is still on its way is sent again, and heartbeats wait behind
+    // it.
+    RaftServerConfigKeys.Rpc.setRequestTimeout(options, time(electionTimeout.plusSeconds(20)));
     // A node that is being added has only just started, and is slow to answer at first.
     RaftServerConfigKeys.setStagingTimeout(
         options, time(electionTimeout.multipliedBy(2).plusSeconds(10)));

@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -15,7 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Finds the index up to which a node must have applied the log for a linearizable read: section 6.4
- * of Ongaro, "Consensus: Bridging Theory and Practice". The reads of Ratis are not used; see
+ * of Ongaro, "Consensus: Bridging Theory and Practice". The reads of Ratis are not trusted; see
  * docs/adr/0019. Thread-safe.
  */
 final class ReadIndex {
@@ -25,6 +26,7 @@ final class ReadIndex {
   private final Peers peers;
   private final StorePosition position;
   private final LeaderLease lease;
+  private final AtomicLong announcedIndex = new AtomicLong(NONE);
   private final SharedCall<Long> fromLeader = new SharedCall<>(this::askLeader);
 
   ReadIndex(
@@ -53,7 +55,15 @@ final class ReadIndex {
   /** As {@link #next}, for a follower that asks: this node does not ask on. */
   CompletableFuture<Long> asLeader() {
     RaftServer.Division division = node.division();
-    return division == null ? UNKNOWN : asLeader(division);
+    return division == null ? UNKNOWN : asLeader(division).thenApply(this::announce);
+  }
+
+  /** The follower applies an entry only when Ratis tells it that the entry is committed. */
+  private long announce(long index) {
+    if (announcedIndex.getAndAccumulate(index, Math::max) < index) {
+      node.announceCommitIndex();
+    }
+    return index;
   }
 
   private CompletableFuture<Long> asLeader(RaftServer.Division division) {

@@ -96,6 +96,25 @@ final class StalledNodeTest {
     }
   }
 
+  /** Heartbeats come every 2 s here, and a read gives up after 1 s. */
+  @Test
+  void followerOfAQuietCluster_readsAWrite_withoutWaitingForTheNextHeartbeat() {
+    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(4))) {
+      Node leader = group.leader();
+      await()
+          .atMost(TestGroup.PATIENCE)
+          .until(
+              () -> {
+                boolean isCurrent = true;
+                for (int i = 0; i < 12 && isCurrent; i++) {
+                  leader.put("x", "value " + i);
+                  isCurrent = group.nodes().get(1 + i % 2).member().awaitCurrent();
+                }
+                return isCurrent;
+              });
+    }
+  }
+
   private static void awaitState(Node asked, String id, MemberState state) {
     await()
         .atMost(TestGroup.PATIENCE)

@@ -70,11 +70,17 @@ final class Forwarder {
   /** How long a request may go without progress; a client learns of a failure within 10 s. */
   static final Duration TIMEOUT = Duration.ofSeconds(9);
 
-  /** The same for calls whose work grows with the store: they scan, load or copy it. */
+  /**
+   * The same for calls whose work grows with the store: they scan, load or copy it. And for
+   * watches.
+   */
   private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
 
+  /** A large body gets more time: the leader has to replicate it. */
+  private static final long BYTES_PER_SECOND = 2 << 20;
+
   private static final Pattern LONG_CALLS =
-      Pattern.compile("GET /v1/count|POST /v1/(?:bulk|admin/cluster/members)");
+      Pattern.compile("GET /v1/(?:count|watch)|POST /v1/(?:bulk|admin/cluster/members)");
 
   static final long LOOK_AGAIN_MS = 500;
 
@@ -130,7 +136,12 @@ final class Forwarder {
         this.passed = null;
         this.body = BodyPublishers.noBody();
       }
-      this.timeoutNanos = (isLong(request) ? LONG_TIMEOUT : timeout).toNanos();
+      this.timeoutNanos =
+          (isLong(request)
+                  ? LONG_TIMEOUT
+                  : timeout.plusSeconds(
+                      Math.clamp(length, 0, Integer.MAX_VALUE) / BYTES_PER_SECOND))
+              .toNanos();
       this.beganNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
     }
 

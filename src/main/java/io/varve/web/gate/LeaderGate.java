@@ -106,6 +106,9 @@ public final class LeaderGate implements Filter {
     String path = RawPath.of(request);
     boolean isRead = Forwarder.isRead(request);
     if (isRead && path.equals(WATCH)) {
+      if (member.isLeaderOlder()) {
+        return sendOn(request, response, false, beganNanos);
+      }
       awaitCurrent(beganNanos); // a forwarded watch could fall silent without a word
       return request;
     }

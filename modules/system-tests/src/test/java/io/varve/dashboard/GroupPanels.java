@@ -43,9 +43,6 @@ final class GroupPanels {
           .whenBad("If it rises, a node is down, or its disk or network is slower than the load."),
       lines("Repairs", COUNT)
           .shows("Repairs of each node, and whether the last comparison found no majority.")
-          .query(
-              "{{instance}} repairs since its start",
-              "max by (instance) (varve_cluster_repairs_total{$here})")
           .query("{{instance}} repairing", "max by (instance) (varve_cluster_repairing{$here})")
           .query("no majority", "max(varve_cluster_comparison_undecided{$here})")
           .whenBad("Above 0: see VarveNodeRepair and VarveNodesDisagree."),
