@@ -29,7 +29,7 @@ public final class GroupMember implements AutoCloseable {
   /**
    * The pause between attempts to rejoin: a node whose disk is full fails again at the next entry.
    */
-  private static final long REJOIN_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long REJOIN_EVERY_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** How long the store of an elected node may take to accept writes. */
   private static final Duration ELECTED_TIMEOUT = Duration.ofMillis(400);
