@@ -41,6 +41,7 @@ public final class GroupMember implements AutoCloseable {
   private final ReplicatedStore store;
   private final StoreClock clock;
   private final CheckpointEngine engine;
+  private final BooleanSupplier isDiskFull;
   private final ScheduledExecutorService tending =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-group").daemon().factory());
@@ -61,10 +62,16 @@ public final class GroupMember implements AutoCloseable {
 
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
+   * {@code isDiskFull} tells whether the store refuses all writes for lack of space.
    */
   public GroupMember(
-      ClusterSettings settings, ReplicatedStore store, StoreClock clock, CheckpointEngine engine) {
+      ClusterSettings settings,
+      ReplicatedStore store,
+      StoreClock clock,
+      CheckpointEngine engine,
+      BooleanSupplier isDiskFull) {
     this.engine = engine;
+    this.isDiskFull = isDiskFull;
     this.settings = settings;
     this.clock = clock;
     this.store = store;
@@ -85,7 +92,7 @@ public final class GroupMember implements AutoCloseable {
     followQuarantine();
     RaftNode node = new RaftNode(settings, this::newStateMachine);
     ClusterParts parts = ClusterParts.of(settings, node, others, store, lifecycle, clock);
-    MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle);
+    MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle, isDiskFull);
     var host = new StoreRepair.Host(node, tending, this::stepAside);
     var consistency = new ConsistencyChecks(settings, store, others, host, engine);
     running = new Running(parts, monitor, consistency);
@@ -150,7 +157,7 @@ public final class GroupMember implements AutoCloseable {
         case ELECTED -> handOverIfIdle(parts);
         case REPAIRING -> handOverIfElected(parts);
         case LEADER -> maintain(parts);
-        case STARTING, CANDIDATE, FOLLOWER, LAGGING, REMOVED, STALLED, CLOSED -> {}
+        case STARTING, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED -> {}
       }
       told = "";
     } catch (RuntimeException e) {
@@ -210,6 +217,9 @@ public final class GroupMember implements AutoCloseable {
       return; // the state is a moment old
     }
     if (parts.checks().isClockWrong()) {
+      parts.transfer().toAny();
+    } else if (isDiskFull.getAsBoolean() && parts.transfer().hasSuccessor()) {
+      log.warn("The disk of this node is full, so a node that has room takes the lead");
       parts.transfer().toAny();
     } else {
       parts.formation().goOn();

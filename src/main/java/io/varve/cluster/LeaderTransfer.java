@@ -33,12 +33,19 @@ final class LeaderTransfer {
 
   /** Transfers the lead to a node that can lead at once, or leaves the choice to an election. */
   void toAny() {
-    node.transfer(
-        watch.status().members().stream()
-            .filter(each -> canLead(each) && !isFarBehind(each))
-            .map(each -> each.member().id())
-            .findFirst()
-            .orElse(null));
+    node.transfer(successor().orElse(null));
+  }
+
+  /** Whether another node can lead at once. */
+  boolean hasSuccessor() {
+    return successor().isPresent();
+  }
+
+  private Optional<String> successor() {
+    return watch.status().members().stream()
+        .filter(each -> canLead(each) && !isFarBehind(each))
+        .map(each -> each.member().id())
+        .findFirst();
   }
 
   /**
@@ -102,6 +109,12 @@ final class LeaderTransfer {
     }
   }
 
+  /** Whether most members answer this leader, itself included. */
+  boolean hearsMajority() {
+    List<MemberStatus> members = watch.status().members();
+    return members.stream().filter(this::answers).count() > members.size() / 2;
+  }
+
   /** Whether most of the members other than {@code id} answer this leader, itself included. */
   boolean hearsMajorityWithout(String id) {
     List<MemberStatus> rest =
@@ -125,7 +138,8 @@ final class LeaderTransfer {
     return other.silentMs() != null
         && answers(other)
         && !isOutOfService(other)
-        && other.state() != MemberState.LAGGING;
+        && other.state() != MemberState.LAGGING
+        && other.state() != MemberState.DISK_FULL;
   }
 
   private static boolean isOutOfService(MemberStatus member) {

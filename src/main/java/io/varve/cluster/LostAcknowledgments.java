@@ -34,7 +34,8 @@ final class LostAcknowledgments {
    * @param takesEntries false if this leader has not committed the first entry of its term
    */
   void check(@Nullable Pending pending, boolean takesEntries) {
-    if (detector.isStalled(pending, TIMEOUT)) {
+    // Ratis notices that it has lost its majority only while no entries are appended.
+    if (detector.isStalled(pending, TIMEOUT) && parts.transfer().hearsMajority()) {
       var _ = detector.isStalled(null, TIMEOUT); // counts anew
       Thread.ofVirtual().name("varve-resend").start(takesEntries ? this::append : this::stepDown);
     }

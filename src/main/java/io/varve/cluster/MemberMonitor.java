@@ -7,6 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -32,6 +33,7 @@ final class MemberMonitor implements AutoCloseable {
   private final ClusterParts parts;
   private final ReplicatedStore store;
   private final MemberLifecycle lifecycle;
+  private final BooleanSupplier isDiskFull;
   private final StallDetector detector = new StallDetector(PERIOD);
   private final LostAcknowledgments acknowledgments;
   private final AtomicLong stalls = new AtomicLong();
@@ -46,11 +48,13 @@ final class MemberMonitor implements AutoCloseable {
       ClusterSettings settings,
       ClusterParts parts,
       ReplicatedStore store,
-      MemberLifecycle lifecycle) {
+      MemberLifecycle lifecycle,
+      BooleanSupplier isDiskFull) {
     this.settings = settings;
     this.parts = parts;
     this.store = store;
     this.lifecycle = lifecycle;
+    this.isDiskFull = isDiskFull;
     this.acknowledgments = new LostAcknowledgments(parts, PERIOD);
   }
 
@@ -161,7 +165,10 @@ final class MemberMonitor implements AutoCloseable {
     if (parts.watch().leader() == null) {
       return parts.checks().isRemoved() ? MemberState.REMOVED : MemberState.CANDIDATE;
     }
-    return parts.watch().isLagging() ? MemberState.LAGGING : MemberState.FOLLOWER;
+    if (parts.watch().isLagging()) {
+      return MemberState.LAGGING;
+    }
+    return isDiskFull.getAsBoolean() ? MemberState.DISK_FULL : MemberState.FOLLOWER;
   }
 
   @Override

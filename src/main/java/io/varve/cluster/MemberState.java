@@ -12,6 +12,8 @@ public enum MemberState {
   FOLLOWER,
   /** It knows a leader, and is further behind than {@link ClusterSettings#maxLag}. */
   LAGGING,
+  /** It follows, and would refuse all writes as the leader, since its disk is full. */
+  DISK_FULL,
   /** It is elected, and its store takes no writes yet. */
   ELECTED,
   /** It takes the writes. */
@@ -35,7 +37,16 @@ public enum MemberState {
    */
   boolean mayPrecede(MemberState next) {
     return switch (this) {
-      case STARTING, JOINING, CANDIDATE, FOLLOWER, LAGGING, ELECTED, LEADER, REMOVED, STALLED ->
+      case STARTING,
+          JOINING,
+          CANDIDATE,
+          FOLLOWER,
+          LAGGING,
+          DISK_FULL,
+          ELECTED,
+          LEADER,
+          REMOVED,
+          STALLED ->
           next != STARTING;
       case FAILED -> next == STARTING || next == REPAIRING || next == DUPLICATE || next == CLOSED;
       case REPAIRING -> next == STARTING || next == FAILED || next == DUPLICATE || next == CLOSED;
@@ -48,7 +59,8 @@ public enum MemberState {
   public boolean isOutOfService() {
     return switch (this) {
       case STALLED, FAILED, REPAIRING, DUPLICATE, CLOSED -> true;
-      case STARTING, JOINING, CANDIDATE, FOLLOWER, LAGGING, ELECTED, LEADER, REMOVED -> false;
+      case STARTING, JOINING, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, ELECTED, LEADER, REMOVED ->
+          false;
     };
   }
 }

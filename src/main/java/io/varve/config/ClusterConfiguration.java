@@ -1,5 +1,6 @@
 package io.varve.config;
 
+import io.varve.admission.WriteAdmission;
 import io.varve.clock.StoreClock;
 import io.varve.cluster.ClusterSettings;
 import io.varve.cluster.GroupMember;
@@ -55,8 +56,10 @@ final class ClusterConfiguration {
       ClusterSettings settings,
       ReplicatedStore replicated,
       StoreClock clock,
-      CheckpointEngine engine) {
-    return new GroupMember(settings, replicated, clock, engine);
+      CheckpointEngine engine,
+      WriteAdmission admission) {
+    return new GroupMember(
+        settings, replicated, clock, engine, () -> admission.ruling().isDiskFull());
   }
 
   /**

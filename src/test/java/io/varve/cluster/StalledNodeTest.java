@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that exchange heartbeats, but no entries. */
+/** Nodes that run, but make no progress. */
 @Timeout(180)
 @Tag("system")
 final class StalledNodeTest {
@@ -112,6 +112,32 @@ final class StalledNodeTest {
                 }
                 return isCurrent;
               });
+    }
+  }
+
+  @Test
+  void leaderThatIsCutOff_stepsDown_alsoWhileAWriteWaits() {
+    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = group.leader();
+      try (RaftFaults _ = RaftFaults.isolate(leader.member().nodeId())) {
+        var write =
+            CompletableFuture.runAsync(() -> leader.put("x", "1"), Thread::startVirtualThread);
+        await().atMost(TestGroup.PATIENCE).until(() -> !leader.member().isLeader());
+        await().atMost(TestGroup.PATIENCE).until(write::isCompletedExceptionally);
+      }
+    }
+  }
+
+  @Test
+  void leaderWithAFullDisk_handsOverToANodeThatHasRoom() {
+    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = group.leader();
+      List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
+      others.getFirst().reportFullDisk();
+      awaitState(leader, others.getFirst().member().nodeId(), MemberState.DISK_FULL);
+
+      leader.reportFullDisk();
+      await().atMost(TestGroup.PATIENCE).until(() -> others.getLast().member().isLeader());
     }
   }
 

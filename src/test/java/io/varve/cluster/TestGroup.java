@@ -73,6 +73,7 @@ final class TestGroup implements AutoCloseable {
     private volatile @Nullable GroupMember member;
     private volatile @Nullable ReplicatedStore replicated;
     private volatile boolean isKilled;
+    private volatile boolean isDiskFull;
 
     /** How much its clock is ahead. */
     private volatile Duration ahead = Duration.ZERO;
@@ -104,7 +105,8 @@ final class TestGroup implements AutoCloseable {
       var clock =
           new StoreClock(
               () -> Instant.now().plus(ahead), () -> System.nanoTime() + ahead.toNanos());
-      GroupMember joined = new GroupMember(settings, store, clock, new CheckpointFixture.Engine());
+      GroupMember joined =
+          new GroupMember(settings, store, clock, new CheckpointFixture.Engine(), () -> isDiskFull);
       joined.start(opened);
       member = joined;
     }
@@ -153,6 +155,10 @@ final class TestGroup implements AutoCloseable {
       await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> member().awaitCurrent());
       var found = sessions().transactions().read(ReadPoint.LATEST, view -> view.get(Key.of(key)));
       return new String(Objects.requireNonNull(found).value().array(), StandardCharsets.UTF_8);
+    }
+
+    void reportFullDisk() {
+      isDiskFull = true;
     }
 
     Path raftDirectory() {
