@@ -3,6 +3,7 @@ package io.varve.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.clock.StoreClock;
 import io.varve.config.AccessConfiguration;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -48,7 +49,7 @@ final class AccessRulesTest {
   private static void run(Consumer<AssertableApplicationContext> test, String... settings) {
     new ApplicationContextRunner()
         .withUserConfiguration(AccessConfiguration.class, Servers.class)
-        .withBean(InstantSource.class, () -> NOW)
+        .withBean(StoreClock.class, () -> new StoreClock(NOW, System::nanoTime))
         .withPropertyValues(settings)
         .run(test::accept);
   }
@@ -428,7 +429,7 @@ final class AccessRulesTest {
       Map<String, String> variables, Consumer<AssertableApplicationContext> test) {
     new ApplicationContextRunner()
         .withUserConfiguration(AccessConfiguration.class, Servers.class)
-        .withBean(InstantSource.class, () -> NOW)
+        .withBean(StoreClock.class, () -> new StoreClock(NOW, System::nanoTime))
         .withInitializer(
             context ->
                 context
