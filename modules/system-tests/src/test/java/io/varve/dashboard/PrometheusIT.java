@@ -218,7 +218,10 @@ final class PrometheusIT {
     assertThat(value("sum(varve_txn_duration_seconds_count)"))
         .isEqualTo(value("sum(varve_txn_completed_total)"));
     double blocks = 1 + 2 * load.chainRounds.doubleValue();
-    double records = load.committed.doubleValue() + blocks + 2; // the retention, and the hold
+    double records =
+        load.committed.doubleValue()
+            + blocks
+            + 3; // the retention, the secret of page tokens, the hold
     assertThat(value("sum(varve_commit_group_size_sum)")).isEqualTo(records);
     assertThat(value("max(varve_revision_current)")).isEqualTo(records);
     assertThat(value("sum(varve_txn_commit_duration_seconds_count{phase=\"wal\"})"))
