@@ -80,7 +80,7 @@ final class Peer implements AutoCloseable {
     return calls;
   }
 
-  /** A firewall may drop this connection alone, since it is idle while nobody reads. */
+  /** A firewall may drop this connection alone, since it is idle without reads. */
   private synchronized void note(@Nullable Throwable error) {
     if (error == null) {
       workedNanos = System.nanoTime();

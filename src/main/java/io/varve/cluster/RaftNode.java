@@ -138,7 +138,7 @@ final class RaftNode implements AutoCloseable {
         (server, _) -> {
           server.fallbackHandlerRegistry(services);
           server.directExecutor().callExecutor(new CallExecutors());
-          // Firewalls drop idle connections, and those for entries are idle while nobody writes.
+          // Firewalls drop idle connections, and those for entries are idle without writes.
           server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
           return tls == null ? server : server.sslContext(new ServerTls(tls));
         });

@@ -15,7 +15,7 @@ final class SharedCall<T> {
   @GuardedBy("this")
   private boolean isInFlight;
 
-  /** The result of the call that is sent next; null if nobody waits for one. */
+  /** The result of the call that is sent next; null if no caller waits for one. */
   @GuardedBy("this")
   private @Nullable CompletableFuture<T> queued;
 
