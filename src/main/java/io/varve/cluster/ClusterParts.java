@@ -26,13 +26,15 @@ record ClusterParts(
     ReadIndex reads =
         new ReadIndex(node, peers, store.position(), settings.usesLeaderLease(), clock.system());
     node.serve(
-        PeerCall.service(
+        PeerStream.service(
             node.id(),
             Map.of(
                 PeerCall.TERM, _ -> CompletableFuture.completedFuture(node.term()),
                 PeerCall.READ_INDEX, _ -> reads.asLeader(),
                 PeerCall.CAMPAIGN,
-                    term -> CompletableFuture.completedFuture(node.campaign(term)))));
+                    term ->
+                        CompletableFuture.supplyAsync(
+                            () -> node.campaign(term), CallExecutors.BLOCKING))));
     node.serve(
         others.service(
             () -> node.greeting().with(lifecycle.state(), store.oldestRead()), node::awaitGroup));

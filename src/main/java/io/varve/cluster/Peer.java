@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -34,6 +35,10 @@ final class Peer implements AutoCloseable {
   /** For calls. They are small, and must not wait behind a probe, which is not. */
   @GuardedBy("this")
   private @Nullable ManagedChannel calls;
+
+  /** The stream on {@link #calls}. */
+  @GuardedBy("this")
+  private @Nullable PeerStream stream;
 
   /** When {@link #calls} was opened, or a call on it last succeeded. */
   @GuardedBy("this")
@@ -66,18 +71,24 @@ final class Peer implements AutoCloseable {
   }
 
   CompletableFuture<Long> call(PeerCall call, long term) {
-    ManagedChannel channel = calls();
-    return channel == null
+    PeerStream open = stream();
+    return open == null
         ? CompletableFuture.completedFuture(PeerCall.NONE)
-        : call.send(channel, id, term).whenComplete((_, error) -> note(error));
+        : open.send(call, term).whenComplete((_, error) -> note(error));
   }
 
-  private synchronized @Nullable ManagedChannel calls() {
-    if (calls == null && !isClosed) {
+  private synchronized @Nullable PeerStream stream() {
+    if (isClosed) {
+      return null;
+    }
+    if (calls == null) {
       calls = others.channelTo(member);
       workedNanos = System.nanoTime();
     }
-    return calls;
+    if (stream == null || !stream.isOpen()) {
+      stream = new PeerStream(calls, id);
+    }
+    return stream;
   }
 
   /** A firewall may drop this connection alone, since it is idle without reads. */
@@ -92,8 +103,10 @@ final class Peer implements AutoCloseable {
   /** Lets the calls in flight end; the next one connects anew. */
   private synchronized void disconnect() {
     if (calls != null) {
-      calls.shutdown();
+      CompletableFuture.delayedExecutor(PeerStream.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+          .execute(calls::shutdownNow);
       calls = null;
+      stream = null;
     }
   }
 

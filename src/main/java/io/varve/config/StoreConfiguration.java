@@ -115,11 +115,14 @@ final class StoreConfiguration {
           MvccSettings asMember = settings.with(settings.logs().with(group));
           return open(engine, asMember, clock, MvccListener.NONE, null);
         });
+    // Backing off spares the readers of a failed store. In a cluster they use other nodes, and what
+    // counts is how soon this one is back.
+    StoreSessions.ReopenSettings pauses = store.reopen().toSettings();
     return new StoreSessions(
         (listener, before) -> openOrPlaceholder(engine, settings, clock, listener, before),
         factory,
         events,
-        store.reopen().toSettings(),
+        settings.logs().replication() == null ? pauses : pauses.withoutBackoff(),
         // Without room to recover, the attempt would fail, and reads would stop as well.
         () -> !admission.ruling().isDiskFull());
   }

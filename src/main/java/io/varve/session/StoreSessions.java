@@ -91,6 +91,11 @@ public final class StoreSessions implements AutoCloseable {
   public record ReopenSettings(Duration firstPause, Duration longestPause) {
     public static final ReopenSettings DEFAULTS =
         new ReopenSettings(Duration.ofSeconds(1), Duration.ofMinutes(1));
+
+    /** Returns settings in which every pause is as long as the first. */
+    public ReopenSettings withoutBackoff() {
+      return new ReopenSettings(firstPause, firstPause);
+    }
   }
 
   /** The session in use, and the reason why it refuses calls, or null. */

@@ -88,7 +88,11 @@ final class RaftFaults implements AutoCloseable {
     try {
       var id = Member.peerId(status.nodeId(), Incarnation.of(raftDirectory));
       // If the call is lost or refused, the election comes by its timeout.
-      var _ = PeerCall.CAMPAIGN.send(channel, id, status.term()).exceptionally(_ -> 0L).join();
+      var _ =
+          new PeerStream(channel, id)
+              .send(PeerCall.CAMPAIGN, status.term())
+              .exceptionally(_ -> 0L)
+              .join();
     } finally {
       channel.shutdownNow();
     }
