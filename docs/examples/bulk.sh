@@ -10,7 +10,9 @@ awk -v lines="$LINES_TO_LOAD" 'BEGIN {
     }
   }' |
   curl -sSfN -X POST "$VARVE_URL/v1/bulk?expected=$LINES_TO_LOAD" \
-    -H 'Content-Type: application/x-ndjson' -H 'Expect:' -T -
+    -H 'Content-Type: application/x-ndjson' -H 'Expect:' -T - |
+  # The status says only that the load has begun. The last line says whether it is complete.
+  awk '{ print; fflush(); last = $0 } END { exit last !~ /^\{"done":true/ }'
 
 say "The first of them"
 curl -sSf "$VARVE_URL/v1/entries?prefix=bulk-demo/&keysOnly=true&limit=2"

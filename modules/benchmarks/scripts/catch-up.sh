@@ -48,7 +48,7 @@ main() {
   curl -s --json '{"to":"n1"}' "${urls[n1]}/v1/admin/cluster/transfer" > /dev/null
   padding=$(printf '%0190d' 0)
   seq "$entries" | sed "s|.*|{\"put\":{\"key\":\"data/&\",\"value\":\"$padding\"}}|" \
-    | curl -s -H 'Content-Type: application/x-ndjson' -T - -X POST "${urls[n1]}/v1/bulk" | tail -n 1
+    | curl -s -H 'Content-Type: application/x-ndjson' -T - -X POST "${urls[n1]}/v1/bulk?expected=$entries" | grep '"done":true'
   measure before 20
   measure before 2 --skip-load
   curl -s -X DELETE "${urls[n1]}/v1/admin/cluster/members/n3"

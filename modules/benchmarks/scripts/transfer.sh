@@ -34,6 +34,8 @@ for i in range(int(sys.argv[1])):
     else:
         entry = {"key": f"data/{i:09}", "value": value.hex()}
     print(json.dumps({"put": entry} if sys.argv[2] else entry, separators=(",", ":")))
+if not sys.argv[2]:
+    print(json.dumps({"done": True, "entries": int(sys.argv[1])}))
 PYTHON
 }
 
@@ -53,7 +55,8 @@ start() {
 }
 
 bulk() {
-  curl -sf -H 'Content-Type: application/x-ndjson' -T "$work/bulk.ndjson" -X POST "$1/v1/bulk"
+  curl -sf -H 'Content-Type: application/x-ndjson' -T "$work/bulk.ndjson" -X POST "$1/v1/bulk?expected=$entries" |
+    grep '"done":true'
 }
 
 main() {
@@ -82,7 +85,7 @@ main() {
   (varve "${urls[copy]}" export "$work/second.ndjson") > /dev/null
   # Revisions are those of each store.
   cmp <(sed 's/,"revision":[0-9]*//' "$work/first.ndjson") <(sed 's/,"revision":[0-9]*//' "$work/second.ndjson")
-  echo "Both stores have the same $(wc -l < "$work/second.ndjson") entries."
+  echo "Both stores have the same $(($(wc -l < "$work/second.ndjson") - 1)) entries."
 }
 
 main

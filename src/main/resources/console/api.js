@@ -94,7 +94,9 @@ export function entryOf(json) {
 /** Puts a value; `tag` is that of the version it replaces, or null if the key must be new. */
 export function writeEntry(key, {value, contentType, expiresAt}, tag) {
   const headers = tag === null ? {'If-None-Match': '*'} : {'If-Match': tag};
-  headers['Content-Type'] = contentType || 'application/octet-stream';
+  if (contentType) {
+    headers['Content-Type'] = contentType;
+  }
   if (expiresAt) {
     headers['Varve-Expires'] = expiresAt;
   }

@@ -107,7 +107,7 @@ export class EntryPane {
   editor() {
     return html`
       <form @submit=${submit(fields => this.save(fields, this.entry.tag))}>
-        ${fields(toText(this.entry.value), this.entry.contentType)}
+        ${fields(toText(this.entry.value), this.entry.contentType ?? '')}
         <div class="bar">
           <button class="main">Save</button>
           <button type="button" @click=${() => {

@@ -150,6 +150,7 @@ final class StreamsHeapIT {
       read(in, 0, ENTRIES / 2);
       assertThat(liveHeap(server) - before).as("in the middle").isLessThan(STREAM_BYTES);
       read(in, ENTRIES / 2, ENTRIES);
+      assertThat(in.readLine()).isEqualTo("{\"done\":true,\"entries\":" + ENTRIES + "}");
       assertThat(in.readLine()).isNull();
     }
   }

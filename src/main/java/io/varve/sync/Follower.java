@@ -23,6 +23,7 @@ import io.varve.session.StoreSession;
 import io.varve.session.StoreSessions;
 import io.varve.txn.Mirrors;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -336,10 +337,10 @@ public final class Follower implements AutoCloseable {
     return Key.wrap(there.bytes()).startsWith(settings.prefix());
   }
 
-  /** Converts a value. The client reports bytes without a content type as octets. */
+  /** Converts a value, with all its attributes. */
   private static Value value(VarveValue from) {
-    String type = from.contentType();
-    return Value.wrap(from.bytes(), type.equals(VarveValue.OCTET_STREAM) ? null : type);
+    return Value.wrap(from.bytes(), from.declaredContentType().orElse(null))
+        .expiringAt(from.expiresAt().map(Instant::toEpochMilli).orElse(Value.NEVER));
   }
 
   public SyncState state() {

@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -190,7 +193,7 @@ final class CommandsIT {
     var terminal = new CommandLineRunner(shell.environment(), true);
     Ended ended = terminal.run("export", "--prefix", "users/", "--format", "csv");
     assertThat(ended.err()).startsWith("\r2 entries, ").endsWith("/s \n");
-    assertThat(ended.out()).startsWith("key,value,").doesNotContain("entries");
+    assertThat(ended.out()).startsWith("key,value,").doesNotContain("entries, ");
     assertThat(shell.run("export", "--prefix", "users/").err()).isEmpty();
   }
 
@@ -249,14 +252,14 @@ final class CommandsIT {
       random.nextBytes(bytes);
       String text = List.of("base64:x", "a,\"b\"\r\n", "é\t", "").get(i % 4);
       VarveValue value = i % 2 == 0 ? VarveValue.of(bytes) : VarveValue.text(text);
+      value = i % 5 == 0 ? value.as(i % 10 == 0 ? VarveValue.OCTET_STREAM : "") : value;
       byte[] key = ("trip/" + i % 8 + text).getBytes(StandardCharsets.UTF_8);
       key[key.length - 1] = (byte) i;
-      client.put(
-          VarveKey.of(key),
-          i % 3 == 0 ? value.expiringAt(Instant.parse("2100-01-01T00:00:00.123Z")) : value);
+      value = i % 3 == 0 ? value.expiringAt(Instant.parse("2100-01-01T00:00:00.123Z")) : value;
+      client.batch(new VarveOperation.Put(VarveKey.of(key), value));
     }
     List<String> before = entries();
-    assertThat(before).hasSizeGreaterThan(100);
+    assertThat(before).hasSizeGreaterThan(100).anyMatch(entry -> entry.contains("octet-stream"));
     Path file = temp.resolve(name);
     assertThat(shell.run("export", file.toString(), "--prefix", "trip/").code()).isZero();
     assertThat(shell.run("del", "--prefix", "trip/").code()).isZero();
@@ -281,7 +284,7 @@ final class CommandsIT {
         IntStream.range(0, 30_000)
             .mapToObj(i -> (i < 29_999 ? "load/a/" : "load/b/") + (100_000 + i))
             .map(key -> "{\"key\":\"" + key + "\",\"value\":\"v\"}")
-            .collect(Collectors.joining("\n"));
+            .collect(Collectors.joining("\n", "", "\n{\"done\":true,\"entries\":30000}"));
     Files.writeString(file, lines);
     Ended refused = shell(LIMITED).run("import", file.toString());
     assertThat(refused.code()).as(refused.err()).isEqualTo(4);
@@ -358,5 +361,93 @@ final class CommandsIT {
     Ended ended = shell.runWith(lines, "import");
     assertThat(ended.code()).isEqualTo(2);
     assertThat(ended.err()).startsWith("Entry 2 cannot be read: ");
+    client.delete("bad/1");
+  }
+
+  /** The format, the input with ' for " and ; for line ends, and a part of the message. */
+  @ParameterizedTest(name = "{0} {1}")
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ndjson | ``                                                     | no end mark after 0
+          ndjson | {'key':'no/1','value':''};                             | no end mark after 1
+          ndjson | {'key':'no/1','value':''};{'done':true,'entries':2}    | counts 2 entries
+          ndjson | {'done':true,'entries':0};{'key':'no/1','value':''}    | continues after
+          ndjson | {'key':'no/1','value':'','ttl':'PT1S'}                 | ttl is unknown
+          ndjson | {'key':'no/1','value':'','value':'x'}                  | Duplicate
+          ndjson | {'key':'no/1','revision':4}                            | value is missing
+          ndjson | {'key':'no/1','value':'','expiresAt':5}                | must be a string
+          ndjson | {'key':'no/1','value':'','expiresAt':''}               | cannot be read
+          ndjson | {'key':'no/1','value':{'base64':'','hex':'00'}}        | strings or
+          ndjson | [{'key':'no/1','value':''}                             | end-of-input
+          csv    | key,value;no/1,x;                                      | no end mark after 1
+          csv    | key,value;no/1,x;,done: 2 entries;                     | counts 2 entries
+          csv    | key;no/1;                                              | name each column
+          csv    | key,value,value;no/1,x,y;                              | name each column
+          etcd   | {'kvs':[{'key':'bm8vMQ=='}],'more':true,'count':500}   | 1 of 500 keys
+          etcd   | {'more':true,'kvs':[{'key':'bm8vMQ=='}]}               | there are more
+          etcd   | {'header':{},'count':500}                              | 0 of 500 keys
+          etcd   | {'kvs':[{'key':'bm8vMQ=='},{'key':'bm8vMg=='}]}        | --keys-only
+          etcd   | {'kvs':[{'key':'bm8vMQ=='}]                            | end-of-input
+          etcd   | {'kvs':[{'value':'eA=='}],'count':1}                   | key is missing
+          etcd   | {'node':{'key':'/no/1','value':'x'}}                   | node is unknown
+          etcd   | {'header':{}};{'kvs':[{'key':'bm8vMQ=='}]}             | continues after
+          etcd   | {}                                                     | not a dump
+          etcd   | ``                                                     | not a JSON object
+          consul | [{'Key':'no/1','Value':'eA=='}]                        | Key is unknown
+          consul | [{'key':'no/1','flags':0}]                             | value is missing
+          consul | ``                                                     | not a JSON array
+          """)
+  void fileThatIsIncompleteOrNotUnderstood_isRefusedAsAWhole(
+      String format, String input, String message) throws IOException {
+    Path file =
+        Files.writeString(temp.resolve("refused"), input.replace('\'', '"').replace(';', '\n'));
+    Ended ended = shell.run("import", "--from", format, file.toString());
+    assertThat(ended.code()).as(ended.err()).isEqualTo(2);
+    assertThat(ended.err()).contains(message);
+    assertThat(client.count(Scan.prefix("no/"))).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ndjson", "csv"})
+  void export_isImportedWithByteOrderMarkAndBlankLines_andCutOnlyWithConsent(String format) {
+    client.put("edited/1", "a");
+    client.put("edited/2", "b");
+    String export = shell.run("export", "--prefix", "edited/", "--format", format).out();
+    String edited = "\uFEFF" + export.replace("\n", "\r\n") + "\r\n";
+    Ended ended = shell.runWith(edited, "import", "--from", format, "-");
+    assertThat(ended.out()).as(ended.err()).startsWith("entries: 2\n");
+
+    String cut = export.substring(0, export.stripTrailing().lastIndexOf('\n') + 1);
+    ended = shell.runWith(cut, "import", "--from", format);
+    assertThat(ended.code()).isEqualTo(2);
+    assertThat(ended.err()).contains("--no-end-mark", "(2 entries are imported)");
+    assertThat(shell.runWith(cut, "import", "--from", format, "--no-end-mark").code()).isZero();
+    client.deleteRange(Scan.prefix("edited/"));
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void exportAndImport_takeAPipe() throws Exception {
+    String pipe = temp.resolve("pipe.ndjson.gz").toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    client.put("piped/1", "a");
+    var export = new FutureTask<>(() -> shell.run("export", pipe, "--prefix", "piped/"));
+    Thread.ofPlatform().daemon().start(export);
+    Ended ended = shell.run("import", pipe);
+    assertThat(ended.out()).as(ended.err()).startsWith("entries: 1\n");
+    assertThat(export.get().code()).isZero();
+    client.delete("piped/1");
+  }
+
+  @Test
+  void diff_showsANewExpiry() {
+    long from = client.put("diff/1", "v").revision();
+    client.put("diff/1", VarveValue.text("v").expiringAt(Instant.parse("2100-01-01T00:00:00Z")));
+    Ended ended = shell.run("diff", "diff/", "--from", Long.toString(from), "--output", "ndjson");
+    assertThat(ended.out()).contains("\"expiresAt\":\"2100-01-01T00:00:00Z\"");
+    client.delete("diff/1");
   }
 }

@@ -133,7 +133,7 @@ final class BulkIT {
 
   @Test
   void label_isOnEachCommit() {
-    Answer answer = api.send("POST", "/v1/bulk?label=nightly&expected=10", put("labelled"), NDJSON);
+    Answer answer = api.send("POST", "/v1/bulk?label=nightly&expected=1", put("labelled"), NDJSON);
     long revision = lastLine(answer).get("revision").asLong();
     assertThat(api.get("/v1/revisions/" + revision).json().get("label").asString())
         .isEqualTo("nightly");

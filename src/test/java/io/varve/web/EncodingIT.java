@@ -371,7 +371,9 @@ final class EncodingIT {
     Answer stream = api.get("/v1/entries?prefix=s/", "Accept", NDJSON, "Accept-Encoding", "gzip");
     assertThat(stream.header(ENCODING)).isEqualTo("gzip");
     assertThat(stream.header("Vary")).isEqualTo("Accept-Encoding");
-    assertThat(stream.decoded().body().lines()).hasSize(3_000);
+    assertThat(stream.decoded().body().lines())
+        .hasSize(3_001)
+        .endsWith("{\"done\":true,\"entries\":3000}");
     Answer head = RawHttp.send(port, request("HEAD", "/v1/entries?prefix=s/", "Accept: " + NDJSON));
     assertThat(head.header(ENCODING)).isEqualTo("gzip");
     assertThat(head.bytes()).isEmpty();

@@ -139,6 +139,7 @@ final class WatchRestartIT {
     return Arrays.stream(lines.split("\n", -1))
         .filter(line -> !line.isEmpty())
         .map(JSON::readTree)
+        .filter(line -> !line.has("done"))
         .sorted(Comparator.comparingLong(entry -> entry.get("revision").asLong()))
         .map(entry -> entry.get("revision").asLong() + " " + entry.get("key").asString())
         .toList();

@@ -88,7 +88,9 @@ final class BulkController {
       example = "import")
   @Parameter(
       name = "expected",
-      description = "The expected number of lines, which determines the size of the first chunk.",
+      description =
+          "The number of operations in the body. A load with fewer ends with a problem, since its"
+              + " source was cut off. It also determines the size of the first chunk.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "1000000")
   @RequestBody(
@@ -162,7 +164,7 @@ final class BulkController {
               sessions.transactions().bulkWriter(expected, label, answer::add),
               growth.bytes);
       growth.load = load;
-      outcome = run(load, lines);
+      outcome = run(load, lines, expected);
     }
     StoreException failure = answer.failure();
     switch (failure == null ? outcome : new Outcome.Failed(failure, null)) {
@@ -205,9 +207,12 @@ final class BulkController {
     record Failed(StoreException problem, @Nullable Long line) implements Outcome {}
   }
 
-  private static Outcome run(BulkLoad load, LineReader lines) {
+  private static Outcome run(BulkLoad load, LineReader lines, long expected) {
     try {
-      return new Outcome.Done(load.run(lines));
+      AdaptiveBatchReport report = load.run(lines);
+      return report.entries() < expected
+          ? new Outcome.Failed(cutOff(report.entries(), expected), null)
+          : new Outcome.Done(report);
     } catch (StoreException e) {
       // The chunk in the making is dropped; the answer waits for the one that is on its way.
       boolean isBadLine =
@@ -218,6 +223,16 @@ final class BulkController {
     } finally {
       load.giveUp();
     }
+  }
+
+  private static StoreException cutOff(long operations, long expected) {
+    return StoreErrors.malformed(
+        "expected",
+        "The body ended after "
+            + operations
+            + " of "
+            + expected
+            + " operations, which are committed. Send the rest in a new load.");
   }
 
   /**

@@ -82,7 +82,8 @@ final class EntriesController {
       description =
           "A page ends at `limit` entries, or at the number of bytes in `GET /v1/limits`. With"
               + " `Accept: application/x-ndjson` the answer is one stream with an entry per line,"
-              + " and `limit` applies to the whole stream. If the stream fails midway, its last"
+              + " and `limit` applies to the whole stream. It is complete only if it ends with"
+              + " `{\"done\":true,\"entries\":…}`. If the stream fails midway, its last"
               + " line is `{\"problem\":…}` and the connection is aborted.")
   @Takes.Range
   @Takes.Page
@@ -103,7 +104,9 @@ final class EntriesController {
             schema = @Schema(implementation = EntryPages.EntriesAnswer.class)),
         @Content(
             mediaType = MediaType.APPLICATION_NDJSON_VALUE,
-            schema = @Schema(oneOf = {EntryJson.class, EntryStream.Broken.class}))
+            schema =
+                @Schema(
+                    oneOf = {EntryJson.class, EntryStream.Done.class, EntryStream.Broken.class}))
       })
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   EntryPages.EntriesAnswer page(HttpServletRequest request, HttpServletResponse response) {

@@ -28,9 +28,11 @@ public final class EntryStream {
   /*
    * The range is read step by step, each a task of its own on the pool, so that streams take
    * turns. A step is over before its first byte goes to the client, so that a slow client holds
-   * nothing but its revision and the lines of one step. The client
-   * hears of a failure in the middle twice: the last line is the problem, and the connection is
-   * closed without the end that a whole answer has.
+   * nothing but its revision and the lines of one step.
+   *
+   * Only the end mark shows that a stream is complete: over HTTP/1.0, as behind many proxies, a
+   * closed connection is a normal end. After a failure the last line is the problem, if the server
+   * can still send it, and the connection is aborted.
    */
   public static final int STEP_ENTRIES = 1_000;
   static final int STEP_BYTES = 1 << 20;
@@ -84,6 +86,8 @@ public final class EntryStream {
       left -= step.entries();
       rest = step.rest();
     }
+    out.line(new Done(true, limit - left));
+    out.flush();
   }
 
   /**
@@ -111,6 +115,13 @@ public final class EntryStream {
           return new Step(NdjsonOutput.lines(writer, lines), lines.size(), page.rest());
         });
   }
+
+  @Schema(
+      name = "StreamEnd",
+      description = "The last line of a complete stream. A stream without it was cut off.")
+  record Done(
+      @Schema(description = "Always true.", example = "true") boolean done,
+      @Schema(description = "The number of entries in the stream.", example = "12") long entries) {}
 
   @Schema(name = "BrokenStream", description = "The last line of a stream that failed midway.")
   record Broken(

@@ -7,6 +7,7 @@ import io.varve.web.data.EntryJson;
 import io.varve.web.gate.ProblemJson;
 import io.varve.web.http.BoundsJson;
 import io.varve.web.http.Bytes;
+import io.varve.web.http.Expires;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -105,6 +106,10 @@ sealed interface WatchJson {
       @Schema(description = "The value.", example = "Eve") @Nullable Bytes value,
       @Schema(description = "The content type of the value.", example = "text/plain")
           @Nullable String contentType,
+      @Schema(
+              description = "The expiry of the version; omitted if it had none.",
+              example = "2030-01-01T00:00:00Z")
+          @Nullable Instant expiresAt,
       @Schema(description = "The revision that wrote the version.", example = "812")
           @Nullable Long revision,
       @Schema(
@@ -112,12 +117,13 @@ sealed interface WatchJson {
                   "True if the version was pruned, so its value is unknown; otherwise omitted.",
               example = "true")
           @Nullable Boolean pruned) {
-    static final Previous PRUNED = new Previous(null, null, null, true);
+    static final Previous PRUNED = new Previous(null, null, null, null, true);
 
     static Previous of(Entry entry, boolean values) {
       return new Previous(
           values ? Bytes.of(entry.value()) : null,
           values ? entry.value().contentType() : null,
+          Expires.shown(entry.value()),
           entry.revision().value(),
           null);
     }
@@ -146,7 +152,8 @@ sealed interface WatchJson {
 
   @Schema(description = "The end of the snapshot. All following commits are newer.")
   record SnapshotEnd(
-      @Schema(description = "The revision of the snapshot.", example = "913") long snapshotEnd)
+      @Schema(description = "The revision of the snapshot.", example = "913") long snapshotEnd,
+      @Schema(description = "The number of entries in the snapshot.", example = "12") long entries)
       implements WatchJson {
     @Override
     public String event() {

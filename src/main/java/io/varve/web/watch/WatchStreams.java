@@ -132,6 +132,8 @@ final class WatchStreams {
     /** The last revision that the client can resume from; -1 if it has none yet. */
     private long told = -1;
 
+    private long snapshotEntries;
+
     Stream(
         HttpServletRequest request,
         WatchRequest asked,
@@ -164,7 +166,7 @@ final class WatchStreams {
           admission.stream(
               () -> session.transactions().read(state, view -> sendEntries(watcher, view)));
       if (early == null) {
-        out.write(new WatchJson.SnapshotEnd(revision.value()));
+        out.write(new WatchJson.SnapshotEnd(revision.value(), snapshotEntries));
         out.flush();
         told = revision.value();
       }
@@ -198,6 +200,7 @@ final class WatchStreams {
       for (Entry entry : page.entries()) {
         if (caller.principal().allows(Action.READ, KeyRange.single(entry.key()))) {
           lines.writeBytes(out.encode(new WatchJson.Snapshot(EntryJson.of(entry, 0, keysOnly))));
+          snapshotEntries++;
         }
       }
       return new Step(lines.toByteArray(), page.rest());

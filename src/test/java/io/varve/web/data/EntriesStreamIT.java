@@ -73,7 +73,17 @@ final class EntriesStreamIT {
   }
 
   private static List<String> keysOf(Answer answer) {
-    return answer.body().lines().map(line -> JSON.readTree(line).get("key").asString()).toList();
+    List<String> lines = answer.body().lines().toList();
+    int entries = lines.size() - 1;
+    assertThat(lines.getLast() + "\n").isEqualTo(endMark(entries));
+    return lines.stream()
+        .limit(entries)
+        .map(line -> JSON.readTree(line).get("key").asString())
+        .toList();
+  }
+
+  private static String endMark(int entries) {
+    return "{\"done\":true,\"entries\":" + entries + "}\n";
   }
 
   @Test
@@ -91,7 +101,8 @@ final class EntriesStreamIT {
                 + "}\n{\"key\":\"line/b\",\"value\":{\"base64\":\"/w==\"},\"contentType\":\"a/b\","
                 + "\"revision\":"
                 + second
-                + "}\n");
+                + "}\n"
+                + endMark(2));
     assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
     assertThat(answer.header("X-Accel-Buffering")).isEqualTo("no");
     assertThat(answer.header("Content-Length")).isEmpty();
@@ -102,7 +113,7 @@ final class EntriesStreamIT {
   @Test
   void stream_ofNothing() {
     Answer answer = stream("prefix=nothing/");
-    assertThat(answer.body()).isEmpty();
+    assertThat(answer.body()).isEqualTo(endMark(0));
     assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
   }
 
@@ -132,7 +143,7 @@ final class EntriesStreamIT {
   void stream_keysOnly_leavesValuesOut() {
     long revision = api.put("/v1/kv/bare/a", "1").revision();
     assertThat(stream("prefix=bare/&keysOnly=true").body())
-        .isEqualTo("{\"key\":\"bare/a\",\"revision\":" + revision + "}\n");
+        .isEqualTo("{\"key\":\"bare/a\",\"revision\":" + revision + "}\n" + endMark(1));
   }
 
   @Test
@@ -155,6 +166,16 @@ final class EntriesStreamIT {
     assertThat(rest.revision()).isEqualTo(page.revision());
     assertThat(keysOf(stream("limit=1&pageToken=" + token)))
         .isEqualTo(keys("page/", 5).subList(2, 3));
+  }
+
+  /** The producer of the lines has died, and the body ended normally all the same. */
+  @Test
+  void bulkLoad_withFewerLinesThanExpected_isNotDone() {
+    String line = "{\"put\":{\"key\":\"cut/1\",\"value\":\"v\"}}\n";
+    Answer cut = api.send("POST", "/v1/bulk?expected=2", line, "Content-Type", NDJSON[1]);
+    assertThat(cut.body()).contains("{\"done\":false,\"operations\":1,", "after 1 of 2 operations");
+    Answer whole = api.send("POST", "/v1/bulk?expected=1", line, "Content-Type", NDJSON[1]);
+    assertThat(whole.body()).contains("{\"done\":true,");
   }
 
   // Which of the two it is.

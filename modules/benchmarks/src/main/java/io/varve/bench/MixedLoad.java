@@ -14,6 +14,10 @@ import org.HdrHistogram.Histogram;
 final class MixedLoad {
   private static final int WRITERS = 2;
   private static final long PROBE_PAUSE_MS = 20;
+
+  /** More than the end mark of a stream has. */
+  private static final int TAIL_CHARS = 64;
+
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final MixedTarget target;
@@ -110,14 +114,26 @@ final class MixedLoad {
     while (!ended) {
       try (InputStream answer = kind.open(target, batch)) {
         int read = answer.read(buffer);
+        String tail = "";
         while (read >= 0 && !ended) {
           bytes.addAndGet(counts ? read : 0);
+          tail = tail(tail, buffer, read);
           read = answer.read(buffer);
+        }
+        if (read < 0 && kind == MixedReader.STREAM && !tail.contains("{\"done\":true,")) {
+          throw new IOException("The stream ended without its end mark.");
         }
         calls.addAndGet(counts ? 1 : 0);
       } catch (IOException _) {
         errors.incrementAndGet();
       }
     }
+  }
+
+  /** Returns the last characters of a response, after {@code length} more bytes of it. */
+  private static String tail(String before, byte[] more, int length) {
+    int taken = Math.min(length, TAIL_CHARS);
+    String joined = before + new String(more, length - taken, taken, StandardCharsets.ISO_8859_1);
+    return joined.substring(Math.max(0, joined.length() - TAIL_CHARS));
   }
 }

@@ -11,11 +11,17 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes comma-separated values as described in RFC 4180. */
 final class CsvRows {
   private static final int END = -1;
+  private static final int BYTE_ORDER_MARK = 0xFEFF;
 
   private final PushbackReader reader;
 
-  CsvRows(Reader reader) {
+  /** Begins to read, behind a byte-order mark. */
+  CsvRows(Reader reader) throws IOException {
     this.reader = new PushbackReader(reader);
+    int first = reader.read();
+    if (first != BYTE_ORDER_MARK && first != END) {
+      this.reader.unread(first);
+    }
   }
 
   static String write(List<String> cells) {
@@ -58,6 +64,9 @@ final class CsvRows {
     }
     if (next == '\r') {
       next = reader.read();
+      if (next != '\n' && next != END) {
+        throw new IllegalArgumentException("A cell with a carriage return must be in quotes.");
+      }
     }
     if (next != ',' && next != '\n' && next != END) {
       throw new IllegalArgumentException("A cell goes on behind its closing quote.");

@@ -81,6 +81,10 @@ final class EtcdGateway implements AutoCloseable {
             .put("limit", limit)
             .put("revision", revision);
     JsonNode answer = post("/v3/kv/range", range);
+    if (revision == 0 && !answer.has("header")) {
+      throw new Failure(
+          ExitCode.UNAVAILABLE, "The response is not a range of keys. Is " + base + " etcd?");
+    }
     revision = revision == 0 ? answer.path("header").path("revision").asLong() : revision;
     isLast = !answer.path("more").asBoolean(false);
     limit = answer.toString().length() < PAGE_CHARS ? limit * 2 : Math.max(1, limit / 2);

@@ -36,11 +36,13 @@ final class ImportPosition {
   /**
    * Creates the position of an import.
    *
-   * @param imported the file to import; null for a stream, which has no position
+   * @param imported the file to import; null for a stream. A stream has no position, and neither
+   *     has a file in a read-only directory.
    * @param target the store and the format
    */
   ImportPosition(@Nullable Path imported, String target) throws IOException {
-    this.file = imported == null ? null : Path.of(imported + ".position");
+    boolean canBeKept = imported != null && Files.isWritable(imported.resolveSibling("."));
+    this.file = canBeKept ? Path.of(imported + ".position") : null;
     this.source =
         imported == null
             ? ""

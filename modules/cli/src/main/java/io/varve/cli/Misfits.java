@@ -46,6 +46,11 @@ final class Misfits {
     return null;
   }
 
+  /** Returns a count without entries, for the same limits. */
+  Misfits empty() {
+    return new Misfits(maxKeyBytes, maxValueBytes);
+  }
+
   /** What decides which entries are left out. */
   String limits() {
     return maxKeyBytes + "/" + maxValueBytes;

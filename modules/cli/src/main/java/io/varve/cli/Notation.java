@@ -64,13 +64,13 @@ final class Notation {
     JsonNode base64 = json.path(JSON_BASE64);
     if (json.isString()) {
       return VarveValue.text(json.stringValue()).bytes();
-    } else if (base64.isString()) {
+    } else if (base64.isString() && json.size() == 1) {
       return Base64.getDecoder().decode(base64.stringValue());
     }
     throw new IllegalArgumentException("Keys and values are strings or {\"base64\":\"...\"}.");
   }
 
-  private static String base64(byte[] bytes) {
+  static String base64(byte[] bytes) {
     return BASE64 + Base64.getEncoder().encodeToString(bytes);
   }
 

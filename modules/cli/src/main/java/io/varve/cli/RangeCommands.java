@@ -9,6 +9,7 @@ import io.varve.client.VarveValue;
 import io.varve.client.Watch;
 import io.varve.client.WatchEvent;
 import io.varve.client.WatchStream;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,16 @@ final class RangeCommands {
 
   private static @Nullable Result difference(
       VarveKey key, @Nullable VarveValue before, @Nullable VarveValue after) {
-    return Objects.equals(before, after) ? null : Result.difference(key, before, after);
+    return attributes(before).equals(attributes(after))
+        ? null
+        : Result.difference(key, before, after);
+  }
+
+  /** Returns all that an entry has besides its key; the equality of values leaves some out. */
+  private static List<Object> attributes(@Nullable VarveValue value) {
+    return value == null
+        ? List.of()
+        : List.of(value, value.declaredContentType(), value.expiresAt());
   }
 
   @Command(name = "watch", description = "Prints the commits in a range as they come, without end.")

@@ -133,9 +133,7 @@ record Result(JsonNode json, String text) {
   private static ObjectNode withValue(ObjectNode json, @Nullable VarveValue value) {
     if (value != null) {
       json.set("value", Notation.toJson(value.bytes()));
-      if (!value.contentType().equals(VarveValue.OCTET_STREAM)) {
-        json.put("contentType", value.contentType());
-      }
+      value.declaredContentType().ifPresent(type -> json.put("contentType", type));
       value.expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
     }
     return json;

@@ -6,20 +6,21 @@ import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
-import io.varve.client.VarveOperation;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Iterator;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import java.util.zip.GZIPInputStream;
@@ -63,17 +64,39 @@ final class TransferCommands {
       throw new Failure(ExitCode.USAGE, "The format must be ndjson or csv.");
     }
     Scan scan = prefix == null ? Scan.all() : Scan.prefix(prefix);
+    try (Stream<VarveEntry> found = RangeCommands.entries(session.client(), moment, scan)) {
+      if (file == null) {
+        var _ = write(found.iterator(), format, session.shell().out(), session.shell());
+      } else if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        try (OutputStream pipe = create(file, isCompressed(file))) {
+          var _ = write(found.iterator(), format, pipe, session.shell());
+        }
+      } else {
+        long entries = replace(file, found.iterator(), format, session.shell());
+        session.printer().one(Result.of(Result.object().put(ENTRIES, entries)));
+      }
+    }
+  }
+
+  /** Writes a file under another name first, so that a failed export leaves the old one. */
+  private static long replace(
+      Path file, Iterator<VarveEntry> entries, EntryFormat format, Shell shell) throws IOException {
     Path part = Path.of(file + ".part");
-    long entries;
-    try (Stream<VarveEntry> found = RangeCommands.entries(session.client(), moment, scan);
-        OutputStream out = file == null ? session.shell().out() : Files.newOutputStream(part);
-        OutputStream lines = isCompressed(file) ? new GZIPOutputStream(out, BUFFER_BYTES) : out) {
-      entries = write(found.iterator(), format, lines, session.shell());
-    }
-    if (file != null) { // it is complete now
+    try {
+      long written;
+      try (OutputStream out = create(part, isCompressed(file))) {
+        written = write(entries, format, out, shell);
+      }
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      session.printer().one(Result.of(Result.object().put(ENTRIES, entries)));
+      return written;
+    } finally {
+      Files.deleteIfExists(part);
     }
+  }
+
+  private static OutputStream create(Path file, boolean isCompressed) throws IOException {
+    OutputStream out = Files.newOutputStream(file);
+    return isCompressed ? new GZIPOutputStream(out, BUFFER_BYTES) : out;
   }
 
   private static long write(
@@ -86,6 +109,7 @@ final class TransferCommands {
         lines.write(format.write(entries.next()).getBytes(StandardCharsets.UTF_8));
         progress.add(1);
       }
+      lines.write(format.endMark(progress.done()).getBytes(StandardCharsets.UTF_8));
       lines.flush();
       return progress.done();
     }
@@ -111,18 +135,23 @@ final class TransferCommands {
               description =
                   "${COMPLETION-CANDIDATES}. etcd is the output of 'etcdctl get --prefix -w json',"
                       + " consul that of 'consul kv export'.")
-          @Nullable EntryFormat chosen)
+          @Nullable EntryFormat chosen,
+      @Option(
+              names = "--no-end-mark",
+              description = "Takes a file without the last line that shows it to be complete.")
+          boolean noEndMark)
       throws IOException {
     boolean isAddress = source != null && source.matches("https?://.*");
     if (isAddress && chosen != EntryFormat.ETCD) {
       throw new Failure(ExitCode.USAGE, "Only --from etcd takes an address.");
     }
-    Path file = source == null || isAddress ? null : Path.of(source);
+    Path file = source == null || source.equals("-") || isAddress ? null : Path.of(source);
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
     NodeLimits limits = session.admin().limits();
     var misfits = new Misfits(limits.keyBytes(), limits.valueBytes());
-    var position =
-        new ImportPosition(file, session.admin().storeId() + ' ' + format + ' ' + misfits.limits());
+    Path regular = file != null && Files.isRegularFile(file) ? file.toRealPath() : null;
+    String target = session.admin().storeId() + ' ' + format + ' ' + misfits.limits();
+    var position = new ImportPosition(regular, target + ' ' + noEndMark);
     long before = position.resume(session.client());
     long entries;
     if (isAddress) {
@@ -130,9 +159,23 @@ final class TransferCommands {
         entries = load(session, new ImportSource(etcd.read()), position);
       }
     } else {
-      entries = loadFile(session, file, in -> format.read(in, misfits), position);
+      if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
+        try (InputStream in = open(regular, session.shell())) {
+          new ImportSource(format.read(in, misfits.empty(), !noEndMark).stream())
+              .skip(Long.MAX_VALUE);
+        }
+      }
+      try (InputStream in = open(file, session.shell())) {
+        entries =
+            load(
+                session, new ImportSource(format.read(in, misfits, !noEndMark).stream()), position);
+      }
     }
     position.finish();
+    return report(session, entries, before, misfits);
+  }
+
+  private static ExitCode report(Session session, long entries, long before, Misfits misfits) {
     misfits.report(session.shell().err());
     ObjectNode json =
         Result.object()
@@ -143,24 +186,22 @@ final class TransferCommands {
     return misfits.leftOut() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  private static long loadFile(
-      Session session,
-      @Nullable Path file,
-      Function<InputStream, Stream<VarveOperation.Put>> format,
-      ImportPosition position)
-      throws IOException {
-    try (InputStream in = file == null ? session.shell().in() : Files.newInputStream(file);
-        InputStream plain = isCompressed(file) ? new GZIPInputStream(in, BUFFER_BYTES) : in) {
-      var source = new ImportSource(format.apply(plain));
-      source.skip(position.entries());
-      return load(session, source, position);
-    }
+  /** Opens a file, a pipe or, for null, standard input; gzip is recognized by its first bytes. */
+  private static InputStream open(@Nullable Path file, Shell shell) throws IOException {
+    // The streams of Files seek, which a pipe cannot.
+    var in =
+        new BufferedInputStream(file == null ? shell.in() : new FileInputStream(file.toFile()));
+    in.mark(Short.BYTES);
+    boolean isCompressed = (in.read() | in.read() << Byte.SIZE) == GZIPInputStream.GZIP_MAGIC;
+    in.reset();
+    return isCompressed ? new GZIPInputStream(in, BUFFER_BYTES) : in;
   }
 
   /** Loads the rest of a source, in batches: at the end of each, the server reports what it has. */
   private static long load(Session session, ImportSource source, ImportPosition position) {
     VarveClient client = session.client();
     long before = position.entries();
+    source.skip(before);
     try (Progress progress = new Progress(session.shell())) {
       while (source.hasNext()) {
         long start = before + progress.done();
@@ -176,7 +217,11 @@ final class TransferCommands {
       }
       return progress.done();
     } catch (BulkLoadException e) {
-      throw e.getCause() instanceof Failure unreadable ? unreadable : stopped(position, e);
+      throw e.getCause() instanceof Failure unreadable
+          ? stopped(position, unreadable.exitCode(), unreadable.getMessage())
+          : stopped(position, e);
+    } catch (Failure unreadable) {
+      throw stopped(position, unreadable.exitCode(), unreadable.getMessage());
     }
   }
 
@@ -185,12 +230,14 @@ final class TransferCommands {
         e.line().isEmpty()
             ? ""
             : " in entry " + (position.entries() - e.committedOperations() + e.line().getAsLong());
-    return new Failure(
-        ExitCode.ofStatus(e.status()),
-        e.getMessage() + where + " (" + position.entries() + " entries are imported)");
+    return stopped(position, ExitCode.ofStatus(e.status()), e.getMessage() + where);
   }
 
-  private static boolean isCompressed(@Nullable Path file) {
-    return file != null && file.toString().endsWith(GZIP);
+  private static Failure stopped(ImportPosition position, ExitCode code, @Nullable String why) {
+    return new Failure(code, why + " (" + position.entries() + " entries are imported)");
+  }
+
+  private static boolean isCompressed(Path file) {
+    return file.toString().endsWith(GZIP);
   }
 }

@@ -54,7 +54,9 @@ final class Answer {
 
   /** The body as a value. */
   VarveValue value() {
-    return VarveValue.wrap(body, header(CONTENT_TYPE).orElse(VarveValue.OCTET_STREAM))
+    Optional<String> declared =
+        header(CONTENT_TYPE).filter(type -> !type.equals(VarveValue.OCTET_STREAM));
+    return VarveValue.wrap(body, declared.orElse(null))
         .expiringAt(header(Call.EXPIRES).map(Instant::parse).orElse(null));
   }
 

@@ -27,7 +27,7 @@ record Call(
   /** The header with the time at which a value in the body expires. */
   static final String EXPIRES = "Varve-Expires";
 
-  private static final VarveValue NOTHING = VarveValue.wrap(new byte[0], VarveValue.OCTET_STREAM);
+  private static final VarveValue NOTHING = VarveValue.wrap(new byte[0], null);
 
   private static final Pattern FOR_ONE_NODE =
       Pattern.compile("/v1/(status|limits|admin/(flush|prune|compact|checkpoints.*))");

@@ -106,8 +106,7 @@ final class Json {
 
   private static VarveValue value(JsonNode object) {
     String expiresAt = textOrNull(object, "expiresAt");
-    return VarveValue.wrap(
-            bytes(object.required("value")), textOr(object, "contentType", VarveValue.OCTET_STREAM))
+    return VarveValue.wrap(bytes(object.required("value")), textOrNull(object, "contentType"))
         .expiringAt(expiresAt == null ? null : Instant.parse(expiresAt));
   }
 

@@ -103,7 +103,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   /**
    * The entries of a range, in one answer that is read as it comes. Faster than {@link #scan} for
    * many entries. The stream must be closed, and read without long pauses. It throws a {@link
-   * VarveException} if the server is silent for longer than {@link Builder#idleTimeout}.
+   * VarveException} if the response is incomplete, or if the server is silent for longer than
+   * {@link Builder#idleTimeout}.
    */
   public Stream<VarveEntry> scanAll(Scan scan) {
     Call call =

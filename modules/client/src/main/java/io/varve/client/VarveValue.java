@@ -18,12 +18,14 @@ public final class VarveValue {
   private static final String JSON = "application/json";
 
   private final byte[] bytes;
-  private final String contentType;
+
+  /** Null for a value without a content type. */
+  private final @Nullable String contentType;
 
   /** An instant, a duration from when it is written, or null. */
   private final @Nullable Object expires;
 
-  private VarveValue(byte[] bytes, String contentType, @Nullable Object expires) {
+  private VarveValue(byte[] bytes, @Nullable String contentType, @Nullable Object expires) {
     this.bytes = bytes;
     this.contentType = contentType;
     this.expires = expires;
@@ -41,13 +43,13 @@ public final class VarveValue {
 
   /** These bytes, which are copied, without a content type. */
   public static VarveValue of(byte[] bytes) {
-    return wrap(bytes.clone(), OCTET_STREAM);
+    return wrap(bytes.clone(), null);
   }
 
   /**
    * Creates a value from an array that is not copied, and that the caller must not change any more.
    */
-  static VarveValue wrap(byte[] bytes, String contentType) {
+  static VarveValue wrap(byte[] bytes, @Nullable String contentType) {
     return new VarveValue(bytes, contentType, null);
   }
 
@@ -86,9 +88,17 @@ public final class VarveValue {
     return bytes.length;
   }
 
-  /** The content type of the bytes. */
+  /** The content type of the bytes; {@link #OCTET_STREAM} if none was declared. */
   public String contentType() {
-    return contentType;
+    return contentType == null ? OCTET_STREAM : contentType;
+  }
+
+  /**
+   * The content type that the value was given; empty if it has none. {@link EntryReader#get} reads
+   * raw bytes, and so reports a declared {@link #OCTET_STREAM} as none.
+   */
+  public Optional<String> declaredContentType() {
+    return Optional.ofNullable(contentType);
   }
 
   /**
@@ -109,9 +119,9 @@ public final class VarveValue {
     return bytes;
   }
 
-  /** Whether the content type is another than {@link #OCTET_STREAM}. */
+  /** Whether a content type was declared. */
   boolean isDescribed() {
-    return !contentType.equals(OCTET_STREAM);
+    return contentType != null;
   }
 
   /** Compares bytes and content type, but not the expiry. */
@@ -119,17 +129,17 @@ public final class VarveValue {
   public boolean equals(@Nullable Object other) {
     return other instanceof VarveValue that
         && Arrays.equals(bytes, that.bytes)
-        && contentType.equals(that.contentType);
+        && contentType().equals(that.contentType());
   }
 
   @Override
   public int hashCode() {
-    return 31 * Arrays.hashCode(bytes) + contentType.hashCode();
+    return 31 * Arrays.hashCode(bytes) + contentType().hashCode();
   }
 
   /** The size and the content type: values do not belong in a log. */
   @Override
   public String toString() {
-    return "VarveValue[" + bytes.length + " bytes, " + contentType + "]";
+    return "VarveValue[" + bytes.length + " bytes, " + contentType() + "]";
   }
 }

@@ -23,6 +23,7 @@ final class WatchConnection implements AutoCloseable {
   private final long maxCommitBytes;
   private @Nullable MappingIterator<JsonNode> lines;
   private boolean isBeforeSnapshot;
+  private long snapshotEntries;
 
   /** The changes of a commit whose last part has not arrived yet, and their size in bytes. */
   private final List<WatchEvent.DeletedRange> deletedRanges = new ArrayList<>();
@@ -121,9 +122,13 @@ final class WatchConnection implements AutoCloseable {
       return new WatchEvent.Progress(storeId, Json.number(line, "progress"));
     }
     if (line.has("entry")) {
+      snapshotEntries++;
       return new WatchEvent.SnapshotEntry(Json.entry(line.required("entry"), storeId));
     }
     if (line.has("snapshotEnd")) {
+      if (line.has("entries")) { // a server of version 0.2.0 does not count them
+        EntryLines.requireCount(name, Json.number(line, "entries"), snapshotEntries);
+      }
       return new WatchEvent.SnapshotEnd(storeId, Json.number(line, "snapshotEnd"));
     }
     return null;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -115,11 +116,31 @@ final class ReadTest {
   @Test
   void scanAll_readsLines() {
     server.lines(
-        "{'key':'a','value':'x','revision':1}", "{'key':'b','value':'y\\nz','revision':2}");
+        "{'key':'a','value':'x','revision':1}",
+        "{'key':'b','value':'y\\nz','revision':2}",
+        "{'done':true,'entries':2}");
     try (Stream<VarveEntry> entries = client.scanAll(Scan.all())) {
       assertThat(entries).containsExactly(entry("a", "x", 1), entry("b", "y\nz", 2));
     }
     assertThat(server.requests().getFirst().header("Accept")).contains("application/x-ndjson");
+  }
+
+  /** The response itself ends normally, as behind a proxy whose server was killed. */
+  @Test
+  void scanAll_withoutItsEndMark_throws() {
+    String entry = "{'key':'a','value':'x','revision':1}";
+    for (String[] lines :
+        List.of(
+            new String[0],
+            new String[] {entry},
+            new String[] {entry, "{'key':'b','val"},
+            new String[] {entry, "{'done':true,'entries':2}"})) {
+      server.lines(lines);
+      try (Stream<VarveEntry> entries = client.scanAll(Scan.all())) {
+        assertThatThrownBy(entries::toList)
+            .hasMessageStartingWith("NO_ANSWER: The response to GET /v1/entries is incomplete");
+      }
+    }
   }
 
   @Test

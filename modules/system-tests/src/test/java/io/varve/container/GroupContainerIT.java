@@ -130,6 +130,7 @@ final class GroupContainerIT {
     Map<String, String> entries = new TreeMap<>();
     Api.Answer answer =
         api.get("/v1/entries?prefix=&consistency=local", "Accept", "application/x-ndjson");
+    assertThat(answer.body()).contains("{\"done\":true,");
     for (String line : answer.body().lines().toList()) {
       JsonNode entry = JsonMapper.shared().readTree(line);
       if (entry.has("key")) {

@@ -1,0 +1,96 @@
+package io.varve.cli;
+
+import io.varve.client.VarveOperation;
+import java.io.InputStream;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The entries in the output of {@code etcdctl get --prefix -w json}. */
+final class EtcdEntries implements EntrySource {
+  private static final String KVS = "kvs";
+  private static final List<String> DUMP_FIELDS = List.of("header", KVS, "more", "count");
+  private static final List<String> FIELDS =
+      List.of("key", "value", "lease", "version", "create_revision", "mod_revision");
+  private static final String REMEDY = " Use the output of: etcdctl get --prefix '' -w json";
+
+  private final JsonParser parser;
+  private final Misfits misfits;
+
+  /** The fields of the dump besides its entries. They may come before or after them. */
+  private final ObjectNode summary = Result.object();
+
+  private boolean isInEntries;
+  private long entries;
+  private boolean hasValues;
+
+  EtcdEntries(InputStream in, Misfits misfits) {
+    this.parser = JsonInput.open(in);
+    this.misfits = misfits;
+    require(JsonInput.skip(parser, JsonToken.START_OBJECT), "The input is not a JSON object.");
+    isInEntries = readSummary();
+  }
+
+  /** Reads fields up to the entries or the end of the dump, and returns whether entries follow. */
+  private boolean readSummary() {
+    while (!JsonInput.skip(parser, JsonToken.END_OBJECT)) {
+      String name = parser.currentName();
+      JsonInput.requireKnown(name, DUMP_FIELDS);
+      parser.nextToken();
+      if (name.equals(KVS)) {
+        require(JsonInput.skip(parser, JsonToken.START_ARRAY), "The field kvs is not an array.");
+        return true;
+      }
+      summary.set(name, JsonInput.take(parser));
+    }
+    return false;
+  }
+
+  @Override
+  public VarveOperation.@Nullable Put next() {
+    while (isInEntries) {
+      if (JsonInput.skip(parser, JsonToken.END_ARRAY)) {
+        isInEntries = readSummary();
+      } else {
+        var put = entry(JsonInput.object(JsonInput.take(parser), FIELDS));
+        if (put != null) {
+          return put;
+        }
+      }
+    }
+    requireComplete();
+    return null;
+  }
+
+  private VarveOperation.@Nullable Put entry(JsonNode kv) {
+    byte[] key = Base64.getDecoder().decode(JsonInput.text(kv, "key"));
+    String value = JsonInput.textOrNull(kv, "value"); // etcd omits an empty one
+    entries++;
+    hasValues |= value != null;
+    if (JsonInput.isSet(kv, "lease")) {
+      misfits.changed("With a lease, which the file does not describe, so they do not expire", key);
+    }
+    return misfits.fitting(key, Base64.getDecoder().decode(value == null ? "" : value));
+  }
+
+  private void requireComplete() {
+    JsonInput.requireEnd(parser);
+    require(entries > 0 || !summary.isEmpty(), "The input is not a dump of etcd.");
+    long count = summary.has("count") ? summary.get("count").asLong() : entries;
+    require(count == entries, "The dump has " + entries + " of " + count + " keys.");
+    require(
+        !summary.has("more") || !summary.get("more").booleanValue(),
+        "The dump ends after " + entries + " keys, and says that there are more.");
+    require(hasValues || entries <= 1, "The dump has no values, as with --keys-only.");
+  }
+
+  private static void require(boolean holds, String fact) {
+    if (!holds) {
+      throw new Failure(ExitCode.USAGE, fact + REMEDY);
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.varve.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.varve.FreePorts;
+import io.varve.ServerProcess;
+import io.varve.cli.CommandLineRunner.Ended;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveOperation;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * An export through a bare {@code proxy_pass}. nginx then speaks HTTP/1.0 to the server, and ends
+ * the response normally when the server dies.
+ */
+@Tag("system")
+@Timeout(180)
+final class NginxIT {
+  /** With their values, more than the sockets on the way can buffer. */
+  private static final int KEYS = 4_000;
+
+  private static final String VALUE = "v".repeat(16_000);
+  private static final String CONFIGURATION =
+      """
+      daemon off;
+      master_process off;
+      pid nginx.pid;
+      events {}
+      http {
+        access_log off;
+        client_body_temp_path body;
+        proxy_temp_path proxy;
+        fastcgi_temp_path fastcgi;
+        uwsgi_temp_path uwsgi;
+        scgi_temp_path scgi;
+        server {
+          listen 127.0.0.1:%d;
+          location / { proxy_pass http://127.0.0.1:%d; }
+        }
+      }
+      """;
+
+  @TempDir private Path temp;
+
+  @Test
+  void export_whoseServerIsKilled_fails() throws Exception {
+    String program = program();
+    try (ServerProcess server = ServerProcess.start(temp, "server", List.of("-Xmx256m"));
+        var client = VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()))) {
+      client.put("small", "v");
+      client.bulkLoad(IntStream.range(0, KEYS).mapToObj(i -> VarveOperation.put("k" + i, VALUE)));
+      int port = FreePorts.find(1).getFirst();
+      Process nginx = start(program, port, server.port());
+      try {
+        await().atMost(ServerProcess.PATIENCE).ignoreExceptions().until(() -> accepts(port));
+        var environment = Map.of("VARVE_URL", "http://127.0.0.1:" + port, "HOME", temp.toString());
+        Ended whole = new CommandLineRunner(environment, false).run("export", "--prefix", "small");
+        assertThat(whole.out()).as(whole.err()).endsWith("{\"done\":true,\"entries\":1}\n");
+
+        var err = new ByteArrayOutputStream();
+        var messages = new PrintStream(err, true, UTF_8);
+        var shell =
+            new Shell(InputStream.nullInputStream(), killing(server), messages, false, environment);
+        assertThat(Cli.run(shell, "export")).isEqualTo(ExitCode.UNAVAILABLE.code);
+        assertThat(err.toString(UTF_8)).contains("is incomplete", "without its end mark");
+      } finally {
+        nginx.destroyForcibly().onExit().join();
+      }
+    }
+  }
+
+  private static String program() {
+    String found =
+        Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":", -1))
+            .map(directory -> Path.of(directory, "nginx"))
+            .filter(Files::isExecutable)
+            .map(Path::toString)
+            .findFirst()
+            .orElse("");
+    assumeTrue(System.getenv("CI") != null || !found.isEmpty(), "needs nginx-light of Debian");
+    return found;
+  }
+
+  private Process start(String program, int port, int serverPort) throws IOException {
+    Path file =
+        Files.writeString(temp.resolve("nginx.conf"), CONFIGURATION.formatted(port, serverPort));
+    return new ProcessBuilder(program, "-p", temp.toString(), "-e", "stderr", "-c", file.toString())
+        .redirectErrorStream(true)
+        .redirectOutput(temp.resolve("nginx.log").toFile())
+        .start();
+  }
+
+  private static boolean accepts(int port) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return socket.isConnected();
+    }
+  }
+
+  /** An output that kills the server when the first entries arrive. */
+  private static OutputStream killing(ServerProcess server) {
+    return new OutputStream() {
+      @Override
+      public void write(int one) {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        try {
+          server.kill();
+        } catch (InterruptedException _) {
+          throw new InterruptedIOException();
+        }
+      }
+    };
+  }
+}
