@@ -4,6 +4,7 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogRetention;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
+import io.varve.mvcc.VersionPruner.ScanEnd;
 import io.varve.overlay.FrozenGenerations;
 import io.varve.overlay.Overlay;
 import io.varve.overlay.OverlayGeneration;
@@ -26,6 +27,7 @@ final class Maintenance {
   private final CommitLog log;
   private final Flusher flusher;
   private final VersionPruner pruner;
+  private final OneTimePrune oneTime;
 
   /** Written by the maintenance thread, read by all. */
   private volatile long flushed;
@@ -56,6 +58,7 @@ final class Maintenance {
     this.flusher = new Flusher(parts, floor, this::cutoff);
     PruneStep step = new PruneStep(parts.storage, floor, key -> overlay.view().hasVersion(key));
     this.pruner = new VersionPruner(parts.storage, log, meta, step);
+    this.oneTime = new OneTimePrune(parts, pruner);
     // What was skipped is behind us once no scan is left to be done.
     this.skippedTo =
         meta.fullPrune() == null ? 0 : Math.max(log.bounds().base(), pruner.scannedTo());
@@ -111,12 +114,15 @@ final class Maintenance {
     if (request.dryRun()) {
       Retention rule = asked == null ? settings.retention() : asked;
       StoreMeta.FullPrune scan = StoreMeta.FullPrune.start(rule);
-      complete = pruner.followKeys(scan, run(rule, request, giveWay), tally) == null;
+      complete =
+          pruner.followKeys(scan, run(rule, request, giveWay), tally, _ -> {})
+              != ScanEnd.OUT_OF_TIME;
     } else {
       if (asked != null) {
-        meta.writeFullPrune(StoreMeta.FullPrune.start(asked));
+        oneTime.request(asked, cutoff(asked), flushed);
       }
       complete = prune(request, giveWay, tally);
+      complete &= oneTime.resume(request.budget(), giveWay, tally);
       complete &= trimLog(request.log());
       parts.times.thin(snapshots);
     }
@@ -140,18 +146,8 @@ final class Maintenance {
     boolean scansFirst = skippedTo > 0 && meta.fullPrune() != null;
     boolean complete = scansFirst || pruner.followLog(run, tally);
     StoreMeta.FullPrune pending = meta.fullPrune();
-    while (pending != null) {
-      PruneRun scan = run(pending.retention(), request, giveWay);
-      if (pending.isAtStart()) {
-        scanning = new FullScan(scan.cutoff(), flushed);
-      }
-      if (pruner.followKeys(pending, scan, tally) != null) {
-        return false;
-      }
-      pending = followingScan(scan);
-      if (pending != null && pending.retention().equals(scan.retention())) {
-        return false; // the same again, once time has passed
-      }
+    if (pending != null && !scanAllKeys(pending, request, giveWay, tally)) {
+      return false;
     }
     return scansFirst
         ? pruner.followLog(run(settings.retention(), request, giveWay), tally)
@@ -159,28 +155,43 @@ final class Maintenance {
   }
 
   /**
-   * Returns the full scan that must follow one that has ended, or null. One must follow if the scan
-   * had a milder rule than the settings, since it may have replaced a scan by the settings. One
-   * must also follow if records were too young for the scan and nothing else names their keys.
-   * These are records that left the log early, or that were done with before keep-age was raised.
+   * Continues the scan of all keys by the settings. One that began under another rule begins again:
+   * that rule is no longer in force. Returns whether only versions that snapshots need are left.
    */
-  private StoreMeta.@Nullable FullPrune followingScan(PruneRun ended) {
+  private boolean scanAllKeys(
+      StoreMeta.FullPrune stored,
+      PruneRequest request,
+      Runnable giveWay,
+      VersionPruner.Tally tally) {
     Retention rule = settings.retention();
+    StoreMeta.FullPrune start = StoreMeta.FullPrune.start(rule);
+    StoreMeta.FullPrune from = stored.retention().equals(rule) ? stored : start;
+    PruneRun scan = run(rule, request, giveWay);
+    if (from.isAtStart()) {
+      scanning = new FullScan(scan.cutoff(), flushed);
+    }
+    ScanEnd end = pruner.followKeys(from, scan, tally, meta::writeFullPrune);
+    boolean mustRepeat = wasTooEarly(scan);
+    if (end == ScanEnd.DONE) {
+      if (scanning != null) {
+        pruner.scanned(Math.min(scanning.cutoff(), scanning.flushed()));
+      }
+      if (mustRepeat) {
+        meta.writeFullPrune(start);
+      } else {
+        meta.endFullPrune();
+      }
+    }
+    return end != ScanEnd.OUT_OF_TIME && !mustRepeat;
+  }
+
+  /**
+   * Whether records were too young for a scan, and nothing else names their keys. These are records
+   * that left the log early, or that were done with before keep-age was raised.
+   */
+  private boolean wasTooEarly(PruneRun scan) {
     long oldEnough = scanning == null ? 0 : scanning.cutoff();
-    boolean tooYoung =
-        oldEnough < skippedTo
-            || (rule.equals(ended.retention()) && ended.cutoff() < pruner.scannedTo());
-    if (scanning != null && ended.retention().keepVersions() <= rule.keepVersions()) {
-      // The rule of the settings finds no more at these records than the scan did.
-      pruner.scanned(Math.min(oldEnough, scanning.flushed()));
-    }
-    if (!rule.isStricterThan(ended.retention()) && !tooYoung) {
-      meta.endFullPrune();
-      return null;
-    }
-    StoreMeta.FullPrune next = StoreMeta.FullPrune.start(rule);
-    meta.writeFullPrune(next);
-    return next;
+    return oldEnough < skippedTo || scan.cutoff() < pruner.scannedTo();
   }
 
   /** Trims the log. Returns whether prune has looked at all that was removed. */

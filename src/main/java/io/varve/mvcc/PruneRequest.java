@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a prune is to do.
  *
- * @param retention the rule for a scan of all keys, or null to apply the settings to what was
- *     written since the last prune
+ * @param retention a rule to apply once, to the versions that are flushed now; or null for only the
+ *     settings
  * @param dryRun only count; with the settings' rule if none is given
  * @param budget how long it may take before it leaves the rest to the next run
  * @param log which files of the log it removes

@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param logRecordsUpTo the log is trimmed below this revision
  * @param prunedTo the smallest revision that can be read exactly
  * @param position every log record up to this revision has been dealt with
- * @param complete whether nothing was left for the next run
+ * @param complete whether it has removed all that it may; versions that snapshots need do not count
  * @param dryRun whether nothing was actually removed
  * @param took time it took
  */

@@ -33,7 +33,7 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
    *
    * @param keepVersions newest versions of a key that stay in any case
    * @param cutoff the last revision whose commit is older than keep-age
-   * @param flushed the flushed revision
+   * @param flushed the flushed revision, or an earlier one; versions above it are ignored
    * @param position what to store as the prune position along with removals
    * @param dryRun whether to judge only
    */
@@ -66,7 +66,7 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
 
   /** Judges all of {@code keys}, and removes what may go in one ingestion. */
   Outcome run(Collection<Key> keys, Rule rule) {
-    List<Chain> chains = read(keys);
+    List<Chain> chains = read(keys, rule.flushed());
     long[] held = floor.held();
     VersionFate plan = new VersionFate(rule.keepVersions(), rule.cutoff(), held);
     long raised = 0;
@@ -113,13 +113,13 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
   }
 
   /** Reads the versions of the keys of which something may go, sorted by key. */
-  private List<Chain> read(Collection<Key> keys) {
+  private List<Chain> read(Collection<Key> keys, long upTo) {
     Key[] sorted = keys.toArray(Key[]::new);
     Arrays.sort(sorted);
     List<Chain> chains = new ArrayList<>();
     try (RisingCursor rows = new RisingCursor(storage)) {
       for (Key key : sorted) {
-        Chain chain = read(key, rows);
+        Chain chain = read(key, upTo, rows);
         if (chain.rows().size() > 1 || chain.buried()) {
           chains.add(chain);
         }
@@ -128,20 +128,25 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
     return chains;
   }
 
-  private Chain read(Key key, RisingCursor rows) {
+  private Chain read(Key key, long upTo, RisingCursor rows) {
     byte[] prefix = VersionedKeyCodec.lowerBound(key);
     List<Row> found = new ArrayList<>(2);
     boolean tombstone = false;
+    boolean hasLater = false;
     for (byte[] row = rows.firstAtOrAbove(prefix);
         row != null && VersionedKeyCodec.belongsTo(row, prefix);
         row = rows.next()) {
+      if (VersionedKeyCodec.revision(row) > upTo) {
+        hasLater = true;
+        continue;
+      }
       byte[] value = rows.value();
       if (found.isEmpty()) {
         tombstone = VersionValueCodec.decode(value) == null;
       }
       found.add(new Row(row, (long) row.length + value.length));
     }
-    return new Chain(key, found, tombstone && !hasUnflushed.test(key));
+    return new Chain(key, found, tombstone && !hasLater && !hasUnflushed.test(key));
   }
 
   /**

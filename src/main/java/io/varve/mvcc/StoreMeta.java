@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * retention                           | keep-versions, 4 bytes | keep-age in ms, 8 bytes |
  * full-prune                          | the same two | 1 if a snapshot held something back in
  *                                       this pass, else 0; 1 byte | versions row to go on from |
+ * requested-prune                     | cutoff, 8 bytes | last revision that it judges, 8 bytes |
+ *                                       as full-prune |
  * log                                 | id of the log, 8 bytes | 1 if it was made, else 0; 1 byte |
  * replaced-log                        | name of a log that is to be deleted, ASCII |
  * group-floor                         | the stores of the group keep what is read from this
@@ -56,6 +58,7 @@ record StoreMeta(StorageService storage) {
   private static final byte[] RETENTION_KEY = ascii("retention");
   private static final byte[] FULL_PRUNE_KEY = ascii("full-prune");
 
+  private static final byte[] REQUESTED_PRUNE_KEY = ascii("requested-prune");
   private static final byte[] LOG_KEY = ascii("log");
   private static final byte[] REPLACED_LOG_KEY = ascii("replaced-log");
 
@@ -97,6 +100,18 @@ record StoreMeta(StorageService storage) {
 
     boolean isAtStart() {
       return Arrays.equals(next, VersionedKeyCodec.FIRST_VERSION);
+    }
+  }
+
+  /**
+   * A one-time prune that is under way.
+   *
+   * @param cutoff the last revision that was old enough by its rule when it was requested
+   * @param upTo the flushed revision at that time
+   */
+  record RequestedPrune(long cutoff, long upTo, FullPrune scan) {
+    RequestedPrune at(FullPrune progress) {
+      return new RequestedPrune(cutoff, upTo, progress);
     }
   }
 
@@ -260,6 +275,7 @@ record StoreMeta(StorageService storage) {
     putCeiling(rows, new Ceiling(gone.upTo().value(), false));
     rows.delete(ColumnFamily.META, SECRET_KEY); // what it signed was of another store
     rows.delete(ColumnFamily.META, POSITION_KEY); // the members of the group have that one
+    rows.delete(ColumnFamily.META, REQUESTED_PRUNE_KEY); // it was meant for the store before
     if (gone.upTo().compareTo(gone.above()) > 0) {
       LostHistory.put(rows, gone, sinceMs);
     }
@@ -282,10 +298,12 @@ record StoreMeta(StorageService storage) {
 
   @Nullable FullPrune fullPrune() {
     byte[] row = get(FULL_PRUNE_KEY);
-    if (row == null) {
-      return null;
-    }
-    ByteBuffer fields = fields("full-prune", row, Math.max(row.length, RETENTION_BYTES + 1));
+    return row == null
+        ? null
+        : scan(fields("full-prune", row, Math.max(row.length, RETENTION_BYTES + 1)));
+  }
+
+  private static FullPrune scan(ByteBuffer fields) {
     Retention retention = retention(fields);
     boolean anyDeferred = fields.get() == 1;
     byte[] next = new byte[fields.remaining()];
@@ -298,12 +316,32 @@ record StoreMeta(StorageService storage) {
   }
 
   private static StorageBatch putFullPrune(StorageBatch rows, FullPrune progress) {
-    ByteBuffer row =
-        putRetention(
-            ByteBuffer.allocate(RETENTION_BYTES + 1 + progress.next().length),
-            progress.retention());
-    row.put((byte) (progress.anyDeferred() ? 1 : 0)).put(progress.next());
-    return put(rows, FULL_PRUNE_KEY, row.array());
+    return put(rows, FULL_PRUNE_KEY, scanRow(new byte[0], progress));
+  }
+
+  private static byte[] scanRow(byte[] head, FullPrune scan) {
+    ByteBuffer row = ByteBuffer.allocate(head.length + RETENTION_BYTES + 1 + scan.next().length);
+    putRetention(row.put(head), scan.retention());
+    return row.put((byte) (scan.anyDeferred() ? 1 : 0)).put(scan.next()).array();
+  }
+
+  @Nullable RequestedPrune requestedPrune() {
+    byte[] row = get(REQUESTED_PRUNE_KEY);
+    if (row == null) {
+      return null;
+    }
+    int leastBytes = 2 * Long.BYTES + RETENTION_BYTES + 1;
+    ByteBuffer fields = fields("requested-prune", row, Math.max(row.length, leastBytes));
+    return new RequestedPrune(fields.getLong(), fields.getLong(), scan(fields));
+  }
+
+  void writeRequestedPrune(RequestedPrune request) {
+    byte[] row = scanRow(longs(request.cutoff(), request.upTo()), request.scan());
+    write(put(new StorageBatch(), REQUESTED_PRUNE_KEY, row));
+  }
+
+  void endRequestedPrune() {
+    write(new StorageBatch().delete(ColumnFamily.META, REQUESTED_PRUNE_KEY));
   }
 
   void endFullPrune() {

@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,30 +199,37 @@ final class VersionPruner {
     return areDone;
   }
 
-  /** Continues a full scan. Returns where to continue next time, or null at the end. */
-  StoreMeta.@Nullable FullPrune followKeys(
-      StoreMeta.FullPrune progress, PruneRun run, Tally tally) {
+  /** Why a call of {@link #followKeys} has returned. */
+  enum ScanEnd {
+    DONE,
+    /** It has seen every key, and left versions that snapshots need for another pass. */
+    HELD_BACK,
+    OUT_OF_TIME
+  }
+
+  /** Continues a full scan, and passes {@code store} the place to continue from after each step. */
+  ScanEnd followKeys(
+      StoreMeta.FullPrune progress,
+      PruneRun run,
+      Tally tally,
+      Consumer<StoreMeta.FullPrune> store) {
     StoreMeta.FullPrune at = progress;
     while (run.mayGoOn()) {
       KeyBatch batch = collectKeys(at.next(), null);
       PruneStep.Outcome outcome = step.run(batch.keys(), run.rule(position()));
       tally.add(outcome);
       boolean anyDeferred = at.anyDeferred() || !outcome.deferred().isEmpty();
-      byte[] following = batch.next();
-      boolean ended = following == null;
-      byte[] next = following == null ? VersionedKeyCodec.FIRST_VERSION : following;
-      if (ended && (!anyDeferred || run.isDry())) {
-        return null;
+      if (batch.next() == null) {
+        if (!anyDeferred) {
+          return ScanEnd.DONE;
+        }
+        store.accept(StoreMeta.FullPrune.start(at.retention()));
+        return ScanEnd.HELD_BACK;
       }
-      at = new StoreMeta.FullPrune(at.retention(), !ended && anyDeferred, next);
-      if (!run.isDry()) {
-        meta.writeFullPrune(at);
-      }
-      if (ended) {
-        return at; // once more from the start, in a later run, for what a snapshot held back
-      }
+      at = new StoreMeta.FullPrune(at.retention(), anyDeferred, batch.next());
+      store.accept(at);
     }
-    return at;
+    return ScanEnd.OUT_OF_TIME;
   }
 
   @SuppressWarnings("ArrayRecordComponent") // a position, never compared

@@ -16,6 +16,7 @@ import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.HistoryEntry;
+import io.varve.model.Hold;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -945,7 +946,7 @@ abstract class MvccStoreContract extends CrashFixture {
     try (Snapshot reader = store().snapshotAt(rev(1))) {
       PruneResult held = store().prune(strict);
       assertThat(held.versions()).isZero();
-      assertThat(held.complete()).isFalse();
+      assertThat(held.complete()).as("it has removed all that it may").isTrue();
       model.check(reader);
     }
     PruneResult result = prune();
@@ -953,6 +954,62 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(result.versions()).isEqualTo(1);
     assertThat(result.complete()).isTrue();
     assertThat(versions()).containsExactly("a@2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void prune_onceUnderAHold_leavesLaterVersions(boolean restarts) {
+    open(settings(Durability.SYNC_ON_COMMIT));
+    commit(put("a", "1"));
+    Hold hold = store().holds().add("00000000000000aa", null, Duration.ofHours(1), null);
+    commit(put("a", "2"));
+    store().flush();
+    assertThat(store().prune(new PruneRequest(KEEP_ONE, false, BUDGET)).complete()).isTrue();
+    assertThat(prune().keys()).as("keys read again while the hold lasts").isZero();
+    for (int i = 1; i <= 3; i++) {
+      commit(put("audit", "v" + i), put("a", "v" + i));
+    }
+    store().flush();
+    if (restarts) {
+      reopen(settings(Durability.SYNC_ON_COMMIT));
+    }
+
+    assertThat(prune().complete()).isTrue();
+    assertThat(history("audit", 9)).hasSize(3);
+    assertThat(history("a", 9)).hasSize(5);
+    store().holds().release(hold.id());
+    assertThat(prune().versions()).as("what the hold had kept").isEqualTo(1);
+    assertThat(history("a", 9)).containsExactly("6=v3", "5=v2", "4=v1", "3=2");
+    assertThat(new StoreMeta(storage()).requestedPrune()).isNull();
+  }
+
+  @Test
+  void prune_onceWithoutTime_leavesLaterVersions() {
+    open(settings(Durability.SYNC_ON_COMMIT));
+    commit(put("a", "1"));
+    commit(put("a", "2"));
+    store().flush();
+    assertThat(store().prune(new PruneRequest(KEEP_ONE, false, Duration.ZERO)).complete())
+        .isFalse();
+    commit(delete("a"));
+    store().flush();
+
+    assertThat(prune().complete()).isTrue();
+    assertThat(versions()).hasSize(2).contains("a@2");
+  }
+
+  /** Version 0.2.0 has kept a one-time rule in the same row. */
+  @Test
+  void prune_scanOfARuleThatIsNoLongerSet_goesOnByTheSettings() {
+    open(settings(Durability.SYNC_ON_COMMIT));
+    commit(put("a", "1"));
+    commit(put("a", "2"));
+    store().flush();
+    reopen(settings(Durability.SYNC_ON_COMMIT).with(KEEP_ONE));
+    reopen(settings(Durability.SYNC_ON_COMMIT));
+
+    assertThat(prune().complete()).isTrue();
+    assertThat(history("a", 9)).hasSize(2);
   }
 
   @Test

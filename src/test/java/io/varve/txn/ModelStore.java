@@ -338,14 +338,22 @@ final class ModelStore {
    */
   void apply(Retention rule, long nowMs, NavigableSet<Long> held, boolean buries) {
     long cutoff = lastRevisionAt(nowMs - rule.keepAge().toMillis());
+    apply(rule.keepVersions(), cutoff, Long.MAX_VALUE, held, buries);
+  }
+
+  /** Notes which of the versions up to {@code upTo} may go. */
+  void apply(int keepVersions, long cutoff, long upTo, NavigableSet<Long> held, boolean buries) {
     floorAllowed = Math.max(floorAllowed, cutoff);
     for (Key key : versions.keySet()) {
-      List<Long> all = versionsOf(key);
+      List<Long> all = versionsOf(key).stream().filter(revision -> revision <= upTo).toList();
+      if (all.isEmpty()) {
+        continue;
+      }
       boolean buried = buries && all.getFirst() <= cutoff && get(key, all.getFirst()) == null;
       boolean anyHeld = false;
       for (int i = 1; i < all.size(); i++) {
         long successor = all.get(i - 1);
-        boolean spare = successor <= cutoff && (buried || i >= rule.keepVersions());
+        boolean spare = successor <= cutoff && (buried || i >= keepVersions);
         boolean needed = !held.subSet(all.get(i), true, successor, false).isEmpty();
         anyHeld |= needed && !mayBeGone(key, all.get(i));
         if (spare && !needed) {

@@ -99,12 +99,14 @@ final class SimulatedUpkeep {
     sim.note(request);
     Retention asked = request.retention();
     long now = sim.clock.millis();
-    if (asked != null) {
-      sim.pendingRules.add(asked); // a crash may leave the one before in its place
-    }
-    sim.pendingRules.add(sim.settings.retention()); // it may follow another one
-    sim.pendingRules.forEach(rule -> model.apply(rule, now, sim.held(), true));
     long flushed = sim.store.store().status().revisions().flushed().value();
+    if (asked != null) { // a crash may leave the one before in its place
+      long cutoff = model.lastRevisionAt(now - asked.keepAge().toMillis());
+      sim.requestedPrunes.add(new Simulation.RequestedPrune(asked.keepVersions(), cutoff, flushed));
+    }
+    model.apply(sim.settings.retention(), now, sim.held(), true);
+    sim.requestedPrunes.forEach(
+        once -> model.apply(once.keepVersions(), once.cutoff(), once.upTo(), sim.held(), true));
     PruneResult result;
     try {
       result = sim.attempt(() -> sim.store.store().prune(request)).get();
@@ -116,7 +118,9 @@ final class SimulatedUpkeep {
     assertThat(result.logRecordsUpTo().value()).isLessThanOrEqualTo(flushed + 1);
     assertThat(result.position().value()).isLessThanOrEqualTo(flushed);
     if (result.complete()) {
-      sim.pendingRules.clear();
+      if (sim.held().isEmpty()) {
+        sim.requestedPrunes.clear();
+      }
       if (sim.held().isEmpty() && flushed == model.visible()) {
         sim.keys.forEach(key -> mustBeGone(key, asked));
         sim.count("complete prune with nobody reading");

@@ -67,8 +67,11 @@ final class Simulation {
   /** How often each kind of event happened, over all runs. */
   private final Map<String, AtomicLong> events;
 
-  /** Stricter rules that a full prune may still be applying. */
-  final NavigableSet<Retention> pendingRules;
+  /** A one-time prune: what it may remove is fixed when it is requested. */
+  record RequestedPrune(int keepVersions, long cutoff, long upTo) {}
+
+  /** One-time prunes that may still be under way. */
+  final List<RequestedPrune> requestedPrunes = new ArrayList<>();
 
   MvccSettings settings;
 
@@ -88,12 +91,7 @@ final class Simulation {
     this.clock = clock;
     this.store = store;
     this.events = events;
-    this.pendingRules =
-        new TreeSet<>(
-            (left, right) ->
-                left.keepVersions() != right.keepVersions()
-                    ? Integer.compare(left.keepVersions(), right.keepVersions())
-                    : left.keepAge().compareTo(right.keepAge()));
+
     this.holds = new SimulatedHolds(this);
     this.settings = someSettings();
     addKeys();

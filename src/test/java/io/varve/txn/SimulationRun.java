@@ -230,13 +230,10 @@ final class SimulationRun {
 
   /** Opens the store, sometimes with other settings, through a number of crashes at most. */
   private void reopenUntilItHolds(int crashes) {
-    MvccSettings before = sim.settings;
-    MvccSettings drawn = random.nextInt(3) == 0 ? sim.someSettings() : before;
+    MvccSettings drawn = random.nextInt(3) == 0 ? sim.someSettings() : sim.settings;
     for (int left = crashes; ; left--) {
       sim.settings = inDirectory(drawn);
-      if (sim.settings.retention().isStricterThan(before.retention())) {
-        sim.pendingRules.add(sim.settings.retention());
-      }
+
       try {
         int crashAt = left > 0 ? 1 + random.nextInt(30) : 0;
         upkeep.mayCollapse(sim.holds.revisionsInForce());
