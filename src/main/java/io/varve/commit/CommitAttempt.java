@@ -1,5 +1,7 @@
 package io.varve.commit;
 
+import io.varve.overlay.PreparedWrites;
+
 /**
  * The callbacks of one commit: a last check before it is ordered, and a notice when it is settled.
  */
@@ -12,6 +14,14 @@ public interface CommitAttempt {
    * comes in between. If it throws, the exception is passed on and the commit is not ordered.
    */
   boolean mayBeOrdered();
+
+  /**
+   * Returns the writes with whatever depends on their revision. Called under the commit lock, after
+   * {@link #mayBeOrdered}. If it throws, the commit is not ordered.
+   */
+  default PreparedWrites complete(PreparedWrites writes, long revision) {
+    return writes;
+  }
 
   /**
    * Called once when an ordered commit is visible or has failed. Any thread may call it, before the

@@ -9,6 +9,7 @@ import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
 import io.varve.model.Invariant;
+import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
 import io.varve.model.OutcomeRecord;
@@ -169,7 +170,10 @@ public final class CommitPipeline {
     }
     enter(bytes, patience);
     try {
-      return attempt.mayBeOrdered() ? order(id, label, writes, attempt) : null;
+      if (!attempt.mayBeOrdered()) {
+        return null;
+      }
+      return order(id, label, attempt.complete(writes, revisions.lastAssigned() + 1), attempt);
     } finally {
       lock.unlock();
     }
@@ -205,6 +209,9 @@ public final class CommitPipeline {
     }
     for (OutcomeRecord outcome : prepared.outcomes()) {
       bytes += outcome.estimateBytes();
+    }
+    for (Key pending : prepared.changes().appended()) {
+      bytes += WRITE_BYTES + pending.length(); // the final key may be kept as an outcome
     }
     return bytes;
   }

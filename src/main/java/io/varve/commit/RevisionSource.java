@@ -78,7 +78,7 @@ public final class RevisionSource {
         label,
         prepared.outcomes(),
         prepared.deletedRanges(),
-        prepared.writesAt(lastAssigned));
+        prepared.writes());
   }
 
   /** Creates the next record in order, for a change of something other than keys. */

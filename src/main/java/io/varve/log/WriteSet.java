@@ -11,7 +11,8 @@ import java.util.Set;
  *
  * @param deletedRanges ranges whose keys are deleted, except those that are written
  * @param writes keys that are put or deleted, each once
- * @param appended the written keys that are still to get their revision, see {@link RevisionKey}
+ * @param appended the pending keys of the last writes, which the commit replaces; see {@link
+ *     RevisionKey}
  */
 public record WriteSet(List<KeyRange> deletedRanges, List<Write> writes, Set<Key> appended) {
   public static final WriteSet NONE = of(List.of());

@@ -4,7 +4,6 @@ import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.KeyRange;
 import io.varve.model.OutcomeRecord;
-import io.varve.model.RevisionKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,18 +39,5 @@ public record PreparedWrites(
 
   public List<KeyRange> deletedRanges() {
     return changes.deletedRanges();
-  }
-
-  /** The writes, with {@code revision} in the keys that need it. */
-  public List<Write> writesAt(long revision) {
-    return changes.appended().isEmpty()
-        ? changes.writes()
-        : changes.writes().stream()
-            .map(
-                write ->
-                    changes.appended().contains(write.key())
-                        ? new Write(RevisionKey.at(write.key(), revision), write.value())
-                        : write)
-            .toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.txn;
 
+import io.varve.model.Key;
 import io.varve.model.Revision;
 import java.util.List;
 
@@ -9,8 +10,15 @@ public sealed interface CommitResult {
    * Everything is visible and as durable as the settings promise.
    *
    * @param revision the revision of the commit, or of the snapshot if nothing was written
+   * @param generatedKeys the keys of {@link WriteView#append}, in order
    */
-  record Committed(Revision revision, boolean wrote) implements CommitResult {}
+  record Committed(Revision revision, boolean wrote, List<Key> generatedKeys)
+      implements CommitResult {
+    /** A commit that generated no keys. */
+    public Committed(Revision revision, boolean wrote) {
+      this(revision, wrote, List.of());
+    }
+  }
 
   /**
    * Nothing was written. The same transaction, run again, may succeed.

@@ -14,6 +14,7 @@ import io.varve.model.StoreException;
 import io.varve.model.SyncErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.Snapshot;
 import io.varve.overlay.PreparedWrites;
 import java.util.List;
 import java.util.Map;
@@ -101,19 +102,25 @@ final class Committer implements AutoCloseable {
 
   /**
    * Commits {@code changes}: the writes of {@code buffer} that change something, at least one.
-   * {@code snapshot} is the revision that the transaction read. The outcomes are kept if and only
-   * if it commits. Fills in {@code phases}.
+   * {@code snapshot} is the state that the transaction read. The outcomes are kept if and only if
+   * it commits. Fills in {@code phases}.
    */
   CommitResult commit(
       TransactionBuffer buffer,
       WriteSet changes,
-      long snapshot,
+      Snapshot snapshot,
       TransactionOptions options,
       List<OutcomeRecord> outcomes,
       PhaseTimes phases) {
     admission.requireUnreserved(changes);
     awaitRoom(changes);
-    Attempt attempt = new Attempt(buffer, changes, snapshot, phases, enterIfLarge(changes));
+    GeneratedKeys generated =
+        buffer.appends().isEmpty()
+            ? null
+            : new GeneratedKeys(buffer.pendingKeys(), changes, snapshot, options.id() != null);
+    long read = snapshot.revision().value();
+    Attempt attempt = new Attempt(buffer, changes, read, phases, enterIfLarge(changes));
+    attempt.generated = generated;
     phases.end(CommitPhase.ADMIT);
     CommitTicket ticket = null;
     try {
@@ -132,7 +139,8 @@ final class Committer implements AutoCloseable {
     phases.end(CommitPhase.APPLY);
     Revision revision = finish(ticket);
     attempt.noteTimes();
-    return new CommitResult.Committed(revision, true);
+    return new CommitResult.Committed(
+        revision, true, generated == null ? List.of() : generated.keys());
   }
 
   /**
@@ -157,6 +165,9 @@ final class Committer implements AutoCloseable {
 
     private BooleanSupplier isCurrent = () -> true;
 
+    /** Null unless the commit generates keys. */
+    private @Nullable GeneratedKeys generated;
+
     /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
     private long loggedNanos;
 
@@ -177,6 +188,17 @@ final class Committer implements AutoCloseable {
 
     void check() {
       long ordered = commits.lastOrdered();
+      GeneratedKeys keys = generated;
+      if (keys != null) { // first: the detector then tells whether the overlay had all commits
+        commits
+            .overlay()
+            .forEachAfter(
+                checked,
+                logged -> {
+                  keys.note(logged.writes());
+                  return true;
+                });
+      }
       if (buffer != null) {
         conflicts = detector.find(buffer, snapshot, checked);
       }
@@ -190,6 +212,11 @@ final class Committer implements AutoCloseable {
       mirrored.requireFree(writes, owner);
       check();
       return conflicts.isEmpty() && isCurrent.getAsBoolean();
+    }
+
+    @Override
+    public PreparedWrites complete(PreparedWrites prepared, long revision) {
+      return generated == null ? prepared : generated.complete(prepared, revision);
     }
 
     @Override

@@ -28,10 +28,7 @@ public sealed interface Outcome {
   /** The result of deleting a range; {@code more} tells whether it had keys beyond the count. */
   record RangeDeleted(long keys, boolean more) implements Outcome {}
 
-  /**
-   * The result of an append: the key without its revision, see {@link
-   * io.varve.model.RevisionKey#at}.
-   */
+  /** The result of an append: the key without its revision, see {@link WriteView#append}. */
   record Appended(Key pending) implements Outcome {}
 
   /** The result of a touch; {@code existed} tells whether the key existed. */

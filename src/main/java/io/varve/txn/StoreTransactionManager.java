@@ -153,7 +153,12 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
             if (!committed.wrote()) {
               awaitVisible(committed.revision());
             }
-            return new Executed<>(result, committed.revision(), committed.wrote(), attempt);
+            return new Executed<>(
+                result,
+                committed.revision(),
+                committed.wrote(),
+                attempt,
+                committed.generatedKeys());
           }
           case CommitResult.Conflicted conflicted -> pauseOrThrow(attempt, conflicted);
         }

@@ -19,6 +19,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -212,7 +213,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     long read = snapshot.revision().value();
     if (!writes.isEmpty()) {
       phases = isTimed ? PhaseTimes.start(nanoTime) : PhaseTimes.NONE;
-      return committer.commit(buffer, writes, read, options, outcomes, phases);
+      return committer.commit(buffer, writes, snapshot, options, outcomes, phases);
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
       List<Conflict> found = committer.conflicts(buffer, read);
@@ -242,7 +243,8 @@ public final class Transaction implements WriteView, AutoCloseable {
           write ->
               write.value() == null
                   && (deleted.contains(write.key()) || snapshot.get(write.key()) == null));
-      known = new WriteSet(ranges, writes, buffer.appended());
+      writes.addAll(buffer.appends());
+      known = new WriteSet(ranges, writes, Set.copyOf(buffer.pendingKeys()));
       effective = known;
     }
     return known;
@@ -258,7 +260,13 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** Passes {@code action} all keys written so far, as single keys and deleted ranges. */
   void forEachWritten(Consumer<KeyRange> action) {
     buffer.keysWritten().forEach(key -> action.accept(KeyRange.single(key)));
+    buffer.pendingKeys().forEach(key -> action.accept(KeyRange.single(key)));
     buffer.deletedKeys().ranges().forEach(action);
+  }
+
+  /** The keys that its commit is to generate, in their pending form. */
+  List<Key> pendingKeys() {
+    return buffer.pendingKeys();
   }
 
   /** Estimated heap bytes of its reads and writes. */

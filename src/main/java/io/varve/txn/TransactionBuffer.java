@@ -45,8 +45,8 @@ final class TransactionBuffer {
   /** {@link #deletedRanges} as a set of keys; null after a change. */
   private @Nullable KeyRanges deletedKeys = KeyRanges.NONE;
 
-  /** Written keys that get the revision of the commit, including those that were undone. */
-  private final Set<Key> appended = new HashSet<>();
+  /** Puts whose keys the commit generates, under their pending keys. Reads do not see them. */
+  private final List<Write> appends = new ArrayList<>();
 
   private int operations;
   private long bytes;
@@ -73,8 +73,8 @@ final class TransactionBuffer {
   /**
    * The state of a key before a write.
    *
-   * @param key the key; null if a range was deleted
-   * @param write the write that was replaced, or null
+   * @param key the key; null if a range was deleted or a put was appended
+   * @param write the write that was replaced, or null; without a key, the appended put
    */
   private record Replaced(@Nullable Key key, @Nullable Write write) {
     static final Replaced RANGE = new Replaced(null, null);
@@ -154,22 +154,30 @@ final class TransactionBuffer {
     return (!writes.isEmpty() && !writtenIn(range).isEmpty()) || deletedKeys().touch(range);
   }
 
-  /** Writes a key that gets the revision of the commit, and returns its pending form. */
+  /** Adds a put whose key the commit generates, and returns the pending key. */
   Key append(Key prefix, Value value) {
-    if (appended.size() > RevisionKey.MAX_NUMBER) {
+    if (appends.size() > RevisionKey.MAX_NUMBER) {
       throw TransactionLimits.transactionTooLarge(
-          "keys made of the revision long", RevisionKey.MAX_NUMBER, appended.size());
+          "keys made of the revision long", RevisionKey.MAX_NUMBER, appends.size());
     }
-    Key key = RevisionKey.pending(prefix, appended.size());
-    limits.check(key);
-    write(key, value);
-    appended.add(key);
-    return key;
+    Write write = new Write(RevisionKey.pending(prefix, appends.size()), value);
+    limits.check(write.key());
+    limits.checkBytes(bytes + write.bytes());
+    countOperation();
+    note(new Replaced(null, write));
+    appends.add(write);
+    bytes += write.bytes();
+    return write.key();
   }
 
-  /** The written keys that get the revision of the commit. */
-  Set<Key> appended() {
-    return appended;
+  /** The puts whose keys the commit generates, in order. */
+  List<Write> appends() {
+    return appends;
+  }
+
+  /** The pending keys of {@link #appends}. */
+  List<Key> pendingKeys() {
+    return appends.isEmpty() ? List.of() : appends.stream().map(Write::key).toList();
   }
 
   private void set(Key key, @Nullable Write write) {
@@ -246,14 +254,15 @@ final class TransactionBuffer {
     List<Replaced> later = journal().subList(position, journal().size());
     for (Replaced before : later.reversed()) {
       undoBytes -= OVERHEAD_BYTES + bytes(before.write());
-      if (before.key() == null) {
+      if (before.key() != null) {
+        bytes += bytes(before.write()) - bytes(writes.get(before.key()));
+        set(before.key(), before.write());
+      } else if (before.write() != null) {
+        bytes -= appends.removeLast().bytes();
+      } else {
         deletedRanges.removeLast();
         deletedKeys = null;
-        continue;
       }
-      bytes -= bytes(writes.get(before.key()));
-      bytes += bytes(before.write());
-      set(before.key(), before.write());
     }
     later.clear();
   }
@@ -289,11 +298,11 @@ final class TransactionBuffer {
 
   /** Estimated heap bytes of all reads and writes. */
   long heapBytes() {
-    return bytes + readBytes + undoBytes + (long) OVERHEAD_BYTES * writes.size();
+    return bytes + readBytes + undoBytes + (long) OVERHEAD_BYTES * (writes.size() + appends.size());
   }
 
   boolean hasWrites() {
-    return !writes.isEmpty() || !deletedRanges.isEmpty();
+    return !writes.isEmpty() || !appends.isEmpty() || !deletedRanges.isEmpty();
   }
 
   boolean isRead(Key key) {

@@ -244,7 +244,11 @@ public final class TransactionRegistry {
     Revision read = transaction.readRevision();
     CommittedTransaction ahead =
         new CommittedTransaction(
-            called.ref().id(), read, wrote, durableWithCommit ? read : store.durable());
+            called.ref().id(),
+            read,
+            wrote,
+            durableWithCommit ? read : store.durable(),
+            transaction.pendingKeys());
     List<OutcomeRecord> outcomes = new ArrayList<>(more.apply(ahead));
     if (transaction.options().isolation() != Isolation.READ_ONLY) {
       store.outcomes().requireRoom();
@@ -252,7 +256,7 @@ public final class TransactionRegistry {
     }
     return switch (transaction.commit(outcomes)) {
       case CommitResult.Committed committed -> {
-        CommittedTransaction done = ahead.at(committed.revision(), durableWithCommit);
+        CommittedTransaction done = ahead.at(committed, durableWithCommit);
         called.committed(done);
         yield done;
       }
@@ -281,7 +285,11 @@ public final class TransactionRegistry {
     boolean wrote = read == OF_COMMIT;
     Revision revision = new Revision(wrote ? outcome.revision() : read);
     return new CommittedTransaction(
-        id, revision, wrote, durable == OF_COMMIT ? revision : new Revision(durable));
+        id,
+        revision,
+        wrote,
+        durable == OF_COMMIT ? revision : new Revision(durable),
+        GeneratedKeys.keptAt(store, outcome.revision()));
   }
 
   private static CommittedTransaction committed(TransactionStatus status) {

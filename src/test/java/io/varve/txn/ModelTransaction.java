@@ -33,6 +33,9 @@ final class ModelTransaction {
   /** Ranges that were deleted; what is written in them came later. */
   private final List<KeyRange> deletedRanges = new ArrayList<>();
 
+  /** Puts whose keys the commit generates, which reads do not see. */
+  private final List<Write> appends = new ArrayList<>();
+
   private final TreeSet<Key> keysRead = new TreeSet<>();
   private final List<KeyRange> rangesRead = new ArrayList<>();
 
@@ -115,6 +118,12 @@ final class ModelTransaction {
     writes.put(key, value);
   }
 
+  void append(Key pending, Value value) {
+    bytes += bytesOf(pending, Optional.of(value));
+    operations++;
+    appends.add(new Write(pending, value));
+  }
+
   void deleteRange(KeyRange range) {
     operations++;
     writes.entrySet().stream()
@@ -143,7 +152,7 @@ final class ModelTransaction {
 
   /** The writes that its commit makes versions of: not those that delete nothing. */
   List<Write> changes(ModelStore model) {
-    List<Write> changes = new ArrayList<>();
+    List<Write> changes = new ArrayList<>(appends);
     writes.forEach(
         (key, value) -> {
           if (value.isPresent() || model.get(key, snapshot) != null) {

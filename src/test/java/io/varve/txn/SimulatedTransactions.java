@@ -518,7 +518,7 @@ final class SimulatedTransactions {
           Optional<Value> value = Optional.of(Value.of("appended"));
           if (twin.bytesAfter(ModelStore.APPENDED, value) + 30
               <= Simulation.MAX_TRANSACTION_BYTES) {
-            twin.write(view.append(ModelStore.APPENDED, value.get()), value);
+            twin.append(view.append(ModelStore.APPENDED, value.get()), value.get());
             sim.count("key of the revision");
           }
         }

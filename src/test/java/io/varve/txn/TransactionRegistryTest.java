@@ -224,7 +224,7 @@ final class TransactionRegistryTest {
     assertThat(manager.value("b")).isNull();
     assertThat(registry.openBytes()).isPositive();
     CommittedTransaction done = commit(id);
-    assertThat(done).isEqualTo(new CommittedTransaction(id, rev(2), true, rev(2)));
+    assertThat(done).isEqualTo(new CommittedTransaction(id, rev(2), true, rev(2), List.of()));
     assertThat(manager.value("a")).isEqualTo("1");
     assertThat(manager.value("b")).isEqualTo("1");
     assertThat(registry.status(of(id)))
@@ -419,11 +419,12 @@ final class TransactionRegistryTest {
     CommittedTransaction readLater = commit(later);
 
     boolean durable = durability == Durability.SYNC_ON_COMMIT;
-    assertThat(wroteNothing).isEqualTo(new CommittedTransaction(nothing, rev(0), false, rev(0)));
+    assertThat(wroteNothing)
+        .isEqualTo(new CommittedTransaction(nothing, rev(0), false, rev(0), List.of()));
     assertThat(wrote)
-        .isEqualTo(new CommittedTransaction(writer, rev(2), true, rev(durable ? 2 : 0)));
+        .isEqualTo(new CommittedTransaction(writer, rev(2), true, rev(durable ? 2 : 0), List.of()));
     assertThat(readLater)
-        .isEqualTo(new CommittedTransaction(later, rev(2), false, rev(durable ? 2 : 0)));
+        .isEqualTo(new CommittedTransaction(later, rev(2), false, rev(durable ? 2 : 0), List.of()));
     List<CommittedTransaction> kept = List.of(wroteNothing, wrote, readLater);
     checkCommitted(kept);
     checkCommitted(List.of(onlyRead));
@@ -520,7 +521,7 @@ final class TransactionRegistryTest {
               return List.of(OutcomeRecord.of(more, HOUR, new byte[] {7}));
             });
 
-    assertThat(seen).containsExactly(new CommittedTransaction(id, rev(0), true, rev(0)));
+    assertThat(seen).containsExactly(new CommittedTransaction(id, rev(0), true, rev(0), List.of()));
     KeptOutcome kept = manager.store.outcomes().find(more);
     assertThat(kept).isNotNull();
     assertThat(kept.revision()).isEqualTo(done.revision().value());
@@ -678,7 +679,7 @@ final class TransactionRegistryTest {
     hold.release();
     await().until(() -> "1".equals(manager.value("a")));
 
-    CommittedTransaction done = new CommittedTransaction(id, rev(1), true, rev(1));
+    CommittedTransaction done = new CommittedTransaction(id, rev(1), true, rev(1), List.of());
     checkCommitted(List.of(done));
     assertNothingOpen();
     manager.close();
@@ -722,7 +723,7 @@ final class TransactionRegistryTest {
     start(Durability.SYNC_ON_COMMIT);
 
     assertThat(manager.value("a")).isEqualTo("1");
-    checkCommitted(List.of(new CommittedTransaction(id, rev(2), true, rev(2))));
+    checkCommitted(List.of(new CommittedTransaction(id, rev(2), true, rev(2), List.of())));
   }
 
   @Test
@@ -918,7 +919,7 @@ final class TransactionRegistryTest {
     committed.transaction().put(Key.of("a"), Value.of("1"));
     var _ = committed.transaction().commit();
     assertThat(committed.status().state()).isEqualTo(TransactionState.COMMITTING);
-    committed.committed(new CommittedTransaction("id", rev(1), true, rev(1)));
+    committed.committed(new CommittedTransaction("id", rev(1), true, rev(1), List.of()));
     assertThat(committed.status().state()).isEqualTo(TransactionState.COMMITTED);
 
     OpenTransaction conflicted = open();

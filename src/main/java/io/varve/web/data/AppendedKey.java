@@ -3,6 +3,9 @@ package io.varve.web.data;
 import io.varve.model.Key;
 import io.varve.model.RevisionKey;
 import io.varve.web.http.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.databind.SerializationContext;
@@ -10,25 +13,30 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonSerialize;
 
 /**
- * A key that ends with the revision of its commit, in an answer that may be written before the
- * revision is known.
+ * A generated key, in a response that may be written before the commit. {@link PendingRevision}
+ * completes it.
  *
  * @param pending the key with {@link RevisionKey#PENDING} in place of the revision, in UTF-8
- * @param revision the revision of its commit, or {@link PendingRevision#VALUE}
  */
 @JsonSerialize(using = AppendedKey.Writer.class)
-record AppendedKey(Key pending, long revision) {
+public record AppendedKey(Key pending) {
+  /** Returns the placeholders for the keys of a commit, which may be pending or final. */
+  public static List<AppendedKey> of(List<Key> keys) {
+    List<AppendedKey> placeholders = new ArrayList<>(keys.size());
+    for (Key key : keys) {
+      Key prefix = Objects.requireNonNull(RevisionKey.prefixOf(key));
+      placeholders.add(new AppendedKey(RevisionKey.pending(prefix, placeholders.size())));
+    }
+    return placeholders;
+  }
+
   static final class Writer extends ValueSerializer<AppendedKey> {
     private static final String PENDING = RevisionKey.digits(RevisionKey.PENDING);
 
     @Override
     public void serialize(AppendedKey key, JsonGenerator json, SerializationContext context) {
-      if (key.revision != PendingRevision.VALUE) {
-        Bytes.of(RevisionKey.at(key.pending, key.revision)).write(json);
-        return;
-      }
       String text = String.valueOf(Bytes.of(key.pending).text());
-      int at = text.lastIndexOf(PENDING);
+      int at = text.length() - RevisionKey.SUFFIX_BYTES;
       json.writeRawValue(
           '"'
               + new String(JsonStringEncoder.getInstance().quoteAsCharArray(text.substring(0, at)))

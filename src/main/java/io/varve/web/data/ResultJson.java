@@ -54,7 +54,7 @@ public record ResultJson(
           of(
               revision == BUFFERED
                   ? PutResult.BUFFERED
-                  : new PutResult(revision, null, new AppendedKey(appended.pending(), revision)));
+                  : new PutResult(revision, null, new AppendedKey(appended.pending())));
       case Outcome.Deleted deleted -> of(new DeleteResult(deleted.existed()));
       case Outcome.Scanned scanned -> {
         boolean keysOnly =

@@ -2,6 +2,7 @@ package io.varve.web.data;
 
 import io.varve.model.Durability;
 import io.varve.model.KeptOutcome;
+import io.varve.model.Key;
 import io.varve.model.OutcomeId;
 import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
@@ -10,6 +11,7 @@ import io.varve.model.TransactionErrors;
 import io.varve.session.StoreSession;
 import io.varve.session.StoreSessions;
 import io.varve.txn.Executed;
+import io.varve.txn.GeneratedKeys;
 import io.varve.txn.RequestOutcomes;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionOptions;
@@ -166,7 +168,7 @@ public final class Writes {
       }
     } // the answer may take as long as the client does
     if (kept != null) {
-      replay(response, StoredAnswer.decode(kept), kept.revision(), keeper.fingerprint);
+      replay(response, kept, keeper);
     } else if (done != null) {
       respond(request, response, keeper, done);
     }
@@ -224,18 +226,19 @@ public final class Writes {
           session.store().durability() == Durability.SYNC_ON_COMMIT
               ? revision
               : session.store().durable().value();
-      return keep(answering.answer(ahead.result(), revision, durable), read);
+      Answer answer = answering.answer(ahead.result(), revision, durable);
+      return keep(answer, json.writeValueAsBytes(answer.body()), read);
     }
 
     /** Makes the answer to what an earlier commit did: all its revisions are known. */
     List<OutcomeRecord> keepDone(Executed<T> done) {
       long revision = done.revision().value();
       long durable = session.store().durable().value();
-      return keep(answering.answer(done.result(), revision, durable), revision);
+      Answer answer = answering.answer(done.result(), revision, durable);
+      return keep(answer, body(answer, done), revision);
     }
 
-    private List<OutcomeRecord> keep(Answer answer, long read) {
-      byte[] template = json.writeValueAsBytes(answer.body());
+    private List<OutcomeRecord> keep(Answer answer, byte[] template, long read) {
       StoredAnswer stored =
           new StoredAnswer(answer.status(), answer.tagged(), read, fingerprint.bytes(), template);
       made = stored;
@@ -243,22 +246,21 @@ public final class Writes {
     }
   }
 
-  private void replay(
-      HttpServletResponse response,
-      StoredAnswer stored,
-      long commit,
-      RequestFingerprint fingerprint)
+  private void replay(HttpServletResponse response, KeptOutcome kept, Keeper<?> keeper)
       throws IOException {
-    if (!stored.isOf(fingerprint)) {
+    StoredAnswer stored = StoredAnswer.decode(kept);
+    if (!stored.isOf(keeper.fingerprint)) {
       throw TransactionErrors.idempotencyKeyReused();
     }
     response.setHeader(IdempotencyKey.REPLAYED, "true");
-    send(response, stored, stored.revision(commit));
+    List<Key> generated = GeneratedKeys.keptAt(keeper.session.store(), kept.revision());
+    send(response, stored, stored.revision(kept.revision()), generated);
   }
 
-  private void send(HttpServletResponse response, StoredAnswer stored, long revision)
+  private void send(
+      HttpServletResponse response, StoredAnswer stored, long revision, List<Key> generated)
       throws IOException {
-    byte[] body = PendingRevision.fill(stored.template(), revision);
+    byte[] body = PendingRevision.fill(stored.template(), revision, generated);
     setHead(response, stored.status(), stored.tagged(), new Revision(revision));
     response.setContentLength(body.length);
     response.getOutputStream().write(body);
@@ -270,7 +272,7 @@ public final class Writes {
     if (keeper.made == null) {
       respond(request, response, keeper.answering, done); // done before, and not to be kept again
     } else {
-      send(response, keeper.made, done.revision().value());
+      send(response, keeper.made, done.revision().value(), done.generatedKeys());
     }
   }
 
@@ -287,7 +289,12 @@ public final class Writes {
     boolean isLarge = ByteBudget.of(request).bytes() > WorkPools.LARGE_BYTES;
     long durable = sessions.durable().value();
     Answer answer = answering.answer(done.result(), done.revision().value(), durable);
-    byte[] body = isLarge ? pools.next(() -> json.writeValueAsBytes(answer.body())) : null;
+    byte[] body = null;
+    if (isLarge) {
+      body = pools.next(() -> body(answer, done));
+    } else if (!done.generatedKeys().isEmpty()) {
+      body = body(answer, done);
+    }
     setHead(response, answer.status(), answer.tagged(), done.revision());
     if (body == null) {
       json.writeValue(response.getOutputStream(), answer.body());
@@ -295,6 +302,13 @@ public final class Writes {
       response.setContentLength(body.length);
       response.getOutputStream().write(body);
     }
+  }
+
+  private byte[] body(Answer answer, Executed<?> done) {
+    byte[] template = json.writeValueAsBytes(answer.body());
+    return done.generatedKeys().isEmpty()
+        ? template
+        : PendingRevision.fill(template, done.revision().value(), done.generatedKeys());
   }
 
   private void setHead(

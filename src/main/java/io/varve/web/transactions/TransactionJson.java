@@ -1,12 +1,16 @@
 package io.varve.web.transactions;
 
+import io.swagger.v3.oas.annotations.media.ArraySchema;
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.Key;
 import io.varve.txn.CommittedTransaction;
 import io.varve.txn.Isolation;
 import io.varve.txn.TransactionState;
 import io.varve.txn.TransactionStatus;
+import io.varve.web.data.AppendedKey;
 import io.varve.web.data.PendingRevision;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonSerialize;
 
@@ -50,7 +54,16 @@ record TransactionJson(
                     + " omitted unless the transaction is committed.",
             example = "913")
         @JsonSerialize(using = PendingRevision.Writer.class)
-        @Nullable Long durableRevision) {
+        @Nullable Long durableRevision,
+    @ArraySchema(
+            arraySchema =
+                @Schema(
+                    description =
+                        "The keys that the commit generated, in the order of their puts; only in"
+                            + " the response to a commit that generated some."),
+            schema =
+                @Schema(implementation = String.class, example = "log/0000000000000913-000000"))
+        @Nullable List<AppendedKey> generatedKeys) {
   /** The state of a transaction. */
   enum State {
     /** It takes calls. */
@@ -79,7 +92,7 @@ record TransactionJson(
     TransactionStatus.Lease lease = status.lease();
     CommittedTransaction commit = status.commit();
     if (commit != null) {
-      return committed(commit.id(), commit.revision().value(), commit.durable().value());
+      return committed(commit.id(), commit.revision().value(), commit.durable().value(), List.of());
     }
     if (lease == null) {
       return ended(status.id(), State.of(status.state()));
@@ -93,12 +106,15 @@ record TransactionJson(
         lease.expiresAt(),
         lease.label(),
         null,
+        null,
         null);
   }
 
-  static TransactionJson committed(String id, long revision, long durableRevision) {
+  static TransactionJson committed(
+      String id, long revision, long durableRevision, List<Key> generatedKeys) {
+    List<AppendedKey> keys = generatedKeys.isEmpty() ? null : AppendedKey.of(generatedKeys);
     return new TransactionJson(
-        id, State.COMMITTED, null, null, null, null, null, revision, durableRevision);
+        id, State.COMMITTED, null, null, null, null, null, revision, durableRevision, keys);
   }
 
   static TransactionJson rolledBack(String id) {
@@ -106,6 +122,6 @@ record TransactionJson(
   }
 
   private static TransactionJson ended(String id, State state) {
-    return new TransactionJson(id, state, null, null, null, null, null, null, null);
+    return new TransactionJson(id, state, null, null, null, null, null, null, null, null);
   }
 }

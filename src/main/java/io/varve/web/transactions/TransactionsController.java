@@ -147,11 +147,14 @@ final class TransactionsController {
         response,
         execution,
         (done, revision, durable) ->
-            Writes.Answer.ok(TransactionJson.committed(id, revision, durable(done, durable))));
+            Writes.Answer.ok(
+                TransactionJson.committed(
+                    id, revision, durable(done, durable), done.generatedKeys())));
   }
 
   private static Executed<CommittedTransaction> executed(CommittedTransaction transaction) {
-    return new Executed<>(transaction, transaction.revision(), transaction.wrote(), 1);
+    return new Executed<>(
+        transaction, transaction.revision(), transaction.wrote(), 1, transaction.generatedKeys());
   }
 
   /**

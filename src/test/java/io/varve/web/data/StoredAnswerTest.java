@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,7 +59,7 @@ final class StoredAnswerTest {
     assertThat(answer.isOf(new RequestFingerprint(FINGERPRINT, other))).isTrue();
     assertThat(answer.isOf(new RequestFingerprint(other, FINGERPRINT))).as("earlier").isTrue();
     assertThat(answer.isOf(new RequestFingerprint(other, other))).isFalse();
-    assertThat(PendingRevision.fill(answer.template(), 7)).isEqualTo(utf8("{\"r\":7}"));
+    assertThat(PendingRevision.fill(answer.template(), 7, List.of())).isEqualTo(utf8("{\"r\":7}"));
   }
 
   @Test
@@ -68,8 +69,9 @@ final class StoredAnswerTest {
 
   @Test
   void fill_everyPlace() {
-    assertThat(PendingRevision.fill(utf8("\0,\0,x"), 1234)).isEqualTo(utf8("1234,1234,x"));
-    assertThat(PendingRevision.fill(utf8("{}"), 1)).isEqualTo(utf8("{}"));
+    assertThat(PendingRevision.fill(utf8("\0,\0,x"), 1234, List.of()))
+        .isEqualTo(utf8("1234,1234,x"));
+    assertThat(PendingRevision.fill(utf8("{}"), 1, List.of())).isEqualTo(utf8("{}"));
   }
 
   @Test

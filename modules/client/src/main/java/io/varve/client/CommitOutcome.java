@@ -9,8 +9,20 @@ public sealed interface CommitOutcome {
    *
    * @param revision the revision that it created, or the one it read if it wrote nothing
    * @param durableRevision the newest revision that survives a power failure
+   * @param generatedKeys the keys of its appends, in order; empty if the response to the commit was
+   *     lost and only its state could be asked for
    */
-  record Committed(long revision, long durableRevision) implements CommitOutcome {}
+  record Committed(long revision, long durableRevision, List<String> generatedKeys)
+      implements CommitOutcome {
+    public Committed {
+      generatedKeys = List.copyOf(generatedKeys);
+    }
+
+    /** A commit without generated keys. */
+    public Committed(long revision, long durableRevision) {
+      this(revision, durableRevision, List.of());
+    }
+  }
 
   /**
    * The transaction conflicted with another one. A new one may succeed.

@@ -286,7 +286,10 @@ final class Json {
   }
 
   static CommitOutcome.Committed committed(JsonNode answer) {
-    return new CommitOutcome.Committed(number(answer, REVISION), number(answer, DURABLE_REVISION));
+    return new CommitOutcome.Committed(
+        number(answer, REVISION),
+        number(answer, DURABLE_REVISION),
+        list(answer.path("generatedKeys"), JsonNode::stringValue));
   }
 
   static ClientTransactionStatus status(JsonNode answer) {

@@ -1,0 +1,157 @@
+package io.varve.txn;
+
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.model.Change;
+import io.varve.model.ChangePage;
+import io.varve.model.KeptOutcome;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.OutcomeId;
+import io.varve.model.OutcomeRecord;
+import io.varve.model.Revision;
+import io.varve.model.RevisionKey;
+import io.varve.model.ScanOptions;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.Snapshot;
+import io.varve.overlay.PreparedWrites;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Generates the keys of one commit, each above all keys of the same form and prefix (see {@link
+ * RevisionKey}). Used by one thread.
+ */
+public final class GeneratedKeys {
+  /*
+   * The highest key of each prefix is looked up in the snapshot, and then in the commits that came
+   * since, the last of them under the commit lock. So producers need not conflict with each other.
+   *
+   * The outcomes of a commit are encoded before its keys are known. Where the keys cannot be told
+   * from an outcome and the revision, they are kept in one more outcome, named after the revision:
+   *
+   *   | for each key: length, 4 bytes | key |
+   */
+
+  private static final ScanOptions LAST = new ScanOptions(1, Long.MAX_VALUE, true, true);
+  private static final ScanOptions LAST_PAGE = new ScanOptions(1000, Long.MAX_VALUE, true, true);
+
+  private final List<Key> pending;
+  private final boolean isAlwaysKept;
+
+  /** For each prefix, a key that the next generated one must exceed. */
+  private final Map<Key, Key> highest = new HashMap<>();
+
+  private List<Key> generated = List.of();
+
+  /**
+   * Looks up the highest keys.
+   *
+   * @param changes the writes of the commit, which end with those of the {@code pending} keys
+   * @param isAlwaysKept whether the outcomes of the commit do not name the prefixes
+   */
+  GeneratedKeys(List<Key> pending, WriteSet changes, Snapshot snapshot, boolean isAlwaysKept) {
+    this.pending = pending;
+    this.isAlwaysKept = isAlwaysKept;
+    pending.forEach(key -> highest.computeIfAbsent(prefix(key), of -> highestIn(snapshot, of)));
+    note(changes.writes().subList(0, changes.writes().size() - pending.size()));
+  }
+
+  private static Key prefix(Key key) {
+    return Objects.requireNonNull(RevisionKey.prefixOf(key));
+  }
+
+  /** Deleted keys count too: a consumer may have stopped at one. */
+  private static Key highestIn(Snapshot snapshot, Key prefix) {
+    Key floor = RevisionKey.of(prefix, snapshot.revision().value(), RevisionKey.MAX_NUMBER);
+    Key top = RevisionKey.pending(prefix, RevisionKey.MAX_NUMBER);
+    KeyRange rest = new KeyRange(floor.successor(), top.successor());
+    for (ScanOptions options = LAST; rest != null; options = LAST_PAGE) {
+      ChangePage page = snapshot.changes(rest, Revision.ZERO, options);
+      for (Change change : page.changes()) {
+        if (prefix.equals(RevisionKey.prefixOf(change.key()))) {
+          return change.key();
+        }
+      }
+      rest = page.rest();
+    }
+    return floor;
+  }
+
+  /** Takes account of writes that the snapshot does not have. */
+  void note(List<Write> writes) {
+    for (Write write : writes) {
+      Key prefix = RevisionKey.prefixOf(write.key());
+      if (prefix != null) {
+        highest.computeIfPresent(prefix, (_, known) -> max(known, write.key()));
+      }
+    }
+  }
+
+  private static Key max(Key one, Key other) {
+    return one.compareTo(other) < 0 ? other : one;
+  }
+
+  /** Returns the commit with its final keys. Must be called under the commit lock, once. */
+  PreparedWrites complete(PreparedWrites prepared, long revision) {
+    List<Write> writes = new ArrayList<>(prepared.writes());
+    int first = writes.size() - pending.size();
+    List<Key> keys = new ArrayList<>(pending.size());
+    boolean isKept = isAlwaysKept;
+    for (Key placeholder : pending) {
+      Key usual = RevisionKey.at(placeholder, revision);
+      Key last = Objects.requireNonNull(highest.get(prefix(usual)));
+      Key key = usual.compareTo(last) > 0 ? usual : RevisionKey.after(last);
+      isKept |= !key.equals(usual);
+      highest.put(prefix(key), key);
+      int at = first + keys.size();
+      writes.set(at, new Write(key, writes.get(at).value()));
+      keys.add(key);
+    }
+    generated = List.copyOf(keys);
+    List<OutcomeRecord> outcomes = new ArrayList<>(prepared.outcomes());
+    if (isKept && !outcomes.isEmpty()) {
+      long keepMs = outcomes.stream().mapToLong(OutcomeRecord::keepMs).max().orElseThrow();
+      outcomes.add(new OutcomeRecord(idOf(revision), keepMs, encode(generated)));
+    }
+    WriteSet changes = new WriteSet(prepared.deletedRanges(), writes, Set.of());
+    return new PreparedWrites(changes, List.copyOf(outcomes), null);
+  }
+
+  /** The keys, in the order of their puts; empty until {@link #complete}. */
+  List<Key> keys() {
+    return generated;
+  }
+
+  private static OutcomeId idOf(long revision) {
+    return OutcomeId.of("varve", "keys generated at " + revision);
+  }
+
+  private static byte[] encode(List<Key> keys) {
+    ByteBuffer content =
+        ByteBuffer.allocate(keys.stream().mapToInt(key -> Integer.BYTES + key.length()).sum());
+    keys.forEach(key -> content.putInt(key.length()).put(key.array()));
+    return content.array();
+  }
+
+  /**
+   * Returns the keys that are kept with the outcomes of a commit. Empty if it generated none, or if
+   * it was a single request and all of them end with its revision. Thread-safe.
+   */
+  public static List<Key> keptAt(MvccStore store, long revision) {
+    KeptOutcome kept = store.outcomes().find(idOf(revision));
+    ByteBuffer content = ByteBuffer.wrap(kept == null ? new byte[0] : kept.record().content());
+    List<Key> keys = new ArrayList<>();
+    while (content.hasRemaining()) {
+      byte[] key = new byte[content.getInt()];
+      content.get(key);
+      keys.add(Key.wrap(key));
+    }
+    return List.copyOf(keys);
+  }
+}
