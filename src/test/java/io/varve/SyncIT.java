@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -251,6 +252,53 @@ final class SyncIT {
       tell(follower.api(), "detach");
       assertThat(follower.api().put("/v1/kv/a/x", "mine").status()).isEqualTo(200);
     }
+  }
+
+  @Test
+  void follower_survivesTheReplacementOfEitherStore() throws IOException, InterruptedException {
+    int port = FreePorts.find(1).getFirst();
+    String url = "--varve.sync.all.url=http://127.0.0.1:" + port;
+    String[] settings = {url, "--varve.sync.all.prefix=a/", "--varve.sync.all.overwrite=true"};
+    ServerProcess source = start("source", port);
+    try (ServerProcess follower = start("follower", 0, settings)) {
+      Api here = follower.api();
+      source.api().put("/v1/kv/a/x", "1", "Content-Type", "application/octet-stream");
+      awaitEqual(source.api(), here);
+      Answer made = here.post("/v1/admin/checkpoints", "");
+      source.api().txn("{\"success\":[{\"touch\":{\"key\":\"a/x\",\"ttl\":\"PT1H\"}}]}");
+      awaitEqual(source.api(), here);
+      String restore = "/v1/admin/checkpoints/" + made.json().get("id").asString() + "/restore";
+      assertThat(here.post(restore, "{\"storeId\":\"" + made.storeId() + "\"}").status())
+          .isEqualTo(200);
+      awaitEqual(source.api(), here);
+
+      source.kill();
+      source = start("empty", port);
+      awaitState(here, "BLOCKED");
+      tell(here, "resume");
+      awaitState(here, "BLOCKED");
+      assertThat(entries(here, "a/")).containsOnlyKeys("x");
+      source.api().put("/v1/kv/a/y", "2");
+      tell(here, "resync");
+      awaitEqual(source.api(), here);
+
+      tell(here, "detach");
+      here.put("/v1/kv/a/mine", "3");
+      tell(here, "resume");
+      awaitState(here, "BLOCKED");
+      assertThat(entries(here, "a/")).containsOnlyKeys("y", "mine");
+    } finally {
+      source.close();
+    }
+  }
+
+  /** Waits until both stores have the same entries, with all their attributes. */
+  private static void awaitEqual(Api source, Api follower) {
+    Function<Api, String> entries =
+        api -> api.get("/v1/entries?prefix=a/").body().replaceAll("\"revision\":\\d+", "");
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(() -> assertThat(entries.apply(follower)).isEqualTo(entries.apply(source)));
   }
 
   private static void tell(Api follower, String what) {

@@ -42,6 +42,24 @@ public final class SyncErrors {
         range.follower());
   }
 
+  public static StoreException detached(MirroredRange range) {
+    return error(
+        ErrorCode.RANGE_IS_MIRRORED,
+        ("The mirror %s was detached, and would replace the keys that begin with %s. Remove it from"
+                + " the settings, or call resync to let it replace them.")
+            .formatted(range.follower(), range.prefix()),
+        range.follower());
+  }
+
+  public static StoreException sourceReplaced(String follower) {
+    return error(
+        ErrorCode.REVISION_LOST,
+        ("The source of the mirror %s was restored or replaced, and may lack keys that are here."
+                + " Call resync to make the range equal to the source, or detach to keep the keys.")
+            .formatted(follower),
+        follower);
+  }
+
   public static StoreException circle() {
     return StoreErrors.of(
         ErrorCode.RANGE_IS_MIRRORED,

@@ -16,6 +16,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.StoreState;
 import io.varve.model.SyncErrors;
 import io.varve.model.SyncPosition;
 import io.varve.model.Value;
@@ -46,9 +47,13 @@ public final class Follower implements AutoCloseable {
    * whole. It is ordered only if the position is still that of the previous commit, so two
    * followers of one name cannot both apply it.
    *
-   * If the source cannot continue from that position, because its log was trimmed or it is another
-   * store, the range is compared with a snapshot and the differences are written. Until that is
-   * done, the position says that the range is not whole.
+   * If the source has trimmed its log past that position, the range is compared with a snapshot and
+   * the differences are written. Until that is done, the position says that the range is not whole.
+   * A source with another history may have lost its data, of which this range is then the only
+   * copy. So that comparison waits until an operator asks for it.
+   *
+   * The position belongs to one session of this store: a restore or a reopening may take it back.
+   * Each event of the source, among them the progress of a quiet range, checks for that.
    */
   private static final Logger log = LoggerFactory.getLogger(Follower.class);
 
@@ -84,10 +89,17 @@ public final class Follower implements AutoCloseable {
           ErrorCode.RANGE_IS_MIRRORED.name(),
           ErrorCode.RANGE_IS_RESERVED.name(),
           ErrorCode.REVISION_PRUNED.name(),
+          ErrorCode.REVISION_LOST.name(),
           ErrorCode.KEY_TOO_LARGE.name(),
           ErrorCode.VALUE_TOO_LARGE.name(),
           ErrorCode.TRANSACTION_TOO_LARGE.name(),
           Problem.COMMIT_TOO_LARGE);
+
+  /** The errors of a source whose history does not contain the position. */
+  private static final Set<String> OTHER_HISTORY =
+      Set.of(ErrorCode.REVISION_LOST.name(), ErrorCode.REVISION_IN_FUTURE.name());
+
+  private static final String STORE_REPLACED = "This store was reopened or restored.";
 
   private final SyncSettings settings;
   private final StoreSessions sessions;
@@ -101,11 +113,20 @@ public final class Follower implements AutoCloseable {
   private volatile boolean isClosed;
   private volatile @Nullable WatchStream stream;
 
+  /** The session of this store that {@link #state} describes. */
+  private volatile StoreSession used;
+
   /** How often an operator has asked for a copy of the range. */
   private final AtomicInteger copiesAsked = new AtomicInteger();
 
   /** How many of those are complete. Used by the thread of the follower. */
   private int copiesDone;
+
+  /** The request for a copy that has met its source. Used by the thread of the follower. */
+  private int copiesBegun;
+
+  /** The source that this request has met: the consent does not extend to its successor. */
+  private @Nullable StoreId acceptedSource;
 
   /** When the range was up to date last, and how far it was behind then. */
   private volatile long currentMs;
@@ -120,6 +141,7 @@ public final class Follower implements AutoCloseable {
       SyncSettings settings, StoreSessions sessions, VarveClient source, InstantSource clock) {
     this.settings = settings;
     this.sessions = sessions;
+    this.used = sessions.latest();
     this.source = source;
     this.clock = clock;
     this.currentMs = clock.millis();
@@ -137,21 +159,44 @@ public final class Follower implements AutoCloseable {
 
   private void run() {
     while (!isClosed) {
-      if (isPaused || state == SyncState.BLOCKED) {
-        LockSupport.park(this);
-        continue;
+      if (isReplaced()) {
+        reason = STORE_REPLACED;
+        state = SyncState.CONNECTING;
+        used = sessions.latest();
       }
-      try {
-        new Session(sessions.current()).follow();
-      } catch (VarveException e) {
-        rest(e.code(), e.problem().detail());
-      } catch (StoreException e) {
-        rest(e.code().name(), e.detail());
-      } catch (RuntimeException | Error e) { // such as a lack of memory, which may pass
-        log.error("The follower {} has failed, and tries again", settings.name(), e);
-        rest("", "It has failed: the log of the service says why.");
+      if (sessions.state() == StoreState.FOLLOWING) {
+        reason = "This node does not lead its cluster; the leader applies the commits.";
+        state = SyncState.CONNECTING;
+        currentMs = clock.millis(); // the leader reports the lag
+        LockSupport.parkNanos(this, RETRY.toNanos());
+      } else if (isPaused || state == SyncState.BLOCKED) {
+        LockSupport.parkNanos(this, RETRY.toNanos());
+      } else {
+        follow();
       }
     }
+  }
+
+  /** Follows the source until the stream or the session of this store ends. */
+  private void follow() {
+    try {
+      new Session(sessions.current()).follow();
+    } catch (VarveException e) {
+      if (OTHER_HISTORY.contains(e.code())) {
+        rest(SyncErrors.sourceReplaced(settings.name()));
+      } else {
+        rest(e.code(), e.problem().detail());
+      }
+    } catch (StoreException e) {
+      rest(e);
+    } catch (RuntimeException | Error e) { // such as a lack of memory, which may pass
+      log.error("The follower {} has failed, and tries again", settings.name(), e);
+      rest("", "It has failed: the log of the service says why.");
+    }
+  }
+
+  private void rest(StoreException e) {
+    rest(e.code().name(), e.detail());
   }
 
   private void rest(String code, String why) {
@@ -192,6 +237,9 @@ public final class Follower implements AutoCloseable {
     }
 
     void follow() {
+      if (settings.overwrite() && asked == copiesDone) {
+        mirrors.requireNotDetached(settings.range());
+      }
       mirrors.attach(settings.range(), settings.overwrite());
       at = mirrors.position(settings.name());
       var watch =
@@ -207,6 +255,9 @@ public final class Follower implements AutoCloseable {
       try (WatchStream events = watch.open()) {
         stream = events;
         while (!isClosed && !isPaused && asked == copiesAsked.get() && events.hasNext()) {
+          if (isReplaced()) {
+            return;
+          }
           WatchEvent event = events.next();
           through = events.origins().stream().map(StoreId::new).toList();
           apply(event);
@@ -245,6 +296,7 @@ public final class Follower implements AutoCloseable {
 
     private RangeCopy copyOf(String storeId) {
       if (copy == null) {
+        requireConsent(new StoreId(storeId));
         var part = new SyncPosition(new StoreId(storeId), 0, 0, false, through);
         copy =
             new RangeCopy(
@@ -253,6 +305,18 @@ public final class Follower implements AutoCloseable {
                 writes -> commit(part, WriteSet.of(writes), null));
       }
       return copy;
+    }
+
+    /** Throws if the range has keys of another source, unless an operator has asked for a copy. */
+    private void requireConsent(StoreId from) {
+      if (copiesBegun != asked) {
+        copiesBegun = asked;
+        acceptedSource = from;
+      }
+      boolean isAccepted = asked != copiesDone && from.equals(acceptedSource);
+      if (at != null && !at.storeId().equals(from) && !isAccepted) {
+        throw SyncErrors.sourceReplaced(settings.name());
+      }
     }
 
     private void endCopy(WatchEvent.SnapshotEnd end) {
@@ -347,7 +411,11 @@ public final class Follower implements AutoCloseable {
     if (isPaused) {
       return SyncState.PAUSED;
     }
-    return brokenFor() == null ? state : SyncState.CONNECTING;
+    return brokenFor() == null && !isReplaced() ? state : SyncState.CONNECTING;
+  }
+
+  private boolean isReplaced() {
+    return !used.equals(sessions.latest());
   }
 
   /** Why the stream, which tries again by itself, has no connection; null if it has one. */
@@ -361,7 +429,10 @@ public final class Follower implements AutoCloseable {
     if (isPaused) {
       return "It was paused by an operator.";
     }
-    return broken == null ? reason : broken.problem().detail();
+    if (broken != null) {
+      return broken.problem().detail();
+    }
+    return isReplaced() ? STORE_REPLACED : reason;
   }
 
   /**
@@ -414,7 +485,7 @@ public final class Follower implements AutoCloseable {
     LockSupport.unpark(thread);
   }
 
-  /** Compares the whole range with its source, and writes what differs. */
+  /** Compares the whole range with its source, even a replaced one, and writes what differs. */
   public void copyAnew() {
     copiesAsked.incrementAndGet();
     interruptStream();

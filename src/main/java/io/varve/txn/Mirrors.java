@@ -71,16 +71,27 @@ public final class Mirrors {
         throw SyncErrors.overlapping(range, other);
       }
     }
-    boolean mustBeEmpty = !isKnown && !overwrite;
-    if (mustBeEmpty && !isEmpty(range)) {
+    if (!overwrite && !isEmpty(range)) {
       throw SyncErrors.notEmpty(range);
     }
     after.add(range);
     set(after, isKnown ? List.of(SyncPosition.none(range.follower())) : List.of());
     // Checked again, now that no other writer can add keys to the range.
-    if (mustBeEmpty && !isEmpty(range)) {
+    if (!overwrite && !isEmpty(range)) {
       set(before, List.of());
       throw SyncErrors.notEmpty(range);
+    }
+  }
+
+  /**
+   * Throws RANGE_IS_MIRRORED if the follower was detached and the range has keys. They may have
+   * been written since, so a setting from before is no consent to overwrite them.
+   */
+  public void requireNotDetached(MirroredRange range) {
+    boolean isAttached = ranges.all().stream().anyMatch(own -> isOf(range.follower(), own));
+    boolean wasAttached = store.outcomes().find(SyncPosition.idOf(range.follower())) != null;
+    if (wasAttached && !isAttached && !isEmpty(range)) {
+      throw SyncErrors.detached(range);
     }
   }
 

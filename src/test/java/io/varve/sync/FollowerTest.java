@@ -7,12 +7,15 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.varve.client.VarveClient;
+import io.varve.model.Entry;
 import io.varve.model.Key;
+import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
 import io.varve.session.StoreSessions;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.txn.ReadPoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,15 +25,25 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a follower reports while the node that it follows is cut off. The test plays the node. */
+/** A follower whose source is cut off or replaced. The test plays the source. */
 @Timeout(120)
 final class FollowerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String SOURCE = "00000000000000aa";
+  private static final String OTHER = "00000000000000bb";
+  private static final String EMPTY_SNAPSHOT = "{\"snapshotEnd\":0,\"entries\":0}";
+  private static final String ENTRY =
+      """
+      {"entry":{"key":"a/1","value":"","contentType":"application/octet-stream",\
+      "expiresAt":"1970-01-01T00:00:01Z","revision":7}}\
+      """;
 
   private final BlockingQueue<HttpExchange> watches = new LinkedBlockingQueue<>();
   private volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
@@ -39,10 +52,7 @@ final class FollowerTest {
 
   @Test
   void sourceThatIsCutOff_showsAsLag_andThenAsConnecting() throws Exception {
-    HttpServer source =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    source.createContext("/v1/watch", watches::add);
-    source.start();
+    HttpServer source = startSource();
     try (StoreSessions sessions = open();
         Follower follower = follow(source, sessions)) {
       follower.start();
@@ -65,6 +75,81 @@ final class FollowerTest {
     }
   }
 
+  /** The refusal of the position, and whether the source then offers a snapshot. */
+  @ParameterizedTest
+  @CsvSource({
+    "410,REVISION_LOST,false",
+    "400,REVISION_IN_FUTURE,false",
+    "410,REVISION_PRUNED,true"
+  })
+  void sourceWithAnotherHistory_blocksUntilResync(int status, String code, boolean hasSnapshot)
+      throws Exception {
+    HttpServer source = startSource();
+    try (StoreSessions sessions = open();
+        Follower follower = follow(source, sessions)) {
+      follower.start();
+      HttpExchange first = accept();
+      send(first, ENTRY);
+      send(first, "{\"snapshotEnd\":7,\"entries\":1}");
+      await().atMost(PATIENCE).until(() -> entry(sessions) != null);
+      first.close();
+      refuse(status, code);
+      if (hasSnapshot) {
+        send(accept(OTHER), EMPTY_SNAPSHOT);
+      }
+      await().atMost(PATIENCE).until(() -> follower.state() == SyncState.BLOCKED);
+      assertThat(follower.status().reason()).contains("resync");
+      assertThat(entry(sessions))
+          .extracting(Entry::value)
+          .isEqualTo(Value.wrap(new byte[0], "application/octet-stream").expiringAt(1_000));
+
+      follower.copyAnew();
+      send(accept(OTHER), EMPTY_SNAPSHOT);
+      await().atMost(PATIENCE).until(() -> entry(sessions) == null);
+    } finally {
+      source.stop(0);
+    }
+  }
+
+  @Test
+  void ownStoreThatIsReplaced_isNoticedInAQuietRange() throws Exception {
+    HttpServer source = startSource();
+    try (StoreSessions sessions = open();
+        Follower follower = follow(source, sessions)) {
+      follower.start();
+      HttpExchange first = accept();
+      send(first, "{\"snapshotEnd\":7}");
+      await().atMost(PATIENCE).until(() -> follower.state() == SyncState.FOLLOWING);
+
+      var _ = sessions.whileClosed(_ -> true);
+      assertThat(follower.state()).isEqualTo(SyncState.CONNECTING);
+      send(first, "{\"progress\":9}");
+      assertThat(accept().getRequestURI().getQuery()).contains("after=" + SOURCE + "-7");
+    } finally {
+      source.stop(0);
+    }
+  }
+
+  private static @Nullable Entry entry(StoreSessions sessions) {
+    return sessions.transactions().read(ReadPoint.LATEST, view -> view.get(Key.of("a/1")));
+  }
+
+  private HttpServer startSource() throws IOException {
+    HttpServer source =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    source.createContext("/v1/watch", watches::add);
+    source.start();
+    return source;
+  }
+
+  private void refuse(int status, String code) throws IOException, InterruptedException {
+    try (HttpExchange watch = watches.take()) {
+      watch.getResponseHeaders().add("Content-Type", "application/problem+json");
+      watch.sendResponseHeaders(status, 0);
+      send(watch, "{\"code\":\"" + code + "\"}");
+    }
+  }
+
   private StoreSessions open() {
     return TestSessions.open(
         () -> RocksDbStorageService.open(RocksDbSettings.defaults(temp.resolve("db"))),
@@ -81,9 +166,13 @@ final class FollowerTest {
   }
 
   private HttpExchange accept() throws IOException, InterruptedException {
+    return accept(SOURCE);
+  }
+
+  private HttpExchange accept(String storeId) throws IOException, InterruptedException {
     HttpExchange watch = watches.take();
-    watch.getResponseHeaders().add("Varve-Store-Id", SOURCE);
-    watch.getResponseHeaders().add("Varve-Origins", SOURCE);
+    watch.getResponseHeaders().add("Varve-Store-Id", storeId);
+    watch.getResponseHeaders().add("Varve-Origins", storeId);
     watch.sendResponseHeaders(200, 0);
     return watch;
   }

@@ -133,7 +133,10 @@ final class MirrorsTest {
     mirrors.attach(BANK, false);
     apply(null, at(1, true), "bank/a");
 
-    mirrors.attach(new MirroredRange("bank", BANK.prefix(), Key.of("new/")), false);
+    var changed = new MirroredRange("bank", BANK.prefix(), Key.of("new/"));
+    StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> mirrors.attach(changed, false));
+    assertThat(mirrors.position("bank")).isEqualTo(at(1, true));
+    mirrors.attach(changed, true);
 
     assertThat(mirrors.position("bank")).isNull();
     assertNotWhole(KeyRange.ALL, ReadPoint.LATEST);

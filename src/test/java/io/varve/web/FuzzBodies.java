@@ -23,7 +23,7 @@ final class FuzzBodies {
           "{\"success\":[{\"add\":{\"key\":\"f/n\",\"delta\":9223372036854775807}}]}",
           "{\"compare\":[{\"range\":{\"prefix\":\"f/\"},\"count\":{\"lt\":5}},{\"range\":{\"start\":\"f/a\"},"
               + "\"unchangedSince\":3}],\"success\":[{\"count\":{\"end\":\"g\"}},{\"pop\":{\"prefix\":\"f/\","
-              + "\"limit\":2}}],\"failure\":[{\"pop\":{}},{\"touch\":{\"key\":\"f/1\",\"ttl\":\"PT1H\"}}]}",
+              + "\"limit\":2}}],\"failure\":[{\"pop\":{\"all\":true}},{\"touch\":{\"key\":\"f/1\",\"ttl\":\"PT1H\"}}]}",
           "{\"success\":[{\"deleteRange\":{\"prefix\":\"f/\"}},{\"deleteRange\":{\"start\":\"f/a\","
               + "\"end\":\"f/z\",\"countAll\":true}}],\"failure\":[{\"deleteRange\":{\"all\":true}}]}",
           "{}");

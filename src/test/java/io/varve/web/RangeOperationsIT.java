@@ -414,4 +414,16 @@ final class RangeOperationsIT {
         .contains("{\"key\":\"contended\",\"conflicts\":1,\"inScans\":0,\"atMostTooMany\":0}");
     assertThat(api.get("/v1/conflicts/top?limit=0").status()).isEqualTo(400);
   }
+
+  /** A prefix from an unset variable would take the first key of the whole store. */
+  @Test
+  void pop_withAnEmptyOrMissingBound_isRefused() {
+    api.put("/v1/kv/0-first", "v");
+    for (String pop :
+        List.of("{}", "{\"prefix\":\"\"}", "{\"prefix\":null}", "{\"start\":\"\",\"end\":\"1\"}")) {
+      assertThat(api.post("/v1/pop", pop).status()).as(pop).isEqualTo(400);
+      assertThat(api.txn("{\"success\":[{\"pop\":" + pop + "}]}").status()).as(pop).isEqualTo(400);
+    }
+    assertThat(api.delete("/v1/kv/0-first").body()).contains("\"deleted\":true");
+  }
 }

@@ -79,7 +79,9 @@ final class SyncController {
 
   @Operation(
       summary = "Compare the range of a follower with its source",
-      description = "Writes what differs, and then continues from there.")
+      description =
+          "Writes what differs, and then continues from there. This also accepts a source that was"
+              + " restored or replaced: keys that it does not have are deleted.")
   @FollowerName
   @Guarded(Guarded.By.OPERATE)
   @PostMapping(path = PATH + "/{name}/resync")

@@ -28,11 +28,16 @@ record DeleteRangeJson(
             example = "false")
         @Nullable Boolean countAll) {
   Operation.DeleteRange toOperation(String field) {
+    return new Operation.DeleteRange(toRange(field), Boolean.TRUE.equals(countAll));
+  }
+
+  /** Returns the range of an operation that removes keys; errors name {@code field}. */
+  KeyRange toRange(String field) {
     requireGiven(field + ".prefix", prefix != null && prefix.isEmpty());
     requireGiven(field + ".start", start != null && start.isEmpty());
     requireGiven(field + ".end", end != null && end.isEmpty());
     KeyRange range = new RangeJson(prefix, start, end).toRange(field);
-    return of(field, range, Boolean.TRUE.equals(all), Boolean.TRUE.equals(countAll));
+    return meant(field, range, Boolean.TRUE.equals(all));
   }
 
   /** Reads the operation from the query of a request. */
@@ -40,7 +45,8 @@ record DeleteRangeJson(
     for (String bound : List.of("prefix", "start", "end")) {
       requireGiven(bound, "".equals(query.text(bound)));
     }
-    return of("prefix", query.range(), query.flag("all"), query.flag("countAll"));
+    KeyRange range = meant("prefix", query.range(), query.flag("all"));
+    return new Operation.DeleteRange(range, query.flag("countAll"));
   }
 
   /*
@@ -54,8 +60,7 @@ record DeleteRangeJson(
     }
   }
 
-  private static Operation.DeleteRange of(
-      String field, KeyRange range, boolean all, boolean countAll) {
+  private static KeyRange meant(String field, KeyRange range, boolean all) {
     if (all != range.equals(KeyRange.ALL)) {
       throw StoreErrors.malformed(
           field,
@@ -63,6 +68,6 @@ record DeleteRangeJson(
               ? "all selects every key; leave out prefix, start and end."
               : "Give prefix, start or end. To delete every key, set all to true.");
     }
-    return new Operation.DeleteRange(range, countAll);
+    return range;
   }
 }

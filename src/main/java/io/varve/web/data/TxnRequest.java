@@ -357,14 +357,16 @@ public record TxnRequest(
       name = "Pop",
       description = "A pop: it reads the first entries of a range and deletes them.")
   record PopJson(
-      @Schema(
-              description = "Only keys that begin with this prefix; empty for all keys.",
-              example = "jobs/")
+      @Schema(description = "Only keys that begin with this prefix.", example = "jobs/")
           @Nullable Bytes prefix,
       @Schema(description = "The first key of the range, inclusive.", example = "jobs/10")
           @Nullable Bytes start,
       @Schema(description = "The end of the range, exclusive.", example = "jobs/20")
           @Nullable Bytes end,
+      @Schema(
+              description = "`true` pops from all keys. Use it in place of the other bounds.",
+              example = "false")
+          @Nullable Boolean all,
       @Schema(
               description = "The maximum number of entries.",
               example = "1",
@@ -374,7 +376,8 @@ public record TxnRequest(
     Operation.Pop toOperation(String field, WebLimits limits) {
       int entries = limit == null ? 1 : limit;
       requireLimit(field, entries, limits);
-      return new Operation.Pop(new RangeJson(prefix, start, end).toRange(field), entries);
+      KeyRange range = new DeleteRangeJson(prefix, start, end, all, null).toRange(field);
+      return new Operation.Pop(range, entries);
     }
   }
 

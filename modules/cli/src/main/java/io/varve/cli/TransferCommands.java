@@ -150,7 +150,8 @@ final class TransferCommands {
     NodeLimits limits = session.admin().limits();
     var misfits = new Misfits(limits.keyBytes(), limits.valueBytes());
     Path regular = file != null && Files.isRegularFile(file) ? file.toRealPath() : null;
-    String target = session.admin().storeId() + ' ' + format + ' ' + misfits.limits();
+    String storeId = session.admin().storeId();
+    String target = storeId + ' ' + format + ' ' + misfits.limits();
     var position = new ImportPosition(regular, target + ' ' + noEndMark);
     long before = position.resume(session.client());
     long entries;
@@ -171,8 +172,17 @@ final class TransferCommands {
                 session, new ImportSource(format.read(in, misfits, !noEndMark).stream()), position);
       }
     }
+    requireSameStore(session, storeId);
     position.finish();
     return report(session, entries, before, misfits);
+  }
+
+  /** A restore between two requests of an import has taken back the earlier ones. */
+  private static void requireSameStore(Session session, String storeId) {
+    if (!session.admin().storeId().equals(storeId)) {
+      throw new Failure(
+          ExitCode.CONFLICT, "Store " + storeId + " was replaced during the import. Import again.");
+    }
   }
 
   private static ExitCode report(Session session, long entries, long before, Misfits misfits) {

@@ -153,7 +153,7 @@ public final class VarveAdmin {
     change(post(Targets.element(MIRRORS, name) + "/resume"));
   }
 
-  /** Lets a mirror compare its range with the source, and write what differs. */
+  /** Makes the range of a mirror equal to its source, even if that was replaced or is empty. */
   public void resyncMirror(String name) {
     change(post(Targets.element(MIRRORS, name) + "/resync"));
   }

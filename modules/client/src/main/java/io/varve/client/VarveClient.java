@@ -208,6 +208,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   /**
    * Reads and deletes the first entries of a range: at most {@link Scan#pageSize}, or one if that
    * is null. Each entry goes to one caller only.
+   *
+   * @throws IllegalArgumentException if the range has no bound, as with an empty prefix
    */
   public List<VarveEntry> pop(Scan range) {
     Answer answer =

@@ -61,6 +61,8 @@ public sealed interface VarveOperation {
   /**
    * Reads and deletes the first entries of a range: at most {@link Scan#pageSize}, or one if that
    * is null.
+   *
+   * @throws IllegalArgumentException if the range has no bound, as with an empty prefix
    */
   static Pop pop(Scan range) {
     return new Pop(range);
@@ -123,6 +125,9 @@ public sealed interface VarveOperation {
   /** Reads the first entries of a range and deletes them; gives {@link OperationResult.Popped}. */
   record Pop(Scan range) implements VarveOperation {
     public Pop {
+      if (range.isAll()) {
+        throw new IllegalArgumentException("The range has no bound. Name the prefix of the queue.");
+      }
       if (range.reverse()) {
         throw new IllegalArgumentException("Only the first entries of a range can be taken out.");
       }

@@ -110,7 +110,9 @@ public final class Watch {
   /**
    * Watches on behalf of a follower, a store that mirrors the range. Its lineage id is the store id
    * that it had before any restore. The server refuses a range that the caller may not read as a
-   * whole, and one that it mirrors from that very store.
+   * whole, and one that it mirrors from that very store. If the server has another history, such a
+   * watch fails with {@code REVISION_LOST} instead of delivering a new {@linkplain #snapshot
+   * snapshot}.
    */
   public Watch follower(String lineageId) {
     follower = lineageId;

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>For one thread. Another thread may close the stream, which then ends.
  */
 public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
-  /** Codes that mean that the log no longer reaches from the position to now. */
-  private static final Set<String> GONE = Set.of(Problem.REVISION_PRUNED, Problem.REVISION_LOST);
 
   /** The pause after a refusal, which ends only when a token or a grant is renewed. */
   private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(10);
@@ -162,7 +159,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
     }
     failure = reason;
     Duration pause = reason.retryAfter();
-    if (request.snapshot() && GONE.contains(reason.code())) {
+    if (startsOver(reason)) {
       position = null;
     } else if (reason.fate() == Fate.REFUSED || Answer.isSuccess(reason.status())) {
       if (!request.persistent()) {
@@ -173,6 +170,12 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
     if (!pauses.pause(pause)) {
       throw reason;
     }
+  }
+
+  /** Whether the log no longer reaches from the position to now, and a snapshot replaces it. */
+  private boolean startsOver(VarveException reason) {
+    boolean isLost = reason.code().equals(Problem.REVISION_LOST) && request.follower() == null;
+    return request.snapshot() && (isLost || reason.code().equals(Problem.REVISION_PRUNED));
   }
 
   /** Ends the stream and its connection. */
