@@ -16,12 +16,9 @@ import io.varve.mvcc.PruneResult;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Guarded;
 import io.varve.web.http.Fields;
-import io.varve.web.http.NoInput;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.Errors;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -61,8 +58,7 @@ final class AdminController {
   @Errors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "200", description = "The result of this flush.")
   @PostMapping(path = "/v1/admin/flush", produces = MediaType.APPLICATION_JSON_VALUE)
-  JobJson.Flush flush(HttpServletRequest request) throws IOException {
-    NoInput.require(request);
+  JobJson.Flush flush() {
     return JobJson.Flush.of(JobTotals.of(pools.job(flush::runNow)));
   }
 
@@ -80,7 +76,6 @@ final class AdminController {
       produces = MediaType.APPLICATION_JSON_VALUE)
   JobJson.Prune prune(
       HttpServletRequest request, @RequestBody(required = false) @Nullable PruneRequest body) {
-    QueryParameters.requireNone(request);
     Retention rule = body == null ? null : body.rule(retention);
     boolean dryRun = body != null && Boolean.TRUE.equals(body.dryRun());
     if (rule != null && !dryRun) {
@@ -103,8 +98,7 @@ final class AdminController {
   @ApiResponse(responseCode = "202", description = "The compaction has started.")
   @PostMapping(path = "/v1/admin/compact", produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
-  JobJson.Started compact(HttpServletRequest request) throws IOException {
-    NoInput.require(request);
+  JobJson.Started compact() {
     compact.start(CompactJob.THREAD);
     return JobJson.Started.RUNNING;
   }

@@ -15,14 +15,11 @@ import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.web.gate.Guarded;
 import io.varve.web.gate.LeaderGate;
-import io.varve.web.http.NoInput;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.AnswerHeader;
 import io.varve.web.openapi.Errors;
 import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.IOException;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -70,8 +67,7 @@ final class CheckpointsController {
   @ApiResponse(responseCode = "200", description = "The checkpoints.")
   @Guarded(Guarded.By.OPERATE)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  CheckpointJson.All listCheckpoints(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
+  CheckpointJson.All listCheckpoints() {
     return CheckpointJson.All.of(checkpoints.list());
   }
 
@@ -85,9 +81,7 @@ final class CheckpointsController {
   @AnswerHeader("Location")
   @Guarded(Guarded.By.OPERATE)
   @PostMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  ResponseEntity<CheckpointJson.One> createCheckpoint(HttpServletRequest request)
-      throws IOException {
-    NoInput.require(request);
+  ResponseEntity<CheckpointJson.One> createCheckpoint() {
     CheckpointManifest made =
         pools.job(() -> runner.runNow(() -> job.runOnce(CheckpointOrigin.MANUAL)));
     return ResponseEntity.created(URI.create(PATH + "/" + made.id()))
@@ -99,8 +93,7 @@ final class CheckpointsController {
   @ApiResponse(responseCode = "200", description = "The checkpoint.")
   @Guarded(Guarded.By.OPERATE)
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
-  CheckpointJson.One getCheckpoint(HttpServletRequest request, @PathVariable String id) {
-    QueryParameters.requireNone(request);
+  CheckpointJson.One getCheckpoint(@PathVariable String id) {
     return CheckpointJson.One.of(checkpoints.get(id));
   }
 
@@ -110,8 +103,7 @@ final class CheckpointsController {
   @ApiResponse(responseCode = "204", description = "The checkpoint was deleted.")
   @DeleteMapping(path = PATH + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void deleteCheckpoint(HttpServletRequest request, @PathVariable String id) {
-    QueryParameters.requireNone(request);
+  void deleteCheckpoint(@PathVariable String id) {
     pools.job(
         () -> {
           checkpoints.delete(id);
@@ -131,9 +123,7 @@ final class CheckpointsController {
       description = "The result. Damage is reported here, not as an error.")
   @Guarded(Guarded.By.OPERATE)
   @PostMapping(path = PATH + "/{id}/verify", produces = MediaType.APPLICATION_JSON_VALUE)
-  CheckpointJson.Verification verifyCheckpoint(HttpServletRequest request, @PathVariable String id)
-      throws IOException {
-    NoInput.require(request);
+  CheckpointJson.Verification verifyCheckpoint(@PathVariable String id) {
     return CheckpointJson.Verification.of(pools.job(() -> checkpoints.verify(id)));
   }
 
@@ -169,7 +159,6 @@ final class CheckpointsController {
       HttpServletRequest request,
       @PathVariable String id,
       @RequestBody(required = false) ReplacedStore.@Nullable Body body) {
-    QueryParameters.requireNone(request);
     if (group.getIfAvailable() != null) {
       throw StoreErrors.of(
           ErrorCode.FORBIDDEN,

@@ -14,9 +14,7 @@ import io.varve.cluster.MemberState;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.web.gate.Guarded;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.openapi.Errors;
-import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -64,8 +62,7 @@ final class ClusterController {
   @ApiResponse(responseCode = "200", description = "The state of the group.")
   @Guarded(Guarded.By.CALLER)
   @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
-  ClusterJson getCluster(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
+  ClusterJson getCluster() {
     return member == null
         ? new ClusterJson(null, null, null, null, null, null, List.of())
         : ClusterJson.of(member.status());
@@ -80,8 +77,7 @@ final class ClusterController {
   @Errors(ErrorCode.NOT_FOUND)
   @PostMapping(path = MEMBERS, consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void addMember(HttpServletRequest request, @RequestBody NewMember added) {
-    QueryParameters.requireNone(request);
+  void addMember(@RequestBody NewMember added) {
     GroupMember leader = member();
     leader.add(
         new Member(
@@ -120,8 +116,7 @@ final class ClusterController {
   @Errors(ErrorCode.NOT_FOUND)
   @DeleteMapping(path = MEMBERS + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void removeMember(HttpServletRequest request, @PathVariable String id) {
-    QueryParameters.requireNone(request);
+  void removeMember(@PathVariable String id) {
     member().remove(id);
   }
 
@@ -133,8 +128,7 @@ final class ClusterController {
   @Guarded(Guarded.By.OPERATE)
   @PostMapping(path = "/v1/admin/cluster/transfer", consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void transferLeadership(HttpServletRequest request, @RequestBody NextLeader next) {
-    QueryParameters.requireNone(request);
+  void transferLeadership(@RequestBody NextLeader next) {
     member().transfer(next.to());
   }
 

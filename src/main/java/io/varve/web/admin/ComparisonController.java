@@ -10,11 +10,8 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.StateDigest;
 import io.varve.web.gate.Guarded;
-import io.varve.web.http.NoInput;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.Errors;
-import jakarta.servlet.http.HttpServletRequest;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -51,8 +48,7 @@ final class ComparisonController {
       description = "The result. A difference is reported here, not as an error.")
   @Errors(ErrorCode.NOT_FOUND)
   @PostMapping(path = "/v1/admin/cluster/compare", produces = MediaType.APPLICATION_JSON_VALUE)
-  ComparisonJson compareNodes(HttpServletRequest request) throws IOException {
-    NoInput.require(request);
+  ComparisonJson compareNodes() {
     if (member == null) {
       throw StoreErrors.of(
           ErrorCode.NOT_FOUND, "This store is in no cluster: varve.cluster.enabled is not set.");

@@ -14,11 +14,9 @@ import io.varve.mvcc.Holds;
 import io.varve.session.StoreSessions;
 import io.varve.web.gate.Guarded;
 import io.varve.web.http.Fields;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.openapi.AnswerHeader;
 import io.varve.web.openapi.Errors;
 import io.varve.web.openapi.Takes;
-import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,8 +68,7 @@ final class HoldsController {
       path = PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  ResponseEntity<HoldJson> addHold(HttpServletRequest request, @RequestBody AddRequest body) {
-    QueryParameters.requireNone(request);
+  ResponseEntity<HoldJson> addHold(@RequestBody AddRequest body) {
     Duration ttl = ttl(body.ttl());
     String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     HoldJson made =
@@ -82,8 +79,7 @@ final class HoldsController {
   @Operation(summary = "List the holds")
   @ApiResponse(responseCode = "200", description = "The holds in force.")
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  HoldJson.AllOf listHolds(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
+  HoldJson.AllOf listHolds() {
     return HoldJson.AllOf.of(holds().list());
   }
 
@@ -91,8 +87,7 @@ final class HoldsController {
   @Takes.HoldId
   @ApiResponse(responseCode = "200", description = "The hold.")
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
-  HoldJson getHold(HttpServletRequest request, @PathVariable String id) {
-    QueryParameters.requireNone(request);
+  HoldJson getHold(@PathVariable String id) {
     return HoldJson.of(holds().find(id));
   }
 
@@ -105,9 +100,7 @@ final class HoldsController {
       path = PATH + "/{id}",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  HoldJson renewHold(
-      HttpServletRequest request, @PathVariable String id, @RequestBody RenewRequest body) {
-    QueryParameters.requireNone(request);
+  HoldJson renewHold(@PathVariable String id, @RequestBody RenewRequest body) {
     return HoldJson.of(holds().renew(id, ttl(body.ttl())));
   }
 
@@ -118,8 +111,7 @@ final class HoldsController {
   @ApiResponse(responseCode = "204", description = "The hold was released.")
   @DeleteMapping(path = PATH + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void releaseHold(HttpServletRequest request, @PathVariable String id) {
-    QueryParameters.requireNone(request);
+  void releaseHold(@PathVariable String id) {
     holds().release(id);
   }
 

@@ -15,11 +15,9 @@ import io.varve.session.StoreSessions;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionRates;
 import io.varve.web.gate.Guarded;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.CallerLimits;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.watch.WatchSettings;
-import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -85,16 +83,14 @@ final class StatusController {
   @ApiResponse(responseCode = "200", description = "The limits.")
   @Guarded(Guarded.By.CALLER)
   @GetMapping(path = "/v1/limits", produces = MediaType.APPLICATION_JSON_VALUE)
-  LimitsJson getLimits(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
+  LimitsJson getLimits() {
     return limits;
   }
 
   @Operation(summary = "Read the statistics of the service")
   @ApiResponse(responseCode = "200", description = "The current statistics.")
   @GetMapping(path = "/v1/status", produces = MediaType.APPLICATION_JSON_VALUE)
-  StatusAnswer getStatus(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
+  StatusAnswer getStatus() {
     StoreStatus store = sessions.store().status();
     Instant now = clock.instant();
     long oldestMs = store.unflushed().oldestMs();

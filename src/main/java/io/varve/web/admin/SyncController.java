@@ -8,18 +8,14 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.SyncPosition;
-import io.varve.sync.Follower;
 import io.varve.sync.Followers;
 import io.varve.sync.SyncState;
 import io.varve.sync.SyncStatus;
 import io.varve.web.gate.Guarded;
 import io.varve.web.http.Bytes;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.openapi.Errors;
-import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -50,8 +46,7 @@ final class SyncController {
               + " settings.")
   @Guarded(Guarded.By.OPERATE)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  AllFollowers listFollowers(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
+  AllFollowers listFollowers() {
     return new AllFollowers(followers.status().stream().map(FollowerJson::of).toList());
   }
 
@@ -62,8 +57,8 @@ final class SyncController {
   @Guarded(Guarded.By.OPERATE)
   @PostMapping(path = PATH + "/{name}/pause")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void pauseFollower(HttpServletRequest request, @PathVariable String name) {
-    tell(request, name, Follower::pause);
+  void pauseFollower(@PathVariable String name) {
+    followers.find(name).pause();
   }
 
   @Operation(
@@ -73,8 +68,8 @@ final class SyncController {
   @Guarded(Guarded.By.OPERATE)
   @PostMapping(path = PATH + "/{name}/resume")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void resumeFollower(HttpServletRequest request, @PathVariable String name) {
-    tell(request, name, Follower::resume);
+  void resumeFollower(@PathVariable String name) {
+    followers.find(name).resume();
   }
 
   @Operation(
@@ -86,8 +81,8 @@ final class SyncController {
   @Guarded(Guarded.By.OPERATE)
   @PostMapping(path = PATH + "/{name}/resync")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void resyncFollower(HttpServletRequest request, @PathVariable String name) {
-    tell(request, name, Follower::copyAnew);
+  void resyncFollower(@PathVariable String name) {
+    followers.find(name).copyAnew();
   }
 
   @Operation(
@@ -99,14 +94,8 @@ final class SyncController {
   @FollowerName
   @PostMapping(path = PATH + "/{name}/detach")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void detachFollower(HttpServletRequest request, @PathVariable String name) {
-    QueryParameters.requireNone(request);
+  void detachFollower(@PathVariable String name) {
     followers.detach(name);
-  }
-
-  private void tell(HttpServletRequest request, String name, Consumer<Follower> what) {
-    QueryParameters.requireNone(request);
-    what.accept(followers.find(name));
   }
 
   @Schema(name = "Followers", description = "The followers of this store.")

@@ -13,7 +13,6 @@ import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Guarded;
 import io.varve.web.http.Fields;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
@@ -73,7 +72,6 @@ final class BatchController {
   void runBatch(
       HttpServletRequest request, HttpServletResponse response, @RequestBody BatchRequest body)
       throws IOException {
-    QueryParameters.requireNone(request);
     List<Operation> operations = operations(request, body);
     writes.run(
         request,
@@ -107,6 +105,11 @@ final class BatchController {
             "A batch takes put, delete and deleteRange. Send other operations to "
                 + TxnHandler.PATH
                 + ".");
+      }
+      if (operations.get(i) instanceof Operation.DeleteRange delete && delete.countAll()) {
+        throw StoreErrors.malformed(
+            "operations[" + i + "].deleteRange.countAll",
+            "A batch does not count keys. Send the operation to " + TxnHandler.PATH + ".");
       }
     }
   }

@@ -32,7 +32,6 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.Set;
 import org.apache.catalina.connector.ClientAbortException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -47,7 +46,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Guarded(Guarded.By.OPERATION)
 @Tag(name = "Batch and bulk", description = "Many writes in one request.")
 final class BulkController {
-  private static final Set<String> PARAMETERS = Set.of("label", "expected");
 
   private final StoreSessions sessions;
   private final WebLimits limits;
@@ -126,7 +124,7 @@ final class BulkController {
       // JSON.
       produces = {MediaType.APPLICATION_NDJSON_VALUE, MediaType.APPLICATION_PROBLEM_JSON_VALUE})
   void bulkLoad(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    QueryParameters query = QueryParameters.of(request, PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
     Caller.of(request).requireSome(Action.WRITE);
     String label = Fields.label(query.text("label"));
     long expected = query.number("expected", 0);

@@ -5,7 +5,6 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.model.StoreErrors;
 import io.varve.txn.OneShot;
 import io.varve.txn.Operation;
 import io.varve.txn.Outcome;
@@ -20,7 +19,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -32,8 +30,6 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @Guarded(Guarded.By.OPERATION)
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
 final class DeleteRangeController {
-  private static final Set<String> PARAMETERS =
-      Set.of("prefix", "start", "end", "encoding", "all", "countAll");
 
   private final TransactionOptions options;
   private final Writes writes;
@@ -65,11 +61,7 @@ final class DeleteRangeController {
       content = @Content(schema = @Schema(implementation = DeleteRangeAnswer.class)))
   @DeleteMapping(path = "/v1/entries", produces = MediaType.APPLICATION_JSON_VALUE)
   void deleteEntries(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    QueryParameters query = QueryParameters.of(request, PARAMETERS);
-    if (Preconditions.of(request).isAny()) {
-      throw StoreErrors.malformed(
-          "If-Match", "A range has no tag. Send deleteRange with a condition to /v1/txn.");
-    }
+    QueryParameters query = QueryParameters.of(request);
     List<Operation> delete = List.of(DeleteRangeJson.toOperation(query));
     Caller.of(request).requireOperations(delete);
     OneShot work = new OneShot(List.of(), delete, List.of(), new OneShot.Limits(0, 0));

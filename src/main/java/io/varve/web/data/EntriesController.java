@@ -9,6 +9,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
 import io.varve.session.StoreSessions;
 import io.varve.txn.ReadPoint;
@@ -24,9 +25,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -39,11 +37,6 @@ import org.springframework.web.bind.annotation.RestController;
 final class EntriesController {
   private static final String PATH = "/v1/entries";
   private static final String CHANGED_SINCE = "changedSince";
-  private static final Set<String> PARAMETERS =
-      with(EntryPages.PARAMETERS, "revision", "at", "whole");
-  private static final Set<String> PAGE_PARAMETERS = with(PARAMETERS, CHANGED_SINCE);
-  private static final Set<String> COUNT_PARAMETERS =
-      Set.of("prefix", "start", "end", "encoding", "revision", "at", "whole");
 
   /** Keys that are counted in one turn on a pool; other scans get their turns in between. */
   private static final long STEP_KEYS = 50_000;
@@ -68,12 +61,6 @@ final class EntriesController {
     this.headers = headers;
     this.pages = pages;
     this.stream = stream;
-  }
-
-  private static Set<String> with(Set<String> names, String... more) {
-    Set<String> all = new HashSet<>(names);
-    all.addAll(List.of(more));
-    return Set.copyOf(all);
   }
 
   @Operation(
@@ -110,7 +97,7 @@ final class EntriesController {
       })
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   EntryPages.EntriesAnswer page(HttpServletRequest request, HttpServletResponse response) {
-    QueryParameters query = QueryParameters.of(request, PAGE_PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
     int limit = pages.limit(query);
     if (query.has(CHANGED_SINCE)) {
       return changes(request, response, query, limit);
@@ -119,7 +106,7 @@ final class EntriesController {
     Function<ReadView, EntryPages.EntriesAnswer> read =
         view -> {
           headers.set(response, view.readRevision());
-          requireWhole(query.flag("whole"), scan.whole(), view.readRevision());
+          requireState(query, scan.whole(), view.readRevision());
           return renewed(pages.page(request, view, scan, limit, PageToken.NO_TRANSACTION));
         };
     return admission.scan(() -> work.work(() -> pages.read(scan, read)));
@@ -137,7 +124,7 @@ final class EntriesController {
                   EntryPages.EntriesAnswer page = pages.changes(request, scan, since, limit, scope);
                   Revision read = new Revision(page.revision());
                   headers.set(response, read);
-                  requireWhole(query.flag("whole"), scan.whole(), read);
+                  requireState(query, scan.whole(), read);
                   return renewed(page);
                 }));
   }
@@ -150,8 +137,10 @@ final class EntriesController {
     return page;
   }
 
-  private void requireWhole(boolean isAsked, KeyRange range, Revision read) {
-    if (isAsked) {
+  /** Checks what the query demands of the state that is read. */
+  private void requireState(QueryParameters query, KeyRange range, Revision read) {
+    query.requireAtLeast(read);
+    if (query.flag("whole")) {
       sessions.transactions().mirrors().requireWhole(range, read);
     }
   }
@@ -159,7 +148,11 @@ final class EntriesController {
   /** Streams the entries, one per line. The revision is held for as long as the client reads. */
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
   void stream(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    QueryParameters query = QueryParameters.of(request, PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
+    if (query.has(CHANGED_SINCE)) {
+      throw StoreErrors.malformed(
+          CHANGED_SINCE, "Changes are read in pages. Send Accept: application/json.");
+    }
     long limit =
         query.has("limit")
             ? query.count("limit", Integer.MAX_VALUE, Integer.MAX_VALUE)
@@ -172,7 +165,7 @@ final class EntriesController {
                   scan,
                   view -> {
                     headers.set(response, view.readRevision());
-                    requireWhole(query.flag("whole"), scan.whole(), view.readRevision());
+                    requireState(query, scan.whole(), view.readRevision());
                     stream.write(view, scan, limit, request, response);
                     return true;
                   }));
@@ -189,15 +182,15 @@ final class EntriesController {
   @ApiResponse(responseCode = "200", description = "The number of keys.")
   @GetMapping(path = "/v1/count", produces = MediaType.APPLICATION_JSON_VALUE)
   CountAnswer countKeys(HttpServletRequest request, HttpServletResponse response) {
-    QueryParameters query = QueryParameters.of(request, COUNT_PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
     KeyRange range = query.range();
     ReadPoint point = query.readPoint();
-    boolean whole = query.flag("whole");
+
     Caller.of(request).require(Action.READ, range);
     Function<ReadView, CountAnswer> read =
         view -> {
           headers.set(response, view.readRevision());
-          requireWhole(whole, range, view.readRevision());
+          requireState(query, range, view.readRevision());
           return new CountAnswer(view.readRevision().value(), count(view, range));
         };
     return admission.scan(() -> sessions.transactions().read(point, read));

@@ -61,6 +61,7 @@ public final class EntryAnswers {
     boolean whole = query.flag("whole");
     Function<ReadView, Entry> read =
         view -> {
+          query.requireAtLeast(view.readRevision());
           if (whole) {
             KeyRange range = KeyRange.single(key);
             sessions.transactions().mirrors().requireWhole(range, view.readRevision());

@@ -20,7 +20,6 @@ import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Set;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.RestController;
@@ -37,7 +36,6 @@ import org.springframework.web.bind.annotation.RestController;
 // that the list does not take.
 @RequestMapping(path = {"/v1/entries/{part}/**", "/v1/entries-b64/**", "/v1/entries-b64"})
 final class EntryController {
-  private static final Set<String> READ_PARAMETERS = Set.of("revision", "at", "whole");
 
   private final EntryAnswers answers;
 
@@ -67,7 +65,7 @@ final class EntryController {
   void getEntry(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
     Caller.of(request).require(Action.READ, key);
-    QueryParameters query = QueryParameters.of(request, READ_PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
     Entry entry = answers.read(response, key, query);
     answers.write(request, response, entry, Form.ENTRY.wish(request));
   }

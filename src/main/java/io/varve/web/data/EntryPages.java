@@ -20,7 +20,6 @@ import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,9 +29,6 @@ import org.springframework.stereotype.Component;
 /** Reads ranges page by page, in the store or inside of a transaction. */
 @Component
 public final class EntryPages {
-  /** Parameters that choose a range and how it is read. */
-  public static final Set<String> PARAMETERS =
-      Set.of("prefix", "start", "end", "limit", "reverse", "keysOnly", "pageToken", "encoding");
 
   private final PageTokens tokens;
   private final StoreSessions sessions;

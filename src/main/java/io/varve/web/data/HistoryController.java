@@ -36,7 +36,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +49,6 @@ import org.springframework.web.bind.annotation.RestController;
 @Guarded(Guarded.By.OPERATION)
 @Tag(name = "Ranges and history")
 final class HistoryController {
-  private static final Set<String> PARAMETERS = Set.of("key", "limit", "before", "encoding");
 
   private final StoreSessions sessions;
   private final WebLimits limits;
@@ -95,7 +93,7 @@ final class HistoryController {
   @ApiResponse(responseCode = "200", description = "The retained versions.")
   @GetMapping(path = "/v1/history", produces = MediaType.APPLICATION_JSON_VALUE)
   HistoryAnswer getHistory(HttpServletRequest request) {
-    QueryParameters query = QueryParameters.of(request, PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
     Key key = query.key("key");
     if (key == null) {
       throw StoreErrors.malformed("key", "This parameter is required.");
@@ -191,7 +189,6 @@ final class HistoryController {
       HttpServletRequest request,
       HttpServletResponse response,
       @Parameter(hidden = true) @PathVariable String revision) {
-    QueryParameters.requireNone(request);
     Revision asked = QueryParameters.revision("revision", revision);
     Caller caller = Caller.of(request);
     caller.requireSome(Action.READ);

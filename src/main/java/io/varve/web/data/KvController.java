@@ -22,7 +22,6 @@ import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Set;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -37,8 +36,6 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
 @RequestMapping(path = {"/v1/kv/**", "/v1/kv-b64/**", "/v1/kv", "/v1/kv-b64"})
 final class KvController {
-  private static final Set<String> READ_PARAMETERS =
-      Set.of("revision", "at", "whole", Form.PARAMETER);
   private static final int OK = 200;
   private static final int CREATED = 201;
 
@@ -69,7 +66,7 @@ final class KvController {
   void getKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
     Caller.of(request).require(Action.READ, key);
-    QueryParameters query = QueryParameters.of(request, READ_PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
     Form.Wish wish = Form.of(request, query);
     answers.write(request, response, answers.read(response, key, query), wish);
   }
@@ -91,7 +88,6 @@ final class KvController {
   void putKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
     Caller.of(request).require(Action.WRITE, key);
-    QueryParameters.requireNone(request);
     Preconditions preconditions = Preconditions.of(request);
     Value value = values.read(request);
     writes.run(
@@ -121,7 +117,6 @@ final class KvController {
   void deleteKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
     Caller.of(request).require(Action.WRITE, key);
-    QueryParameters.requireNone(request);
     Preconditions preconditions = Preconditions.of(request);
     writes.run(
         request,

@@ -15,7 +15,6 @@ import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Guarded;
 import io.varve.web.http.Fields;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
@@ -77,7 +76,6 @@ final class TxnController {
   void runTransaction(
       HttpServletRequest request, HttpServletResponse response, @RequestBody TxnRequest body)
       throws IOException {
-    QueryParameters.requireNone(request);
     List<Condition> conditions = conditions(body.compare());
     List<Operation> success = OperationJson.toOperations("success", body.success(), limits, clock);
     List<Operation> failure = OperationJson.toOperations("failure", body.failure(), limits, clock);
@@ -185,7 +183,6 @@ final class TxnController {
       HttpServletResponse response,
       @RequestBody TxnRequest.PopJson body)
       throws IOException {
-    QueryParameters.requireNone(request);
     List<Operation> pop = List.of(body.toOperation("body", limits));
     Caller.of(request).requireOperations(pop);
     run(

@@ -1,6 +1,7 @@
 package io.varve.web.data;
 
 import io.varve.web.gate.BodyLimit;
+import io.varve.web.gate.InputCheck;
 import io.varve.web.gate.ProblemAdvice;
 import io.varve.web.http.MalformedJson;
 import io.varve.web.limits.WebLimits;
@@ -78,6 +79,7 @@ final class TxnHandler implements HttpRequestHandler {
     return request.getMethod().equals("POST")
         && JSON.equals(request.getContentType())
         && request.getContentLengthLong() > 0
+        && InputCheck.isPlain(request)
         && (accept == null || accept.equals(MediaType.ALL_VALUE) || accept.equals(JSON));
   }
 

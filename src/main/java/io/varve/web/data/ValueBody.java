@@ -12,6 +12,7 @@ import io.varve.web.limits.WorkPools;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
@@ -35,7 +36,6 @@ public final class ValueBody {
 
   /** Reads all of the body, with its content type and expiry. Throws {@code VALUE_TOO_LARGE}. */
   public Value read(HttpServletRequest request) throws IOException {
-    requireWhole(request);
     String contentType = contentType(request);
     RequestFingerprint.noteStoredType(request, contentType);
     byte[] bytes =
@@ -50,15 +50,10 @@ public final class ValueBody {
     return Expires.apply(request, Value.wrap(bytes, contentType), clock);
   }
 
-  /** Refuses a partial body: it must not replace the whole value (RFC 9110, section 14.5). */
-  private static void requireWhole(HttpServletRequest request) {
-    if (request.getHeader(HttpHeaders.CONTENT_RANGE) != null) {
-      throw StoreErrors.malformed(
-          HttpHeaders.CONTENT_RANGE, "A value can only be replaced as a whole. Send all of it.");
-    }
-  }
-
   private static @Nullable String contentType(HttpServletRequest request) {
+    if (Collections.list(request.getHeaders(HttpHeaders.CONTENT_TYPE)).size() > 1) {
+      throw StoreErrors.malformed(HttpHeaders.CONTENT_TYPE, "This header is given twice.");
+    }
     String contentType = request.getContentType();
     if (contentType != null && !Value.isContentType(contentType)) {
       throw StoreErrors.malformed(

@@ -1,6 +1,7 @@
 package io.varve.web.evm;
 
 import io.swagger.v3.oas.annotations.Hidden;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.rpc.JsonRpc;
 import io.varve.evm.rpc.RpcHost;
@@ -15,7 +16,6 @@ import io.varve.web.gate.Caller;
 import io.varve.web.gate.Guarded;
 import io.varve.web.gate.RevisionHeaders;
 import io.varve.web.http.Bytes;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -66,19 +66,18 @@ final class EvmController {
   @Guarded(Guarded.By.CALLER)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   Chains listChains(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
     boolean mayRead = Caller.of(request).principal().allows(Action.READ, keys);
     return new Chains(mayRead ? List.of(ChainJson.of(settings)) : List.of());
   }
 
   @Guarded(Guarded.By.OPERATION)
+  @RequestBody(description = "A call of JSON-RPC, or a batch of them.")
   @PostMapping(
       path = PATTERN,
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
   void call(HttpServletRequest request, HttpServletResponse response, @PathVariable String chain)
       throws IOException {
-    QueryParameters.requireNone(request);
     if (!chain.equals(settings.name())) {
       throw StoreErrors.of(
           ErrorCode.NOT_FOUND, "There is no such chain. GET /v1/evm lists the chains.");

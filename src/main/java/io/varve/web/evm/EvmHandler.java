@@ -1,5 +1,6 @@
 package io.varve.web.evm;
 
+import io.varve.web.gate.InputCheck;
 import io.varve.web.gate.ProblemAdvice;
 import io.varve.web.http.RawPath;
 import jakarta.servlet.ServletException;
@@ -54,6 +55,7 @@ final class EvmHandler implements HttpRequestHandler {
     return request.getMethod().equals("POST")
         && RawPath.of(request).equals(request.getServletPath()) // the spelling that the gate saw
         && JSON.equals(request.getContentType())
+        && InputCheck.isPlain(request)
         && request.getHeader("Idempotency-Key") == null
         && (accept == null || accept.equals(MediaType.ALL_VALUE) || accept.equals(JSON));
   }

@@ -60,7 +60,7 @@ final class AccessGate implements Filter {
     try {
       requireForArea(caller, request, area);
       if (area != RawPath.Area.API) {
-        KeyedCalls.refuseUnlessRead(request); // the Actuator keeps no answers under keys
+        IdempotencyKey.refuseUnlessRead(request); // the Actuator keeps no answers under keys
       }
     } catch (StoreException e) {
       problems.refuse(request, response, e);

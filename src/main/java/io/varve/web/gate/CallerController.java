@@ -8,7 +8,6 @@ import io.varve.model.KeyRanges;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.web.http.BoundsJson;
-import io.varve.web.http.QueryParameters;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +31,6 @@ final class CallerController {
   @Guarded(Guarded.By.CALLER)
   @GetMapping(path = "/v1/caller", produces = MediaType.APPLICATION_JSON_VALUE)
   CallerAnswer getCaller(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
     Caller caller = Caller.of(request);
     return new CallerAnswer(
         caller.principal().name(),
@@ -49,8 +47,7 @@ final class CallerController {
   @ApiResponse(responseCode = "200", description = "The newest lines.")
   @Guarded(Guarded.By.ADMINISTER)
   @GetMapping(path = "/v1/admin/audit", produces = MediaType.APPLICATION_JSON_VALUE)
-  AuditAnswer getAudit(HttpServletRequest request) {
-    QueryParameters.requireNone(request);
+  AuditAnswer getAudit() {
     return new AuditAnswer(audit.recent());
   }
 

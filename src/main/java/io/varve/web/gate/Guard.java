@@ -57,7 +57,7 @@ final class Guard implements HandlerInterceptor, WebMvcConfigurer {
   /**
    * Whether a method is of the API. The one that answers errors is not: it is open to all callers.
    */
-  private static boolean isOfTheApi(HandlerMethod method) {
+  static boolean isOfTheApi(HandlerMethod method) {
     return method.getBeanType().getName().startsWith(API)
         && method.getBeanType() != ProblemErrorController.class;
   }

@@ -5,6 +5,7 @@ import io.varve.model.StoreErrors;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,8 @@ public final class IdempotencyKey {
 
   /** The scope of keys; the id of the caller follows, which is empty without authentication. */
   private static final String SCOPE = "request/";
+
+  private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
   private IdempotencyKey() {}
 
@@ -46,9 +49,9 @@ public final class IdempotencyKey {
     return OutcomeId.of(SCOPE + caller, key);
   }
 
-  /** Refuses a key on a call that keeps no answer. */
-  static void refuse(HttpServletRequest request) {
-    if (isGiven(request)) {
+  /** Refuses a key on a call that keeps no response, unless the call is safe to repeat. */
+  static void refuseUnlessRead(HttpServletRequest request) {
+    if (isGiven(request) && !READS.contains(request.getMethod())) {
       throw StoreErrors.malformed(
           HEADER,
           "This call does not support the header, so a retry would run again. Send it without the"

@@ -130,21 +130,24 @@ public final class LeaderGate implements Filter {
     if (member.state() == MemberState.REPAIRING) {
       return false;
     }
-    if (QueryParameters.LOCAL.equals(value(request, QueryParameters.CONSISTENCY))) {
+    String consistency = value(request, QueryParameters.CONSISTENCY);
+    String atLeast = value(request, QueryParameters.AT_LEAST);
+    if (QueryParameters.LOCAL.equals(consistency) && (atLeast == null || hasReached(atLeast))) {
       response.setHeader(LAG, Duration.ofMillis(member.status().lagMs()).toString());
       return true;
     }
     // Every node that has a revision has all of it.
     String revision = value(request, QueryParameters.REVISION);
-    revision = revision == null ? value(request, QueryParameters.AT_LEAST) : revision;
-    return revision != null && REVISION.matcher(revision).matches() && hasReached(revision);
+    revision = revision == null && consistency == null ? atLeast : revision;
+    return revision != null && hasReached(revision);
   }
 
   private boolean hasReached(String revision) throws InterruptedException {
     try {
-      return sessions
-          .store()
-          .awaitVisible(new Revision(Long.parseLong(revision)), PATIENCE_FOR_REVISION);
+      return REVISION.matcher(revision).matches()
+          && sessions
+              .store()
+              .awaitVisible(new Revision(Long.parseLong(revision)), PATIENCE_FOR_REVISION);
     } catch (StoreException _) {
       return false; // the store here is being opened again, and the leader can answer
     }

@@ -60,7 +60,13 @@ public final class KeyConverter {
       start = next + 1;
     }
     String text = path.substring(start);
-    boolean isBase64 = path.substring(resource, start - 1).endsWith(BASE64_SUFFIX);
+    if (path.lastIndexOf(';', start - 1) >= 0) {
+      throw StoreErrors.keyNotPathSafe("The path has a semicolon.");
+    }
+    // Spring MVC has chosen the handler by the decoded name.
+    byte[] name = PercentEncoding.decode(path.substring(resource, start - 1));
+    boolean isBase64 =
+        name != null && new String(name, StandardCharsets.UTF_8).endsWith(BASE64_SUFFIX);
     return isBase64 ? fromBase64Url("key", text) : fromPathText(text);
   }
 

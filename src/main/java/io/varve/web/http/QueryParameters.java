@@ -11,7 +11,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +30,8 @@ public final class QueryParameters {
 
   public static final String REVISION = "revision";
 
+  private static final String ATTRIBUTE = QueryParameters.class.getName();
+  private static final String ENCODING = "encoding";
   private static final String BASE64URL = "base64url";
 
   private final Map<String, String> values;
@@ -39,28 +40,20 @@ public final class QueryParameters {
     this.values = values;
   }
 
-  /** The parameters of {@code request}, which may have {@code known} names only. */
-  public static QueryParameters of(HttpServletRequest request, Set<String> known) {
-    if (!known.contains(REVISION)) {
-      return parse(request.getQueryString(), known);
-    }
-    // LeaderGate has chosen the node by these; where the store is alone there is no choice.
-    Set<String> all = new HashSet<>(known);
-    all.add(CONSISTENCY);
-    all.add(AT_LEAST);
-    QueryParameters parameters = parse(request.getQueryString(), all);
-    if (!Set.of("latest", LOCAL).contains(parameters.values.getOrDefault(CONSISTENCY, LOCAL))) {
-      throw StoreErrors.malformed(CONSISTENCY, "This must be latest or local.");
-    }
-    if (parameters.has(AT_LEAST)) {
-      var _ = parameters.revision(AT_LEAST);
-    }
-    return parameters;
+  /**
+   * Parses the query of a request, for {@link #of}. Throws {@code MALFORMED_REQUEST} unless all
+   * names are {@code declared}.
+   */
+  public static void attach(HttpServletRequest request, Set<String> declared) {
+    request.setAttribute(ATTRIBUTE, parse(request.getQueryString(), declared));
   }
 
-  /** Refuses any parameter of {@code request}. */
-  public static void requireNone(HttpServletRequest request) {
-    var _ = parse(request.getQueryString(), Set.of());
+  /** Returns the parameters of a request, all of which its call has declared. */
+  public static QueryParameters of(HttpServletRequest request) {
+    if (request.getAttribute(ATTRIBUTE) instanceof QueryParameters parameters) {
+      return parameters;
+    }
+    throw StoreErrors.internal("check the parameters", null);
   }
 
   static QueryParameters parse(@Nullable String query, Set<String> known) {
@@ -72,7 +65,32 @@ public final class QueryParameters {
         }
       }
     }
-    return new QueryParameters(values);
+    QueryParameters parameters = new QueryParameters(values);
+    parameters.checkModifiers();
+    return parameters;
+  }
+
+  /** Checks the parameters that a handler reads only together with others, or not at all. */
+  private void checkModifiers() {
+    if (!values.getOrDefault(ENCODING, BASE64URL).equals(BASE64URL)) {
+      throw StoreErrors.malformed(ENCODING, "The only encoding is base64url.");
+    }
+    if (!Set.of("latest", LOCAL).contains(values.getOrDefault(CONSISTENCY, LOCAL))) {
+      throw StoreErrors.malformed(CONSISTENCY, "This must be latest or local.");
+    }
+    if (has(AT_LEAST)) {
+      var _ = revision(AT_LEAST);
+    }
+  }
+
+  /** Throws {@code REVISION_IN_FUTURE} if a read has seen less than {@code atLeast} demands. */
+  public void requireAtLeast(Revision read) {
+    if (has(AT_LEAST) && read.value() < revision(AT_LEAST).value()) {
+      throw has(REVISION) || has("at") || has("pageToken")
+          ? StoreErrors.malformed(
+              AT_LEAST, "This request reads revision " + read + ", which is older than this.")
+          : StoreErrors.revisionInFuture(revision(AT_LEAST).value(), read);
+    }
   }
 
   private static void add(Map<String, String> values, String pair, Set<String> known) {
@@ -208,13 +226,10 @@ public final class QueryParameters {
   /** A key, in the encoding that the request names; null where it is not given or empty. */
   public @Nullable Key key(String name) {
     String text = values.get(name);
-    String encoding = values.get("encoding");
-    if (encoding != null && !encoding.equals(BASE64URL)) {
-      throw StoreErrors.malformed("encoding", "The only encoding is base64url.");
-    }
+
     if (text == null || text.isEmpty()) {
       return null;
     }
-    return encoding == null ? KeyConverter.fromText(text) : KeyConverter.fromBase64Url(name, text);
+    return has(ENCODING) ? KeyConverter.fromBase64Url(name, text) : KeyConverter.fromText(text);
   }
 }

@@ -15,7 +15,6 @@ import io.varve.web.http.Bytes;
 import io.varve.web.http.QueryParameters;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
-import java.util.Set;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -47,7 +46,7 @@ final class ConflictsController {
   @ApiResponse(responseCode = "200", description = "The keys.")
   @GetMapping(path = "/v1/conflicts/top", produces = MediaType.APPLICATION_JSON_VALUE)
   TopConflicts getTopConflicts(HttpServletRequest request) {
-    int limit = QueryParameters.of(request, Set.of("limit")).count("limit", DEFAULT_KEYS, MAX_KEYS);
+    int limit = QueryParameters.of(request).count("limit", DEFAULT_KEYS, MAX_KEYS);
     Caller caller = Caller.of(request);
     caller.requireSome(Action.READ);
     return new TopConflicts(

@@ -27,7 +27,6 @@ import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -86,7 +85,7 @@ final class TransactionKeysController {
     Key key = KeyConverter.fromTransactionPath(request);
     Caller caller = Caller.of(request);
     caller.require(Action.READ, key);
-    Form.Wish wish = Form.of(request, QueryParameters.of(request, Set.of(Form.PARAMETER)));
+    Form.Wish wish = Form.of(request, QueryParameters.of(request));
     Function<WriteView, Entry> read = view -> answers.read(response, view, key);
     Entry entry = admission.read(() -> sessions.registry().call(caller.transaction(id), read));
     answers.write(request, response, entry, wish);
@@ -128,7 +127,6 @@ final class TransactionKeysController {
     Key key = KeyConverter.fromTransactionPath(request);
     Caller caller = Caller.of(request);
     caller.require(Action.WRITE, key);
-    QueryParameters.requireNone(request);
     Preconditions preconditions = Preconditions.of(request);
     Value value = body == null ? null : body.read(request);
     Function<WriteView, BufferedAnswer> write =

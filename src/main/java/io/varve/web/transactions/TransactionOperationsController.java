@@ -79,7 +79,7 @@ final class TransactionOperationsController {
   @GetMapping(path = "/v1/transactions/{id}/entries", produces = MediaType.APPLICATION_JSON_VALUE)
   EntryPages.EntriesAnswer getEntriesInTransaction(
       HttpServletRequest request, HttpServletResponse response, @PathVariable String id) {
-    QueryParameters query = QueryParameters.of(request, EntryPages.PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
     int limit = pages.limit(query);
     ScanRequest scan = pages.scan(request, query, id);
     Caller caller = Caller.of(request);
@@ -113,7 +113,6 @@ final class TransactionOperationsController {
       HttpServletResponse response,
       @PathVariable String id,
       @RequestBody OperationsRequest body) {
-    QueryParameters.requireNone(request);
     List<Operation> operations =
         OperationJson.toOperations("operations", body.operations(), limits, clock);
     Caller caller = Caller.of(request);

@@ -21,8 +21,6 @@ import io.varve.web.data.Writes;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Guarded;
 import io.varve.web.gate.RevisionHeaders;
-import io.varve.web.http.NoInput;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.openapi.AnswerHeader;
 import io.varve.web.openapi.Errors;
 import io.varve.web.openapi.OnceUnderKey;
@@ -89,7 +87,6 @@ final class TransactionsController {
       HttpServletRequest request,
       HttpServletResponse response,
       @RequestBody(required = false) @Nullable BeginRequest body) {
-    QueryParameters.requireNone(request);
     BeginRequest asked = body == null ? BeginRequest.DEFAULTS : body;
     Caller caller = Caller.of(request);
     caller.requireSome(Action.READ);
@@ -110,7 +107,6 @@ final class TransactionsController {
   @ApiResponse(responseCode = "200", description = "The state of the transaction.")
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson getTransaction(HttpServletRequest request, @PathVariable String id) {
-    QueryParameters.requireNone(request);
     return TransactionJson.of(sessions.registry().status(Caller.of(request).transaction(id)));
   }
 
@@ -128,7 +124,6 @@ final class TransactionsController {
   void commitTransaction(
       HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
-    NoInput.require(request);
     Caller caller = Caller.of(request);
     TransactionRef transaction = caller.transaction(id);
     Writes.Execution<CommittedTransaction> execution =
@@ -173,7 +168,6 @@ final class TransactionsController {
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson rollbackTransaction(HttpServletRequest request, @PathVariable String id)
       throws IOException {
-    NoInput.require(request);
     sessions.registry().rollback(Caller.of(request).transaction(id));
     return TransactionJson.rolledBack(id);
   }
@@ -187,7 +181,6 @@ final class TransactionsController {
   @ResponseStatus(HttpStatus.CREATED)
   SavepointAnswer makeSavepoint(HttpServletRequest request, @PathVariable String id)
       throws IOException {
-    NoInput.require(request);
     return new SavepointAnswer(sessions.registry().savepoint(Caller.of(request).transaction(id)));
   }
 
@@ -213,7 +206,6 @@ final class TransactionsController {
   SavepointAnswer rollbackToSavepoint(
       HttpServletRequest request, @PathVariable String id, @PathVariable String savepoint)
       throws IOException {
-    NoInput.require(request);
     if (!NUMBER.matcher(savepoint).matches()) {
       throw StoreErrors.malformed("savepoint", "This must be the number of a savepoint.");
     }

@@ -9,7 +9,6 @@ import io.varve.web.http.Fields;
 import io.varve.web.http.QueryParameters;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,19 +29,6 @@ record WatchRequest(
     @Nullable StoreId follower,
     Duration progress) {
   private static final String LAST_EVENT_ID = "Last-Event-ID";
-  private static final Set<String> PARAMETERS =
-      Set.of(
-          "key",
-          "prefix",
-          "start",
-          "end",
-          "encoding",
-          "after",
-          "snapshot",
-          "values",
-          "previous",
-          "follower",
-          "progress");
 
   private static final Duration PROGRESS = Duration.ofSeconds(10);
   private static final Duration SHORTEST_PROGRESS = Duration.ofSeconds(1);
@@ -70,7 +56,7 @@ record WatchRequest(
 
   /** Reads the query and {@code Last-Event-ID}. Throws MALFORMED_REQUEST. */
   static WatchRequest of(HttpServletRequest request) {
-    QueryParameters query = QueryParameters.of(request, PARAMETERS);
+    QueryParameters query = QueryParameters.of(request);
     return new WatchRequest(
         range(query),
         begin(query, request.getHeader(LAST_EVENT_ID)),
@@ -83,6 +69,9 @@ record WatchRequest(
   private static KeyRange range(QueryParameters query) {
     Key key = query.key("key");
     if (key == null) {
+      if (query.has("key")) {
+        throw StoreErrors.malformed("key", "This is empty. Leave it out to watch every key.");
+      }
       return query.range();
     }
     if (query.hasRange()) {
@@ -96,11 +85,13 @@ record WatchRequest(
    * precedence.
    */
   private static Begin begin(QueryParameters query, @Nullable String lastEventId) {
+    Begin first = begin(query);
+    return lastEventId == null || lastEventId.isEmpty() ? first : after(LAST_EVENT_ID, lastEventId);
+  }
+
+  private static Begin begin(QueryParameters query) {
     boolean snapshot = query.flag("snapshot");
     String after = query.text("after");
-    if (lastEventId != null && !lastEventId.isEmpty()) {
-      return after(LAST_EVENT_ID, lastEventId);
-    }
     if (after == null) {
       return snapshot ? new Begin.Snapshot() : new Begin.Now();
     }
