@@ -61,6 +61,11 @@ public record KeyRange(@Nullable Key start, @Nullable Key end) {
         : new KeyRange(from, to);
   }
 
+  /** The keys of this range that follow {@code key}, which lies in it, in the order of a scan. */
+  public KeyRange after(Key key, boolean reverse) {
+    return reverse ? new KeyRange(start, key) : new KeyRange(key.successor(), end);
+  }
+
   /** Whether a key can lie in both ranges. */
   public boolean overlaps(KeyRange other) {
     return !isEmpty()

@@ -42,8 +42,11 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
   /** The next page of {@code range} at {@code snapshot}, which the caller has registered. */
   ScanPage page(KeyRange range, ScanOptions options, long snapshot) {
     Page page = new Page(options, stretch(range, options, snapshot));
-    KeyRange rest = scan(page.stretch.first(range), options, snapshot, page);
-    return new ScanPage(List.copyOf(page.entries), rest);
+    var _ = scan(page.stretch.first(range), options, snapshot, page);
+    // The rest does not begin at the next live key: a transaction has read all that is before it.
+    return new ScanPage(
+        List.copyOf(page.entries),
+        page.hasMore ? range.after(page.entries.getLast().key(), options.reverse()) : null);
   }
 
   /** Counts the first {@code limit} keys of {@code range}. */
@@ -72,7 +75,17 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
   /** The next keys of {@code range} that were put or deleted above {@code since}. */
   ChangePage changes(KeyRange range, long since, ScanOptions options, long snapshot) {
     Changes changes = new Changes(options, since);
-    return changes.page(scan(range, options, snapshot, changes));
+    boolean reverse = options.reverse();
+    KeyRange rest = scan(range, options, snapshot, changes);
+    Key next = rest == null ? null : firstChanged(rest, since, reverse, snapshot);
+    return changes.page(next == null ? null : rest(range, next, reverse));
+  }
+
+  private @Nullable Key firstChanged(KeyRange range, long since, boolean reverse, long snapshot) {
+    ScanOptions oneKey = new ScanOptions(1, Long.MAX_VALUE, reverse, true);
+    Changes changes = new Changes(oneKey, since);
+    var _ = scan(range, oneKey, snapshot, changes);
+    return changes.found.isEmpty() ? null : changes.found.getFirst().key();
   }
 
   /** Whether a key of {@code range} was put or deleted above {@code since}. */
@@ -85,7 +98,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
     if (newest == null && since >= overlay.conflictFloor()) {
       return false;
     }
-    return !changes(range, since, KEYS, snapshot).changes().isEmpty();
+    return firstChanged(range, since, false, snapshot) != null;
   }
 
   /**
@@ -252,11 +265,12 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
     }
   }
 
-  /** Collects entries until one of the bounds is reached. */
+  /** Collects entries until one of the bounds is reached, and then looks for one more live key. */
   private static final class Page extends LiveKeys {
     private final ScanOptions options;
     private final List<Entry> entries = new ArrayList<>();
     private long bytes;
+    private boolean hasMore;
 
     Page(ScanOptions options, DeadStretch stretch) {
       super(stretch);
@@ -265,7 +279,17 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
 
     @Override
     public boolean isFull() {
-      return entries.size() >= options.limit() || bytes >= options.maxBytes();
+      return hasMore;
+    }
+
+    @Override
+    public @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range) {
+      if (value == null || (entries.size() < options.limit() && bytes < options.maxBytes())) {
+        return super.take(key, revision, value, range);
+      }
+      hasMore = true;
+      endsBefore(key);
+      return rest(range, key, options.reverse()); // ends the step before it reads another value
     }
 
     @Override

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Scans a snapshot merged with a transaction's own writes. */
 final class OwnWritesScan {
+  /** Keys that are read at a time after a full page, to find out whether an entry follows. */
+  private static final int LOOK_AHEAD_KEYS = 16;
+
   private final Snapshot snapshot;
   private final TransactionBuffer buffer;
 
@@ -36,28 +39,29 @@ final class OwnWritesScan {
       return snapshot.scan(range, options);
     }
     boolean reverse = options.reverse();
-    List<Entry> entries = new ArrayList<>();
+    ScanOptions lookAhead = new ScanOptions(LOOK_AHEAD_KEYS, Long.MAX_VALUE, reverse, true);
+ List<Entry> entries = new ArrayList<>();
     long bytes = 0;
     for (Part part : parts(range, reverse)) {
       KeyRange rest = part.range;
       while (rest != null) {
-        ScanPage stored =
-            part.isDeleted ? new ScanPage(List.of(), null) : snapshot.scan(rest, options);
-        KeyRange covered = covered(rest, stored.rest(), reverse);
-        for (Entry entry : merge(stored, covered, options)) {
-          if (entries.size() == options.limit() || bytes >= options.maxBytes()) {
-            return new ScanPage(entries, from(entry.key(), range, reverse));
+        ScanOptions step = isFull(entries, bytes, options) ? lookAhead : options;
+        ScanPage stored = part.isDeleted ? new ScanPage(List.of(), null) : snapshot.scan(rest, step);
+        for (Entry entry : merge(stored, covered(rest, stored.rest(), reverse), step)) {
+          if (isFull(entries, bytes, options)) {
+            return new ScanPage(entries, range.after(entries.getLast().key(), reverse));
           }
           entries.add(entry);
           bytes += entry.key().length() + entry.value().length();
         }
         rest = stored.rest();
-        if (entries.size() == options.limit() || bytes >= options.maxBytes()) {
-          return new ScanPage(entries, behind(covered, range, reverse));
-        }
       }
     }
     return new ScanPage(entries, null);
+  }
+
+  private static boolean isFull(List<Entry> entries, long bytes, ScanOptions options) {
+    return entries.size() == options.limit() || bytes >= options.maxBytes();
   }
 
   /** Counts the first keys of {@code range}, about {@code limit} of them. */
@@ -77,7 +81,7 @@ final class OwnWritesScan {
         keys += is == was ? 0 : is ? 1 : -1;
       }
       if (stored.rest() != null || keys >= limit) {
-        return new KeyCount(keys, behind(covered, range, false));
+        return new KeyCount(keys, behind(covered, range));
       }
     }
     return new KeyCount(keys, null);
@@ -130,16 +134,9 @@ final class OwnWritesScan {
         : new KeyRange(range.start(), rest.start());
   }
 
-  /** The part of {@code range} after {@code covered}, in the order of the scan, or null. */
-  private static @Nullable KeyRange behind(KeyRange covered, KeyRange range, boolean reverse) {
-    Key edge = reverse ? covered.start() : covered.end();
-    if (edge == null || edge.equals(reverse ? range.start() : range.end())) {
-      return null;
-    }
-    return reverse ? new KeyRange(range.start(), edge) : new KeyRange(edge, range.end());
-  }
-
-  private static KeyRange from(Key key, KeyRange range, boolean reverse) {
-    return reverse ? new KeyRange(range.start(), key.successor()) : new KeyRange(key, range.end());
+  /** The part of {@code range} above {@code covered}, or null. */
+  private static @Nullable KeyRange behind(KeyRange covered, KeyRange range) {
+    Key edge = covered.end();
+    return edge == null || edge.equals(range.end()) ? null : new KeyRange(edge, range.end());
   }
 }

@@ -36,7 +36,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
 final class EntriesController {
   private static final String PATH = "/v1/entries";
-  private static final String CHANGED_SINCE = "changedSince";
+  
 
   /** Keys that are counted in one turn on a pool; other scans get their turns in between. */
   private static final long STEP_KEYS = 50_000;
@@ -76,10 +76,10 @@ final class EntriesController {
   @Takes.Page
   @Takes.ReadPoint
   @Parameter(
-      name = CHANGED_SINCE,
+      name = EntryPages.CHANGED_SINCE,
       description =
           "Returns only keys that were put or deleted after this revision, deleted keys included."
-              + " Not available for `application/x-ndjson`. Repeat it with each page token.",
+              + " Not available for `application/x-ndjson`.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "905")
   @ApiResponse(
@@ -98,9 +98,9 @@ final class EntriesController {
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   EntryPages.EntriesAnswer page(HttpServletRequest request, HttpServletResponse response) {
     QueryParameters query = QueryParameters.of(request);
-    int limit = pages.limit(query);
-    if (query.has(CHANGED_SINCE)) {
-      return changes(request, response, query, limit);
+    int limit = pages.limit(request, query);
+ Revision since = pages.changedSince(request, query);
+ if (since != null) { return changes(request, response, query, since, limit);
     }
     ScanRequest scan = pages.scan(request, query, PageToken.NO_TRANSACTION);
     Function<ReadView, EntryPages.EntriesAnswer> read =
@@ -113,8 +113,7 @@ final class EntriesController {
   }
 
   private EntryPages.EntriesAnswer changes(
-      HttpServletRequest request, HttpServletResponse response, QueryParameters query, int limit) {
-    Revision since = query.revision(CHANGED_SINCE);
+      HttpServletRequest request, HttpServletResponse response, QueryParameters query, Revision since, int limit) {
     String scope = PageToken.changesSince(since);
     ScanRequest scan = pages.scan(request, query, scope);
     return admission.scan(
@@ -149,9 +148,9 @@ final class EntriesController {
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
   void stream(HttpServletRequest request, HttpServletResponse response) throws IOException {
     QueryParameters query = QueryParameters.of(request);
-    if (query.has(CHANGED_SINCE)) {
+    if (pages.changedSince(request, query) != null) {
       throw StoreErrors.malformed(
-          CHANGED_SINCE, "Changes are read in pages. Send Accept: application/json.");
+          EntryPages.CHANGED_SINCE, "Changes are read in pages. Send Accept: application/json.");
     }
     long limit =
         query.has("limit")

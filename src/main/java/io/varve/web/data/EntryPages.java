@@ -30,6 +30,8 @@ import org.springframework.stereotype.Component;
 @Component
 public final class EntryPages {
 
+  static final String CHANGED_SINCE = "changedSince";
+
   private final PageTokens tokens;
   private final StoreSessions sessions;
   private final WebLimits limits;
@@ -81,9 +83,28 @@ public final class EntryPages {
     }
   }
 
-  /** How many entries a request wants on a page. */
-  public int limit(QueryParameters query) {
-    return query.count("limit", limits.pageEntriesDefault(), limits.pageEntries());
+  /** Returns how many entries a request wants on a page; by default as many as its token says. */
+  public int limit(HttpServletRequest request, QueryParameters query) {
+    PageToken token = token(request, query);
+    int otherwise =
+        token == null || token.limit() == 0
+            ? limits.pageEntriesDefault()
+            : Math.min(token.limit(), limits.pageEntries());
+    return query.count("limit", otherwise, limits.pageEntries());
+  }
+
+  /** Returns the {@code changedSince} of a request, or else that of its token, or null. */
+  @Nullable Revision changedSince(HttpServletRequest request, QueryParameters query) {
+    if (query.has(CHANGED_SINCE)) {
+      return query.revision(CHANGED_SINCE);
+    }
+    PageToken token = token(request, query);
+    return token == null ? null : token.changedSince();
+  }
+
+  private @Nullable PageToken token(HttpServletRequest request, QueryParameters query) {
+    String text = query.text("pageToken");
+    return text == null ? null : tokens.decode(text, Caller.of(request).principal().id());
   }
 
   /** Reads a page, and adds its bytes to the share of the request. */
@@ -100,7 +121,7 @@ public final class EntryPages {
     share.shrinkTo(bytes);
     List<EntryJson> entries =
         page.entries().stream().map(entry -> EntryJson.of(entry, 0, scan.keysOnly())).toList();
-    return answer(request, view.readRevision(), scan, scope, page.rest(), entries);
+    return answer(request, view.readRevision(), scan, limit, scope, page.rest(), entries);
   }
 
   /** Reads a page of the keys that were put or deleted after {@code since}. */
@@ -113,7 +134,7 @@ public final class EntryPages {
         (read, page) -> {
           List<EntryJson> entries =
               page.changes().stream().map(one -> EntryJson.of(one, scan.keysOnly())).toList();
-          return answer(request, read, scan, scope, page.rest(), entries);
+          return answer(request, read, scan, limit, scope, page.rest(), entries);
         };
     return inTime(
         scan,
@@ -123,15 +144,13 @@ public final class EntryPages {
   private EntriesAnswer answer(
       HttpServletRequest request,
       Revision read,
-      ScanRequest scan,
-      String scope,
-      @Nullable KeyRange rest,
+      ScanRequest scan, int limit, String scope, @Nullable KeyRange rest,
       List<EntryJson> entries) {
     String next =
         rest == null
             ? null
             : tokens.encode(
-                new PageToken(sessions.storeId(), read, scope, scan.reverse(), scan.whole(), rest),
+                new PageToken(sessions.storeId(), read, scope, scan.reverse(), scan.whole(), rest, scan.keysOnly(), limit),
                 Caller.of(request).principal().id());
     return new EntriesAnswer(read.value(), entries, next);
   }

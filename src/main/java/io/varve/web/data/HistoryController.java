@@ -106,8 +106,15 @@ final class HistoryController {
     List<HistoryEntry> found = admission.read(() -> pools.work(read::get));
     ByteBudget.of(request).add(bytes(found));
     List<Version> versions = found.stream().limit(limit).map(Version::of).toList();
-    boolean cut = found.size() > limit || bytes(found) >= limits.resultBytes();
+    boolean cut =
+        found.size() > limit
+            || (bytes(found) >= limits.resultBytes() && hasOlder(key, found.getLast()));
     return new HistoryAnswer(Bytes.of(key), versions, cut ? true : null);
+  }
+
+  private boolean hasOlder(Key key, HistoryEntry version) {
+    long before = version.revision().value();
+    return !admission.read(() -> sessions.transactions().historyBefore(before, key, 1, 1)).isEmpty();
   }
 
   private static long bytes(List<HistoryEntry> versions) {
@@ -123,8 +130,7 @@ final class HistoryController {
       @Schema(description = "The versions, newest first.") List<Version> versions,
       @Schema(
               description =
-                  "True if the answer may be incomplete because of `limit` or its size; otherwise"
-                      + " omitted.",
+                  "True if older versions are retained; otherwise omitted.",
               example = "true")
           @Nullable Boolean more)
       implements PooledAnswer {

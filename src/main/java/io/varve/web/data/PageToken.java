@@ -1,5 +1,6 @@
 package io.varve.web.data;
 
+import org.jspecify.annotations.Nullable;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
@@ -14,6 +15,8 @@ import io.varve.model.StoreId;
  * @param reverse whether the scan goes from the highest key down
  * @param whole the range of the whole scan, which the next request may repeat but not change
  * @param rest what is left of it
+ * @param keysOnly whether the values are left out
+ * @param limit the entries of a page, or 0 for the default
  */
 record PageToken(
     StoreId storeId,
@@ -21,14 +24,23 @@ record PageToken(
     String scope,
     boolean reverse,
     KeyRange whole,
-    KeyRange rest) {
+    KeyRange rest, boolean keysOnly, int limit) {
   /** The scope of what is read outside of transactions. */
   static final String NO_TRANSACTION = "";
+
+  private static final String SINCE = "since ";
 
   /**
    * The scope of changes after a revision. A page without {@code changedSince} would lack deletes.
    */
   static String changesSince(Revision revision) {
-    return "since " + revision;
+    return SINCE + revision;
+  }
+
+  /** Returns the {@code changedSince} of the scan, or null if it has none. */
+  @Nullable Revision changedSince() {
+    return scope.startsWith(SINCE)
+        ? new Revision(Long.parseLong(scope.substring(SINCE.length())))
+        : null;
   }
 }

@@ -145,7 +145,7 @@ public record ResultJson(
   record ScanResult(
       @Schema(description = "The entries, in the order of the scan.") List<EntryJson> entries,
       @Schema(
-              description = "True if the range may contain more entries; otherwise omitted.",
+              description = "True if the range contains more entries; otherwise omitted.",
               example = "true")
           @Nullable Boolean more) {}
 
@@ -180,7 +180,7 @@ public record ResultJson(
   record PopResult(
       @Schema(description = "The removed entries, in the order of keys.") List<EntryJson> entries,
       @Schema(
-              description = "True if the range may contain more entries; otherwise omitted.",
+              description = "True if the range contains more entries; otherwise omitted.",
               example = "true")
           @Nullable Boolean more) {
     static PopResult of(Outcome.Popped popped, long revision) {

@@ -26,13 +26,13 @@ public record ScanRequest(
    */
   static ScanRequest of(
       QueryParameters query, PageTokens tokens, StoreId storeId, String scope, Caller caller) {
-    boolean keysOnly = query.flag("keysOnly");
+    
     String token = query.text("pageToken");
     if (token != null) {
-      return next(query, tokens.decode(token, caller.principal().id()), storeId, scope, keysOnly);
+      return next(query, tokens.decode(token, caller.principal().id()), storeId, scope);
     }
     KeyRange range = query.range();
-    return new ScanRequest(query.readPoint(), range, range, query.flag("reverse"), keysOnly);
+    return new ScanRequest(query.readPoint(), range, range, query.flag("reverse"), query.flag("keysOnly"));
   }
 
   /** The error for a page token that is sent with the parameters of another scan. */
@@ -48,10 +48,10 @@ public record ScanRequest(
 
   /**
    * Continues the scan of a page token. A client may repeat the parameters of its first request,
-   * but not change them.
+   * but change only {@code limit} and {@code keysOnly}.
    */
   private static ScanRequest next(
-      QueryParameters query, PageToken token, StoreId storeId, String scope, boolean keysOnly) {
+      QueryParameters query, PageToken token, StoreId storeId, String scope) {
     if (!token.storeId().equals(storeId)) {
       throw StoreErrors.invalidPageToken(
           "This page token is from before a restore. Begin again without one.");
@@ -70,6 +70,7 @@ public record ScanRequest(
       throw ofAnotherScan();
     }
     ReadPoint point = new ReadPoint.AtRevision(token.revision());
+ boolean keysOnly = query.has("keysOnly") ? query.flag("keysOnly") : token.keysOnly();
     return new ScanRequest(point, token.whole(), token.rest(), token.reverse(), keysOnly);
   }
 }

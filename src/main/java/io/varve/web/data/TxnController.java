@@ -211,7 +211,7 @@ final class TxnController {
           long durableRevision,
       @Schema(description = "The removed entries, in the order of keys.") List<EntryJson> entries,
       @Schema(
-              description = "True if the range may contain more entries; otherwise omitted.",
+              description = "True if the range contains more entries; otherwise omitted.",
               example = "true")
           @Nullable Boolean more) {
     static PopAnswer of(Outcome.Popped popped, long revision, long durable) {

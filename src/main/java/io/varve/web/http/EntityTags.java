@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param tags otherwise, the tags in it
  */
 public record EntityTags(boolean any, List<Tag> tags) {
+  /** A tag and the commas around it: a list may have empty elements (RFC 9110, 5.6.1.2). */
   private static final Pattern TAG =
-      Pattern.compile("\\s*(W/)?\"([\\x21\\x23-\\x7E\\x80-\\xFF]*)\"\\s*(,|$)");
+      Pattern.compile("[\\s,]*(W/)?\"([\\x21\\x23-\\x7E\\x80-\\xFF]*)\"\\s*(,[\\s,]*|$)");
 
   /**
    * A tag of the header.

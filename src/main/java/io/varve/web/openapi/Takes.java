@@ -103,8 +103,8 @@ public final class Takes {
   @Parameter(
       name = "pageToken",
       description =
-          "The `nextPageToken` of the previous page. It determines the range, the direction and the"
-              + " revision, so these parameters may be omitted.")
+          "The `nextPageToken` of the previous page. It keeps all parameters of the scan, so they"
+              + " may be omitted. Only `limit` and `keysOnly` may be changed.")
   @Errors({ErrorCode.INVALID_PAGE_TOKEN, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)

@@ -80,7 +80,7 @@ final class TransactionOperationsController {
   EntryPages.EntriesAnswer getEntriesInTransaction(
       HttpServletRequest request, HttpServletResponse response, @PathVariable String id) {
     QueryParameters query = QueryParameters.of(request);
-    int limit = pages.limit(query);
+    int limit = pages.limit(request, query);
     ScanRequest scan = pages.scan(request, query, id);
     Caller caller = Caller.of(request);
     Function<WriteView, EntryPages.EntriesAnswer> read =
