@@ -13,7 +13,8 @@ const EXAMPLE = {
 
 /** What the form can add, by its name; `value` is what the person wrote. */
 const PARTS = {
-  'Compare: value is': (key, value) => ['compare', {key, value}],
+  'Compare: value is': (key, value) => ['compare', {key, value: {eq: value}}],
+  'Compare: number is at least': (key, value) => ['compare', {key, number: {ge: Number(value)}}],
   'Compare: exists': key => ['compare', {key, exists: true}],
   'Compare: does not exist': key => ['compare', {key, exists: false}],
   'Put': (key, value) => [null, {put: {key, value}}],

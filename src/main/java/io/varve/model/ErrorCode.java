@@ -24,6 +24,7 @@ public enum ErrorCode {
   TRANSACTION_CONFLICT("Transaction conflict", true),
   TRANSACTION_BUSY("Transaction is busy", true),
   IDEMPOTENCY_IN_PROGRESS("Request is in progress", true),
+  NUMBER_OUT_OF_RANGE("Sum is out of range", false),
   JOB_RUNNING("Job is running", true),
   CHECKPOINT_DAMAGED("Checkpoint is damaged", false),
   REVISION_PRUNED("Revision is pruned", false),

@@ -133,6 +133,14 @@ public final class StoreErrors {
         ErrorCode.NOT_A_NUMBER, "Key " + key + " " + reason, Map.of("key", key.toString()));
   }
 
+  /** An addition would pass a bound of its request; {@code side} tells which one. */
+  public static StoreException numberOutOfRange(Key key, String side, long bound) {
+    return error(
+        ErrorCode.NUMBER_OUT_OF_RANGE,
+        "Key %s plus this delta is %s %s. Nothing was written.".formatted(key, side, bound),
+        Map.of("key", key.toString()));
+  }
+
   /**
    * A precondition does not hold; {@code current} is the revision of the key, or null if it is
    * missing.

@@ -66,6 +66,17 @@ public sealed interface Condition {
     }
   }
 
+  /**
+   * Compares the value of a key as a decimal integer; a missing key counts as 0. Throws
+   * NOT_A_NUMBER for any other value.
+   */
+  record OfNumber(Key key, Comparison comparison, long number) implements OfKey {
+    @Override
+    public boolean holds(@Nullable Entry current) {
+      return comparison.holds(Long.compare(DecimalValue.of(current), number));
+    }
+  }
+
   /** Compares the number of keys in a range. Counts no further than it must. */
   record OfCount(KeyRange range, Comparison comparison, long count) implements Condition {
     @Override

@@ -35,7 +35,6 @@ public record OneShot(
    */
   private static final long COUNTED_KEYS = 1_000;
 
-  private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,19}");
 
   /**
    * How much a one-shot transaction may read.
@@ -54,7 +53,7 @@ public record OneShot(
   public record Result(boolean succeeded, List<Outcome> outcomes) {}
 
   /**
-   * Checks the conditions and executes one of the lists. Throws NOT_A_NUMBER, TRANSACTION_TOO_LARGE
+   * Checks the conditions and executes one of the lists. Throws NOT_A_NUMBER, NUMBER_OUT_OF_RANGE, TRANSACTION_TOO_LARGE
    * and what the view throws.
    */
   public Result run(WriteView view) {
@@ -92,7 +91,7 @@ public record OneShot(
             new Outcome.Appended(view.append(append.prefix(), append.value()));
         case Operation.Delete delete -> delete(delete.key());
         case Operation.Scan scan -> scan(scan);
-        case Operation.Add add -> add(add.key(), add.delta());
+        case Operation.Add add -> add(add);
         case Operation.Count count -> count(count.range());
         case Operation.DeleteRange delete -> deleteRange(delete);
         case Operation.Pop pop -> pop(pop);
@@ -166,13 +165,20 @@ public record OneShot(
       return new Outcome.Scanned(page.entries(), page.rest() != null);
     }
 
-    private Outcome add(Key key, long delta) {
+    private Outcome add(Operation.Add add) {
+ Key key = add.key();
       Entry entry = view.get(key);
       long sum;
       try {
-        sum = Math.addExact(entry == null ? 0 : number(key, entry.value()), delta);
+        sum = Math.addExact(DecimalValue.of(entry), add.delta());
       } catch (ArithmeticException _) {
         throw StoreErrors.notANumber(key, "plus this delta does not fit 64 bits.");
+      }
+      if (sum < add.min()) {
+        throw StoreErrors.numberOutOfRange(key, "below the min of", add.min());
+      }
+      if (sum > add.max()) {
+        throw StoreErrors.numberOutOfRange(key, "above the max of", add.max());
       }
       byte[] text = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
       Value value =
@@ -182,18 +188,6 @@ public record OneShot(
                   .expiringAt(entry.value().expiresAtMs());
       view.put(key, value);
       return new Outcome.Added(sum);
-    }
-
-    private static long number(Key key, Value value) {
-      String text = value.utf8();
-      if (text == null || !DECIMAL.matcher(text).matches()) {
-        throw StoreErrors.notANumber(key, "does not hold a decimal integer.");
-      }
-      try {
-        return Long.parseLong(text);
-      } catch (NumberFormatException _) {
-        throw StoreErrors.notANumber(key, "holds an integer that does not fit 64 bits.");
-      }
     }
 
     private @Nullable Entry counted(@Nullable Entry entry) {

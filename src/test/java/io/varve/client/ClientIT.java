@@ -171,6 +171,22 @@ final class ClientIT {
         .hasMessageNotContaining("no number");
   }
 
+  @Test
+  void numbers_areComparedAndBounded() {
+    client.put("balance", "9");
+    VarveOperation.Add withdraw = VarveOperation.add("balance", -100);
+
+    assertThat(client.run(OneShotRequest.when(VarveCondition.number("balance", VarveComparison.GE, 100))).succeeded())
+        .isFalse();
+    for (VarveOperation bounded : List.of(withdraw.withMin(0), withdraw.withMax(-92))) {
+      assertThatThrownBy(() -> client.run(OneShotRequest.of(bounded)))
+          .isInstanceOfSatisfying(
+              VarveException.class, e -> assertThat(e.code()).isEqualTo("NUMBER_OUT_OF_RANGE"));
+    }
+    assertThat(client.run(OneShotRequest.of(withdraw.withMin(-91).withMax(-91))).results().sum(0))
+        .isEqualTo(-91);
+  }
+
   private VarveEntry written(String key, String text) {
     client.put(key, text);
     return client.get(key).orElseThrow();

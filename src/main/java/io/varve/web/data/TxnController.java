@@ -58,6 +58,7 @@ final class TxnController {
               + " revision.")
   @Errors({
     ErrorCode.NOT_A_NUMBER,
+    ErrorCode.NUMBER_OUT_OF_RANGE,
     ErrorCode.KEY_TOO_LARGE,
     ErrorCode.VALUE_TOO_LARGE,
     ErrorCode.REVISION_IN_FUTURE,

@@ -39,8 +39,8 @@ public record TxnRequest(
   @Schema(
       name = "Compare",
       description =
-          "A condition. It has either a `key` with one of `exists`, `revision` and `value`, or a"
-              + " `range` with one of `count` and `unchangedSince`.",
+          "A condition. It has either a `key` with one of `exists`, `revision`, `value` and"
+              + " `number`, or a `range` with one of `count` and `unchangedSince`.",
       minProperties = 2,
       maxProperties = 2)
   record CompareJson(
@@ -53,7 +53,8 @@ public record TxnRequest(
               description =
                   "Compares the revision that wrote the key; 0 if the key does not exist.")
           @Nullable NumberComparison revision,
-      @Schema(description = "Compares the value of the key.") @Nullable ValueComparison value,
+      @Schema(description = "Compares the value of the key as bytes, so `9` is above `100`.") @Nullable ValueComparison value,
+      @Schema(description = "Compares the value of the key as a decimal integer; 0 if the key does not exist.") @Nullable NumberComparison number,
       @Schema(description = "The range of keys that the condition concerns.")
           @Nullable RangeJson range,
       @Schema(description = "Compares the number of keys in the range.")
@@ -65,7 +66,7 @@ public record TxnRequest(
     Condition toCondition(String field) {
       if (range != null) {
         requireOne(field, "count and unchangedSince", count, unchangedSince);
-        requireNone(field, "A range requires count or unchangedSince.", exists, revision, value);
+        requireNone(field, "A range requires count or unchangedSince.", exists, revision, value, number);
         requireNone(field, "Give key or range, not both.", key);
         KeyRange subject = range.toRange(field + ".range");
         return count != null
@@ -75,13 +76,13 @@ public record TxnRequest(
                 Fields.revision(field + ".unchangedSince", Objects.requireNonNull(unchangedSince)));
       }
       requireNone(field, "These fields require a range, not a key.", count, unchangedSince);
-      requireOne(field, "exists, revision and value", exists, revision, value);
+      requireOne(field, "exists, revision, value and number", exists, revision, value, number);
       Key subject = keyOf(field, key);
       if (exists != null) {
         return new Condition.Exists(subject, exists);
       }
-      return revision != null
-          ? revision.toRevision(field + ".revision", subject)
+      if (number != null) { return number.toNumber(field + ".number", subject); }
+ return revision != null ? revision.toRevision(field + ".revision", subject)
           : Objects.requireNonNull(value).toCondition(field + ".value", subject);
     }
 
@@ -112,6 +113,11 @@ public record TxnRequest(
     Condition toRevision(String field, Key key) {
       Operand<Long> operand = operand(field);
       return new Condition.OfRevision(key, operand.comparison(), operand.value());
+    }
+
+    Condition toNumber(String field, Key key) {
+      Operand<Long> operand = operand(field);
+      return new Condition.OfNumber(key, operand.comparison(), operand.value());
     }
 
     Condition toCount(String field, KeyRange range) {
@@ -276,8 +282,7 @@ public record TxnRequest(
           @Nullable String ttl,
       @Schema(
               description = "The time when the key expires, in place of `ttl`.",
-              example = "2030-01-01T00:00:00Z")
-          @Nullable Instant expiresAt) {
+              format = "date-time", example = "2030-01-01T00:00:00Z") @Nullable String expiresAt) {
     Operation toOperation(String field, InstantSource clock) {
       if (contentType != null && !Value.isContentType(contentType)) {
         throw StoreErrors.malformed(
@@ -309,8 +314,7 @@ public record TxnRequest(
           @Nullable String ttl,
       @Schema(
               description = "The time when the key expires, in place of `ttl`.",
-              example = "2030-01-01T00:00:00Z")
-          @Nullable Instant expiresAt) {
+              format = "date-time", example = "2030-01-01T00:00:00Z") @Nullable String expiresAt) {
     Operation.Touch toOperation(String field, InstantSource clock) {
       return new Operation.Touch(keyOf(field, key), Expires.of(field, ttl, expiresAt, clock));
     }
@@ -396,18 +400,26 @@ public record TxnRequest(
                       + " 1.",
               pattern = AddJson.NUMBER,
               example = "1")
-          @Nullable String deltaText) {
+          @Nullable String deltaText,
+      @Schema(description = "The lowest sum that is allowed. Below it, the request fails.", example = "0") @Nullable Long min,
+      @Schema(description = "The highest sum that is allowed. Above it, the request fails.", example = "100") @Nullable Long max) {
     private static final String NUMBER = "^-?[0-9]{1,19}$";
 
     Operation toOperation(String field) {
       Key number = keyOf(field, key);
-      if (deltaText == null) {
-        return new Operation.Add(number, required(field + ".delta", delta));
-      }
-      if (delta != null) {
+      if (delta != null && deltaText != null) {
         throw StoreErrors.malformed(field + ".deltaText", "Give delta or deltaText, not both.");
       }
-      return new Operation.Add(number, parse(deltaText, field + ".deltaText"));
+      long added =
+          deltaText == null
+              ? required(field + ".delta", delta)
+              : parse(deltaText, field + ".deltaText");
+      long lowest = min == null ? Long.MIN_VALUE : min;
+      long highest = max == null ? Long.MAX_VALUE : max;
+      if (lowest > highest) {
+        throw StoreErrors.malformed(field + ".min", "This must not be above max.");
+      }
+      return new Operation.Add(number, added, lowest, highest);
     }
 
     private static long parse(String text, String field) {

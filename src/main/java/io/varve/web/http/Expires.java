@@ -14,8 +14,6 @@ public final class Expires {
   /** The header with the expiry of a value that is sent as a body. */
   public static final String HEADER = "Varve-Expires";
 
-  /** The longest time to live: Duration.toMillis and sums with the clock stay far from overflow. */
-  private static final Duration LONGEST = Duration.ofDays(100 * 365);
 
   private static final String TTL_EXAMPLE = "PT30M";
 
@@ -29,7 +27,7 @@ public final class Expires {
     }
     return text.startsWith("P") || text.startsWith("p")
         ? value.expiringAt(after(HEADER, text, clock))
-        : value.expiringAt(at(HEADER, instant(text), clock));
+        : value.expiringAt(at(HEADER, text, clock));
   }
 
   /**
@@ -37,7 +35,7 @@ public final class Expires {
    * are null.
    */
   public static long of(
-      String field, @Nullable String ttl, @Nullable Instant expiresAt, InstantSource clock) {
+      String field, @Nullable String ttl, @Nullable String expiresAt, InstantSource clock) {
     if (ttl != null && expiresAt != null) {
       throw StoreErrors.malformed(field + ".ttl", "Give ttl or expiresAt, not both.");
     }
@@ -54,27 +52,16 @@ public final class Expires {
 
   private static long after(String field, String text, InstantSource clock) {
     Duration ttl = Fields.duration(field, text, TTL_EXAMPLE);
-    if (ttl.toMillis() < 1 || ttl.compareTo(LONGEST) > 0) {
+    if (ttl.toMillis() < 1) {
       throw StoreErrors.malformed(field, "This must lie between PT0.001S and 100 years.");
     }
     return clock.millis() + ttl.toMillis();
   }
 
-  private static Instant instant(String text) {
-    try {
-      return Instant.parse(text);
-    } catch (DateTimeException _) {
-      throw StoreErrors.malformed(
-          HEADER,
-          "This must be a duration such as "
-              + TTL_EXAMPLE
-              + ", or a time such as 2030-01-01T00:00:00Z.");
-    }
-  }
-
   /** Accepts a time in the past: what is loaded from elsewhere may have expired on the way. */
-  private static long at(String field, Instant time, InstantSource clock) {
-    Instant latest = clock.instant().plus(LONGEST);
+  private static long at(String field, String text, InstantSource clock) {
+ Instant time = Fields.time(field, text);
+ Instant latest = clock.instant().plus(Fields.LONGEST);
     if (time.isAfter(latest) || time.toEpochMilli() < 1) {
       throw StoreErrors.malformed(field, "This must lie after 1970 and within 100 years.");
     }

@@ -1,5 +1,7 @@
 package io.varve.web.http;
 
+import java.time.OffsetDateTime;
+import java.time.Instant;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import java.time.DateTimeException;
@@ -13,6 +15,11 @@ public final class Fields {
 
   /** The prefix of the store's own labels. */
   private static final String RESERVED = "varve.";
+
+  /** The longest duration. Its nanoseconds, and its sum with a clock, are far from overflow. */
+  public static final Duration LONGEST = Duration.ofDays(100 * 365);
+
+  private static final Instant YEAR_10000 = Instant.parse("+10000-01-01T00:00:00Z");
 
   private Fields() {}
 
@@ -37,17 +44,34 @@ public final class Fields {
     return new Revision(number);
   }
 
-  /** Parses a duration of 0 or more, in ISO 8601; errors name {@code field}. */
+  /** Parses a duration from 0 to {@link #LONGEST}, in ISO 8601; errors name {@code field}. */
   public static Duration duration(String field, String text, String example) {
+    Duration duration;
     try {
-      Duration duration = Duration.parse(text);
-      var _ = duration.toMillis();
-      if (!duration.isNegative()) {
-        return duration;
-      }
+      duration = Duration.parse(text);
     } catch (DateTimeException | ArithmeticException _) {
-      // Refused below, as a negative one is.
+      duration = null;
     }
-    throw StoreErrors.malformed(field, "This must be a duration such as " + example + ".");
+    if (duration == null || duration.isNegative()) {
+      throw StoreErrors.malformed(field, "This must be a duration such as " + example + ".");
+    }
+    if (duration.compareTo(LONGEST) > 0) {
+      throw StoreErrors.malformed(field, "This must be at most 100 years.");
+    }
+    return duration;
+  }
+
+  /** Parses a time in RFC 3339, from 1970 to 9999; errors name {@code field}. */
+  static Instant time(String field, String text) {
+    Instant time;
+    try {
+      time = OffsetDateTime.parse(text).toInstant();
+    } catch (DateTimeException _) {
+      throw StoreErrors.malformed(field, "This must be a time such as 2026-01-01T00:00:00Z.");
+    }
+    if (time.isBefore(Instant.EPOCH) || !time.isBefore(YEAR_10000)) {
+      throw StoreErrors.malformed(field, "This must lie in the years 1970 to 9999.");
+    }
+    return time;
   }
 }

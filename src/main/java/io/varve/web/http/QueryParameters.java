@@ -192,17 +192,8 @@ public final class QueryParameters {
 
   private @Nullable Instant instant(String name) {
     String text = values.get(name);
-    if (text == null) {
-      return null;
-    }
-    try {
-      // A plus sign that was not encoded has become a space.
-      Instant instant = OffsetDateTime.parse(text.replace(' ', '+')).toInstant();
-      var _ = instant.toEpochMilli();
-      return instant;
-    } catch (DateTimeException | ArithmeticException _) {
-      throw StoreErrors.malformed(name, "This must be a time such as 2026-01-01T00:00:00Z.");
-    }
+    // A plus sign that was not encoded has become a space.
+    return text == null ? null : Fields.time(name, text.replace(' ', '+'));
   }
 
   /** The range given by prefix, or by start and end. */

@@ -36,7 +36,7 @@ record BeginRequest(
   TransactionOptions options(TransactionOptions defaults) {
     TransactionOptions chosen =
         defaults.with(chosenIsolation(defaults)).labelled(Fields.label(label));
-    return timeout == null ? chosen : chosen.with(duration(timeout));
+    return timeout == null ? chosen : chosen.with(Fields.duration("timeout", timeout, "PT10S"));
   }
 
   private Isolation chosenIsolation(TransactionOptions defaults) {
@@ -53,15 +53,5 @@ record BeginRequest(
     return revision == null
         ? ReadPoint.LATEST
         : new ReadPoint.AtRevision(Fields.revision("revision", revision));
-  }
-
-  private static Duration duration(String text) {
-    try {
-      Duration duration = Duration.parse(text);
-      var _ = duration.toNanos();
-      return duration;
-    } catch (DateTimeException | ArithmeticException _) {
-      throw StoreErrors.malformed("timeout", "This must be a duration such as PT10S.");
-    }
   }
 }

@@ -99,6 +99,7 @@ final class TransactionOperationsController {
   @Errors.InTransaction
   @Errors({
     ErrorCode.NOT_A_NUMBER,
+    ErrorCode.NUMBER_OUT_OF_RANGE,
     ErrorCode.KEY_TOO_LARGE,
     ErrorCode.VALUE_TOO_LARGE,
     ErrorCode.TRANSACTION_TOO_LARGE

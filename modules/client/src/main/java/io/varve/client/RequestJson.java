@@ -126,6 +126,8 @@ final class RequestJson {
     } else if (condition instanceof VarveCondition.OfValue of) {
       return keyed(of.key())
           .set("value", object().set(of.comparison().jsonName(), text(of.value().array())));
+    } else if (condition instanceof VarveCondition.OfNumber of) {
+      return keyed(of.key()).set("number", object().put(of.comparison().jsonName(), of.number()));
     } else if (condition instanceof VarveCondition.OfCount of) {
       return object()
           .set("range", keys(of.range()))
@@ -149,7 +151,8 @@ final class RequestJson {
     } else if (operation instanceof VarveOperation.Touch touch) {
       return step("touch", withText(keyed(touch.key()), "ttl", touch.ttl()));
     } else if (operation instanceof VarveOperation.Add add) {
-      return step("add", keyed(add.key()).put("delta", add.delta()));
+      ObjectNode json = keyed(add.key()).put("delta", add.delta());
+      return step("add", withNumber(withNumber(json, "min", add.min()), "max", add.max()));
     } else if (operation instanceof VarveOperation.ReadRange read) {
       return step("scan", range(read.scan()));
     } else if (operation instanceof VarveOperation.Count count) {
@@ -195,6 +198,10 @@ final class RequestJson {
 
   private static ObjectNode withKey(ObjectNode json, String name, @Nullable VarveKey key) {
     return key == null ? json : json.set(name, text(key.array()));
+  }
+
+  private static ObjectNode withNumber(ObjectNode json, String name, @Nullable Long number) {
+    return number == null ? json : json.put(name, number);
   }
 
   private static ObjectNode withText(ObjectNode json, String name, @Nullable Object value) {

@@ -19,9 +19,20 @@ public sealed interface VarveCondition {
     return new OfRevision(VarveKey.of(key), comparison, revision);
   }
 
-  /** The key exists, and its value satisfies the comparison with the UTF-8 form of {@code text}. */
+  /**
+   * The key exists, and its bytes satisfy the comparison with the UTF-8 form of {@code text}. As
+   * bytes, "9" is above "100": compare numbers with {@link #number}.
+   */
   static VarveCondition value(String key, VarveComparison comparison, String text) {
     return new OfValue(VarveKey.of(key), comparison, VarveValue.text(text));
+  }
+
+  /**
+   * The decimal integer that the key holds satisfies the comparison; a key that does not exist
+   * counts as 0. For any other value the transaction fails with {@code NOT_A_NUMBER}.
+   */
+  static VarveCondition number(String key, VarveComparison comparison, long number) {
+    return new OfNumber(VarveKey.of(key), comparison, number);
   }
 
   /** The entry has not changed since it was read. */
@@ -49,6 +60,9 @@ public sealed interface VarveCondition {
   /** Compares the bytes of the value; the content type does not matter. */
   record OfValue(VarveKey key, VarveComparison comparison, VarveValue value)
       implements VarveCondition {}
+
+  /** Compares the value as a decimal integer. */
+  record OfNumber(VarveKey key, VarveComparison comparison, long number) implements VarveCondition {}
 
   /** Compares the number of keys in a range. */
   record OfCount(Scan range, VarveComparison comparison, long keys) implements VarveCondition {}

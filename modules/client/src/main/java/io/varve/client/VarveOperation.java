@@ -101,8 +101,26 @@ public sealed interface VarveOperation {
   /** Reads a range; gives {@link OperationResult.Scanned}. */
   record ReadRange(Scan scan) implements VarveOperation {}
 
-  /** Adds to a number; gives {@link OperationResult.Added}. */
-  record Add(VarveKey key, long delta) implements VarveOperation {}
+  /**
+   * Adds to a number; gives {@link OperationResult.Added}. If the sum is below {@code min} or above
+   * {@code max}, the call fails with {@code NUMBER_OUT_OF_RANGE} and writes nothing. Null is no bound.
+   */
+  record Add(VarveKey key, long delta, @Nullable Long min, @Nullable Long max) implements VarveOperation {
+    /** Creates an addition without bounds. */
+    public Add(VarveKey key, long delta) {
+      this(key, delta, null, null);
+    }
+
+    /** Returns this addition with the lowest sum that is allowed. */
+    public Add withMin(long lowest) {
+      return new Add(key, delta, lowest, max);
+    }
+
+    /** Returns this addition with the highest sum that is allowed. */
+    public Add withMax(long highest) {
+      return new Add(key, delta, min, highest);
+    }
+  }
 
   /** Changes when a key expires, null for never; gives {@link OperationResult.Touched}. */
   record Touch(VarveKey key, @Nullable Duration ttl) implements VarveOperation {}
