@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A page of a scan.
  *
  * @param entries the entries, in the order of the scan
- * @param rest the range still to be scanned, which begins right after the last entry; null if it has no entry
+ * @param rest the range still to be scanned, which begins right after the last entry; null if it
+ *     has no entry
  */
 public record ScanPage(List<Entry> entries, @Nullable KeyRange rest) {}

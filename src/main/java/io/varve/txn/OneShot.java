@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,6 @@ public record OneShot(
    */
   private static final long COUNTED_KEYS = 1_000;
 
-
   /**
    * How much a one-shot transaction may read.
    *
@@ -53,8 +51,8 @@ public record OneShot(
   public record Result(boolean succeeded, List<Outcome> outcomes) {}
 
   /**
-   * Checks the conditions and executes one of the lists. Throws NOT_A_NUMBER, NUMBER_OUT_OF_RANGE, TRANSACTION_TOO_LARGE
-   * and what the view throws.
+   * Checks the conditions and executes one of the lists. Throws NOT_A_NUMBER, NUMBER_OUT_OF_RANGE,
+   * TRANSACTION_TOO_LARGE and what the view throws.
    */
   public Result run(WriteView view) {
     boolean holds = true;
@@ -166,7 +164,7 @@ public record OneShot(
     }
 
     private Outcome add(Operation.Add add) {
- Key key = add.key();
+      Key key = add.key();
       Entry entry = view.get(key);
       long sum;
       try {

@@ -40,13 +40,14 @@ final class OwnWritesScan {
     }
     boolean reverse = options.reverse();
     ScanOptions lookAhead = new ScanOptions(LOOK_AHEAD_KEYS, Long.MAX_VALUE, reverse, true);
- List<Entry> entries = new ArrayList<>();
+    List<Entry> entries = new ArrayList<>();
     long bytes = 0;
     for (Part part : parts(range, reverse)) {
       KeyRange rest = part.range;
       while (rest != null) {
         ScanOptions step = isFull(entries, bytes, options) ? lookAhead : options;
-        ScanPage stored = part.isDeleted ? new ScanPage(List.of(), null) : snapshot.scan(rest, step);
+        ScanPage stored =
+            part.isDeleted ? new ScanPage(List.of(), null) : snapshot.scan(rest, step);
         for (Entry entry : merge(stored, covered(rest, stored.rest(), reverse), step)) {
           if (isFull(entries, bytes, options)) {
             return new ScanPage(entries, range.after(entries.getLast().key(), reverse));

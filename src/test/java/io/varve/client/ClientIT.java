@@ -176,7 +176,10 @@ final class ClientIT {
     client.put("balance", "9");
     VarveOperation.Add withdraw = VarveOperation.add("balance", -100);
 
-    assertThat(client.run(OneShotRequest.when(VarveCondition.number("balance", VarveComparison.GE, 100))).succeeded())
+    assertThat(
+            client
+                .run(OneShotRequest.when(VarveCondition.number("balance", VarveComparison.GE, 100)))
+                .succeeded())
         .isFalse();
     for (VarveOperation bounded : List.of(withdraw.withMin(0), withdraw.withMax(-92))) {
       assertThatThrownBy(() -> client.run(OneShotRequest.of(bounded)))

@@ -52,7 +52,8 @@ final class NumbersAndTimesIT {
     var _ = stored == null ? api.delete("/v1/kv/n") : api.put("/v1/kv/n", stored);
 
     Answer answer =
-        post("/v1/txn", "{'compare':[{'key':'n','number':{'%s':%d}}]}".formatted(operator, operand));
+        post(
+            "/v1/txn", "{'compare':[{'key':'n','number':{'%s':%d}}]}".formatted(operator, operand));
 
     assertThat(answer.json().get("succeeded").asBoolean()).isEqualTo(holds);
   }

@@ -64,7 +64,8 @@ final class PagesIT {
       api.post("/v1/admin/flush", "");
     }
     String query = "/entries?limit=1&prefix=" + prefix + "&reverse=" + reverse;
-    String scan = "{\"scan\":{\"prefix\":\"%s\",\"limit\":1,\"reverse\":%s}}".formatted(prefix, reverse);
+    String scan =
+        "{\"scan\":{\"prefix\":\"%s\",\"limit\":1,\"reverse\":%s}}".formatted(prefix, reverse);
 
     for (JsonNode page :
         List.of(
@@ -140,12 +141,16 @@ final class PagesIT {
   @ValueSource(strings = {"\"a\",, %s", ", %s", "%s, ,", " , \"a\" ,\t,%s,"})
   void listsInHeaders_mayHaveEmptyElements(String list) {
     String key = "/v1/kv/" + prefix;
-    String tags = list.formatted(api.put(key, "x".repeat(2000), "Content-Type", "text/plain").etag()).strip();
+    String tags =
+        list.formatted(api.put(key, "x".repeat(2000), "Content-Type", "text/plain").etag()).strip();
 
     assertThat(api.get(key, "If-None-Match", tags).status()).isEqualTo(304);
     assertThat(api.get(key, "Accept", ",application/json,,").json().has("key")).isTrue();
-    assertThat(api.get(key, "Accept-Encoding", ",,gzip,").header("Content-Encoding")).isEqualTo("gzip");
-    assertThat(api.put(key, "", "If-Match", tags, "If-Match", "", "Content-Encoding", ",identity,").status())
+    assertThat(api.get(key, "Accept-Encoding", ",,gzip,").header("Content-Encoding"))
+        .isEqualTo("gzip");
+    assertThat(
+            api.put(key, "", "If-Match", tags, "If-Match", "", "Content-Encoding", ",identity,")
+                .status())
         .isEqualTo(200);
   }
 

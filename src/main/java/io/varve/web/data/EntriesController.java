@@ -36,7 +36,6 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
 final class EntriesController {
   private static final String PATH = "/v1/entries";
-  
 
   /** Keys that are counted in one turn on a pool; other scans get their turns in between. */
   private static final long STEP_KEYS = 50_000;
@@ -99,8 +98,9 @@ final class EntriesController {
   EntryPages.EntriesAnswer page(HttpServletRequest request, HttpServletResponse response) {
     QueryParameters query = QueryParameters.of(request);
     int limit = pages.limit(request, query);
- Revision since = pages.changedSince(request, query);
- if (since != null) { return changes(request, response, query, since, limit);
+    Revision since = pages.changedSince(request, query);
+    if (since != null) {
+      return changes(request, response, query, since, limit);
     }
     ScanRequest scan = pages.scan(request, query, PageToken.NO_TRANSACTION);
     Function<ReadView, EntryPages.EntriesAnswer> read =
@@ -113,7 +113,11 @@ final class EntriesController {
   }
 
   private EntryPages.EntriesAnswer changes(
-      HttpServletRequest request, HttpServletResponse response, QueryParameters query, Revision since, int limit) {
+      HttpServletRequest request,
+      HttpServletResponse response,
+      QueryParameters query,
+      Revision since,
+      int limit) {
     String scope = PageToken.changesSince(since);
     ScanRequest scan = pages.scan(request, query, scope);
     return admission.scan(

@@ -144,13 +144,24 @@ public final class EntryPages {
   private EntriesAnswer answer(
       HttpServletRequest request,
       Revision read,
-      ScanRequest scan, int limit, String scope, @Nullable KeyRange rest,
+      ScanRequest scan,
+      int limit,
+      String scope,
+      @Nullable KeyRange rest,
       List<EntryJson> entries) {
     String next =
         rest == null
             ? null
             : tokens.encode(
-                new PageToken(sessions.storeId(), read, scope, scan.reverse(), scan.whole(), rest, scan.keysOnly(), limit),
+                new PageToken(
+                    sessions.storeId(),
+                    read,
+                    scope,
+                    scan.reverse(),
+                    scan.whole(),
+                    rest,
+                    scan.keysOnly(),
+                    limit),
                 Caller.of(request).principal().id());
     return new EntriesAnswer(read.value(), entries, next);
   }

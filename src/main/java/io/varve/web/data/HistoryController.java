@@ -114,7 +114,9 @@ final class HistoryController {
 
   private boolean hasOlder(Key key, HistoryEntry version) {
     long before = version.revision().value();
-    return !admission.read(() -> sessions.transactions().historyBefore(before, key, 1, 1)).isEmpty();
+    return !admission
+        .read(() -> sessions.transactions().historyBefore(before, key, 1, 1))
+        .isEmpty();
   }
 
   private static long bytes(List<HistoryEntry> versions) {
@@ -129,8 +131,7 @@ final class HistoryController {
       @Schema(description = "The key.", example = "users/42") Bytes key,
       @Schema(description = "The versions, newest first.") List<Version> versions,
       @Schema(
-              description =
-                  "True if older versions are retained; otherwise omitted.",
+              description = "True if older versions are retained; otherwise omitted.",
               example = "true")
           @Nullable Boolean more)
       implements PooledAnswer {

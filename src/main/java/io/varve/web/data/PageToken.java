@@ -1,9 +1,9 @@
 package io.varve.web.data;
 
-import org.jspecify.annotations.Nullable;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The place where a paged scan continues.
@@ -24,7 +24,9 @@ record PageToken(
     String scope,
     boolean reverse,
     KeyRange whole,
-    KeyRange rest, boolean keysOnly, int limit) {
+    KeyRange rest,
+    boolean keysOnly,
+    int limit) {
   /** The scope of what is read outside of transactions. */
   static final String NO_TRANSACTION = "";
 

@@ -63,8 +63,8 @@ public final class PageTokens {
       out.writeUTF(token.scope());
       write(out, token.whole());
       write(out, token.rest());
- out.writeBoolean(token.keysOnly());
- out.writeInt(token.limit());
+      out.writeBoolean(token.keysOnly());
+      out.writeInt(token.limit());
       out.write(mac(owner, bytes.toByteArray()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -26,13 +26,14 @@ public record ScanRequest(
    */
   static ScanRequest of(
       QueryParameters query, PageTokens tokens, StoreId storeId, String scope, Caller caller) {
-    
+
     String token = query.text("pageToken");
     if (token != null) {
       return next(query, tokens.decode(token, caller.principal().id()), storeId, scope);
     }
     KeyRange range = query.range();
-    return new ScanRequest(query.readPoint(), range, range, query.flag("reverse"), query.flag("keysOnly"));
+    return new ScanRequest(
+        query.readPoint(), range, range, query.flag("reverse"), query.flag("keysOnly"));
   }
 
   /** The error for a page token that is sent with the parameters of another scan. */
@@ -70,7 +71,7 @@ public record ScanRequest(
       throw ofAnotherScan();
     }
     ReadPoint point = new ReadPoint.AtRevision(token.revision());
- boolean keysOnly = query.has("keysOnly") ? query.flag("keysOnly") : token.keysOnly();
+    boolean keysOnly = query.has("keysOnly") ? query.flag("keysOnly") : token.keysOnly();
     return new ScanRequest(point, token.whole(), token.rest(), token.reverse(), keysOnly);
   }
 }

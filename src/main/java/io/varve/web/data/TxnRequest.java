@@ -15,7 +15,6 @@ import io.varve.web.http.Bytes;
 import io.varve.web.http.Expires;
 import io.varve.web.http.Fields;
 import io.varve.web.limits.WebLimits;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,8 +52,13 @@ public record TxnRequest(
               description =
                   "Compares the revision that wrote the key; 0 if the key does not exist.")
           @Nullable NumberComparison revision,
-      @Schema(description = "Compares the value of the key as bytes, so `9` is above `100`.") @Nullable ValueComparison value,
-      @Schema(description = "Compares the value of the key as a decimal integer; 0 if the key does not exist.") @Nullable NumberComparison number,
+      @Schema(description = "Compares the value of the key as bytes, so `9` is above `100`.")
+          @Nullable ValueComparison value,
+      @Schema(
+              description =
+                  "Compares the value of the key as a decimal integer; 0 if the key does not"
+                      + " exist.")
+          @Nullable NumberComparison number,
       @Schema(description = "The range of keys that the condition concerns.")
           @Nullable RangeJson range,
       @Schema(description = "Compares the number of keys in the range.")
@@ -66,7 +70,8 @@ public record TxnRequest(
     Condition toCondition(String field) {
       if (range != null) {
         requireOne(field, "count and unchangedSince", count, unchangedSince);
-        requireNone(field, "A range requires count or unchangedSince.", exists, revision, value, number);
+        requireNone(
+            field, "A range requires count or unchangedSince.", exists, revision, value, number);
         requireNone(field, "Give key or range, not both.", key);
         KeyRange subject = range.toRange(field + ".range");
         return count != null
@@ -81,8 +86,11 @@ public record TxnRequest(
       if (exists != null) {
         return new Condition.Exists(subject, exists);
       }
-      if (number != null) { return number.toNumber(field + ".number", subject); }
- return revision != null ? revision.toRevision(field + ".revision", subject)
+      if (number != null) {
+        return number.toNumber(field + ".number", subject);
+      }
+      return revision != null
+          ? revision.toRevision(field + ".revision", subject)
           : Objects.requireNonNull(value).toCondition(field + ".value", subject);
     }
 
@@ -282,7 +290,9 @@ public record TxnRequest(
           @Nullable String ttl,
       @Schema(
               description = "The time when the key expires, in place of `ttl`.",
-              format = "date-time", example = "2030-01-01T00:00:00Z") @Nullable String expiresAt) {
+              format = "date-time",
+              example = "2030-01-01T00:00:00Z")
+          @Nullable String expiresAt) {
     Operation toOperation(String field, InstantSource clock) {
       if (contentType != null && !Value.isContentType(contentType)) {
         throw StoreErrors.malformed(
@@ -314,7 +324,9 @@ public record TxnRequest(
           @Nullable String ttl,
       @Schema(
               description = "The time when the key expires, in place of `ttl`.",
-              format = "date-time", example = "2030-01-01T00:00:00Z") @Nullable String expiresAt) {
+              format = "date-time",
+              example = "2030-01-01T00:00:00Z")
+          @Nullable String expiresAt) {
     Operation.Touch toOperation(String field, InstantSource clock) {
       return new Operation.Touch(keyOf(field, key), Expires.of(field, ttl, expiresAt, clock));
     }
@@ -401,8 +413,14 @@ public record TxnRequest(
               pattern = AddJson.NUMBER,
               example = "1")
           @Nullable String deltaText,
-      @Schema(description = "The lowest sum that is allowed. Below it, the request fails.", example = "0") @Nullable Long min,
-      @Schema(description = "The highest sum that is allowed. Above it, the request fails.", example = "100") @Nullable Long max) {
+      @Schema(
+              description = "The lowest sum that is allowed. Below it, the request fails.",
+              example = "0")
+          @Nullable Long min,
+      @Schema(
+              description = "The highest sum that is allowed. Above it, the request fails.",
+              example = "100")
+          @Nullable Long max) {
     private static final String NUMBER = "^-?[0-9]{1,19}$";
 
     Operation toOperation(String field) {

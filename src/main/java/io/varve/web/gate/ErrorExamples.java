@@ -55,7 +55,8 @@ final class ErrorExamples implements ProblemCatalog {
 
   private static String instance(ErrorCode code) {
     return switch (code) {
-      case TRANSACTION_CONFLICT, NOT_A_NUMBER, NUMBER_OUT_OF_RANGE, TRANSACTION_TOO_LARGE -> "/v1/txn";
+      case TRANSACTION_CONFLICT, NOT_A_NUMBER, NUMBER_OUT_OF_RANGE, TRANSACTION_TOO_LARGE ->
+          "/v1/txn";
       case TRANSACTION_NOT_FOUND, TRANSACTION_BUSY, TRANSACTION_FINISHED ->
           "/v1/transactions/" + TRANSACTION_ID;
       case INVALID_PAGE_TOKEN -> "/v1/entries";
@@ -78,7 +79,7 @@ final class ErrorExamples implements ProblemCatalog {
                   + " one.");
       case NOT_A_NUMBER -> StoreErrors.notANumber(KEY, "does not hold a decimal integer.");
       case NUMBER_OUT_OF_RANGE -> StoreErrors.numberOutOfRange(KEY, "below the min of", 0);
- case KEY_NOT_FOUND -> StoreErrors.keyNotFound(KEY, NEWEST);
+      case KEY_NOT_FOUND -> StoreErrors.keyNotFound(KEY, NEWEST);
       case TRANSACTION_NOT_FOUND -> TransactionErrors.transactionNotFound();
       case HOLD_NOT_FOUND -> StoreErrors.holdNotFound();
       case CHECKPOINT_NOT_FOUND -> StoreErrors.checkpointNotFound();

@@ -3,7 +3,6 @@ package io.varve.web.http;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import jakarta.servlet.http.HttpServletRequest;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 public final class Expires {
   /** The header with the expiry of a value that is sent as a body. */
   public static final String HEADER = "Varve-Expires";
-
 
   private static final String TTL_EXAMPLE = "PT30M";
 
@@ -60,8 +58,8 @@ public final class Expires {
 
   /** Accepts a time in the past: what is loaded from elsewhere may have expired on the way. */
   private static long at(String field, String text, InstantSource clock) {
- Instant time = Fields.time(field, text);
- Instant latest = clock.instant().plus(Fields.LONGEST);
+    Instant time = Fields.time(field, text);
+    Instant latest = clock.instant().plus(Fields.LONGEST);
     if (time.isAfter(latest) || time.toEpochMilli() < 1) {
       throw StoreErrors.malformed(field, "This must lie after 1970 and within 100 years.");
     }

@@ -1,11 +1,11 @@
 package io.varve.web.http;
 
-import java.time.OffsetDateTime;
-import java.time.Instant;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
 /** Checks fields that several bodies and queries have. Errors are MALFORMED_REQUEST. */

@@ -28,7 +28,8 @@ public final class HttpStatuses {
       case TRANSACTION_CONFLICT,
           TRANSACTION_BUSY,
           IDEMPOTENCY_IN_PROGRESS,
-          NUMBER_OUT_OF_RANGE, JOB_RUNNING,
+          NUMBER_OUT_OF_RANGE,
+          JOB_RUNNING,
           CHECKPOINT_DAMAGED,
           UNKNOWN_FORMAT ->
           HttpStatus.CONFLICT;

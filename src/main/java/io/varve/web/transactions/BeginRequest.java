@@ -6,8 +6,6 @@ import io.varve.txn.Isolation;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionOptions;
 import io.varve.web.http.Fields;
-import java.time.DateTimeException;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 @Schema(description = "The options of a transaction. The settings supply the defaults.")

@@ -23,7 +23,9 @@ final class PageTokensTest {
           "0123456789abcdef0123456789abcdef",
           true,
           RANGE,
-          new KeyRange(null, Key.of("m")), true, 7);
+          new KeyRange(null, Key.of("m")),
+          true,
+          7);
 
   private final PageTokens tokens = new PageTokens(() -> new byte[32]);
 
@@ -34,15 +36,26 @@ final class PageTokensTest {
 
   @Test
   void decode_tokenOfVersion020_hasTheDefaultOptions() {
-    PageToken token = tokens.decode("AgAAAAAAAAAAAQAAAAAAAAAFAAD__________wAAAAFt_____7tj1V_m-thbOILQojNp3Uqf6LJ2hBJXmQ_iJ8OJsuRN", "");
+    PageToken token =
+        tokens.decode(
+            "AgAAAAAAAAAAAQAAAAAAAAAFAAD__________wAAAAFt_____7tj1V_m-thbOILQojNp3Uqf6LJ2hBJXmQ_iJ8OJsuRN",
+            "");
 
     assertThat(token)
         .isEqualTo(
             new PageToken(
-                StoreId.of(1), new Revision(5), "", false, KeyRange.ALL, new KeyRange(Key.of("m"), null), false, 0));
+                StoreId.of(1),
+                new Revision(5),
+                "",
+                false,
+                KeyRange.ALL,
+                new KeyRange(Key.of("m"), null),
+                false,
+                0));
   }
 
-  @Test void decode_anyCharacterChanged_isRefused() {
+  @Test
+  void decode_anyCharacterChanged_isRefused() {
     String text = tokens.encode(TOKEN, "token:me");
     for (int i = 0; i < text.length(); i++) {
       char other = text.charAt(i) == 'A' ? 'B' : 'A';

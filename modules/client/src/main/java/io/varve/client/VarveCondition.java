@@ -62,7 +62,8 @@ public sealed interface VarveCondition {
       implements VarveCondition {}
 
   /** Compares the value as a decimal integer. */
-  record OfNumber(VarveKey key, VarveComparison comparison, long number) implements VarveCondition {}
+  record OfNumber(VarveKey key, VarveComparison comparison, long number)
+      implements VarveCondition {}
 
   /** Compares the number of keys in a range. */
   record OfCount(Scan range, VarveComparison comparison, long keys) implements VarveCondition {}

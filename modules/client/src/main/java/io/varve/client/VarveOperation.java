@@ -103,9 +103,11 @@ public sealed interface VarveOperation {
 
   /**
    * Adds to a number; gives {@link OperationResult.Added}. If the sum is below {@code min} or above
-   * {@code max}, the call fails with {@code NUMBER_OUT_OF_RANGE} and writes nothing. Null is no bound.
+   * {@code max}, the call fails with {@code NUMBER_OUT_OF_RANGE} and writes nothing. Null is no
+   * bound.
    */
-  record Add(VarveKey key, long delta, @Nullable Long min, @Nullable Long max) implements VarveOperation {
+  record Add(VarveKey key, long delta, @Nullable Long min, @Nullable Long max)
+      implements VarveOperation {
     /** Creates an addition without bounds. */
     public Add(VarveKey key, long delta) {
       this(key, delta, null, null);
