@@ -255,7 +255,8 @@ final class TransactionTest {
   @CsvSource({
     "0, true", // before the first entry
     "b, true",
-    "bz, true", // between the last entry and the first of the rest
+    "az, true",
+    "bz, false", // after the last entry: the page would be the same
     "c, false", // the first of the rest
     "cz, false",
   })
@@ -267,7 +268,7 @@ final class TransactionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"z, true", "c, true", "bz, true", "b, false", "az, false"})
+  @CsvSource({"z, true", "c, true", "bz, false", "b, false", "az, false"})
   void scan_limitedBackwardsTracksWhatItLookedAt(String key, boolean conflicts) {
     putAll("a=1", "b=1", "c=1", "d=1");
 
@@ -275,7 +276,7 @@ final class TransactionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, ab, true", "false, b, false", "true, cz, true", "true, c, false"})
+  @CsvSource({"false, a, true", "false, ab, false", "true, d, true", "true, cz, false"})
   void scan_endedByBytesTracksWhatItLookedAt(boolean reverse, String key, boolean conflicts) {
     putAll("a=1", "b=1", "c=1", "d=1");
 
@@ -284,7 +285,7 @@ final class TransactionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"a, true", "bz, true", "c, false", "d, false"})
+  @CsvSource({"a, true", "az, true", "bz, false", "c, false", "d, false"})
   void scan_limitedOverOwnWritesTracksWhatItLookedAt(String key, boolean conflicts) {
     putAll("a=1", "c=1", "d=1");
 
@@ -300,7 +301,7 @@ final class TransactionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"d, true", "bz, true", "b, false", "a, false"})
+  @CsvSource({"d, true", "cz, true", "bz, false", "b, false", "a, false"})
   void scan_limitedBackwardsOverOwnWritesTracksWhatItLookedAt(String key, boolean conflicts) {
     putAll("a=1", "b=1", "d=1");
 

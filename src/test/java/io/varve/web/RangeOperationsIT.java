@@ -287,9 +287,14 @@ final class RangeOperationsIT {
     assertThat(rest.get("entries").size()).isEqualTo(1);
     assertThat(rest.get("entries").get(0).get("key").stringValue()).isEqualTo("since/d");
     assertThat(api.get(path, "Accept", "application/x-ndjson").status()).isEqualTo(400);
+    assertThat(api.get("/v1/entries?pageToken=" + first.get("nextPageToken").stringValue()).json())
+        .as("the token keeps changedSince")
+        .isEqualTo(rest);
     assertThat(
-            api.get("/v1/entries?pageToken=" + first.get("nextPageToken").stringValue()).status())
-        .as("without changedSince the deletes would be missing")
+            api.get(
+                    "/v1/entries?changedSince=0&pageToken="
+                        + first.get("nextPageToken").stringValue())
+                .status())
         .isEqualTo(400);
   }
 

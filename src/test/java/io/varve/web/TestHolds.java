@@ -1,5 +1,6 @@
 package io.varve.web;
 
+import io.swagger.v3.oas.annotations.Parameter;
 import io.varve.web.gate.Guarded;
 import io.varve.web.limits.Admission;
 import java.util.Queue;
@@ -23,6 +24,7 @@ public final class TestHolds {
     this.admission = admission;
   }
 
+  @Parameter(name = "kind")
   @PostMapping("/test/hold-turn")
   boolean hold(@RequestParam String kind) {
     return switch (kind) {

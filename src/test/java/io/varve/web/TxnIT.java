@@ -230,7 +230,8 @@ final class TxnIT {
             + " integer of at most 64 bits.",
         "{'success':[{'add':{'key':'a','delta':9223372036854775808}}]} | success[0].add.delta |"
             + " This must be an integer of at most 64 bits.",
-        "{'compare':[{'key':'a'}]} | compare[0] | Give exactly one of exists, revision and value.",
+        "{'compare':[{'key':'a'}]} | compare[0] | Give exactly one of exists, revision, value and"
+            + " number.",
         "{'compare':[{'key':'a','exists':'true'}]} | compare[0].exists | This must be true or"
             + " false.",
         "{'compare':[{'key':'a','value':{'eq':'x','ne':'y'}}]} | compare[0].value | Give exactly"

@@ -68,7 +68,7 @@ public final class QueryParameters {
     return parameters;
   }
 
-  /** Checks the parameters that a handler reads only together with others, or not at all. */
+  /** Checks the parameters that a handler reads late, only beside others, or not at all. */
   private void checkModifiers() {
     if (!values.getOrDefault(ENCODING, BASE64URL).equals(BASE64URL)) {
       throw StoreErrors.malformed(ENCODING, "The only encoding is base64url.");
@@ -79,6 +79,7 @@ public final class QueryParameters {
     if (has(AT_LEAST)) {
       var _ = revision(AT_LEAST);
     }
+    var _ = flag("whole");
   }
 
   /** Throws {@code REVISION_IN_FUTURE} if a read has seen less than {@code atLeast} demands. */

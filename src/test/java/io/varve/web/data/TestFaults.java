@@ -1,5 +1,6 @@
 package io.varve.web.data;
 
+import io.swagger.v3.oas.annotations.Parameter;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
@@ -53,6 +54,7 @@ public final class TestFaults {
   }
 
   /** Holds the claim to an idempotency key, as a request that runs would. */
+  @Parameter(name = "key")
   @PostMapping("/test/claim")
   void claim(@RequestParam String key) {
     claims.add(sessions.current().outcomes().claim(IdempotencyKey.id("", key)));
@@ -66,6 +68,7 @@ public final class TestFaults {
   }
 
   /** A call to a transaction that lasts until it is let go. */
+  @Parameter(name = "transaction")
   @PostMapping("/test/hold")
   void hold(@RequestParam String transaction) {
     sessions
