@@ -1,5 +1,6 @@
 package io.varve.model;
 
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,15 @@ public final class StoreErrors {
         ErrorCode.REVISION_IN_FUTURE,
         "Revision " + requested + " does not exist yet; the newest is " + current + ".",
         context("requested", requested, "current", current.value()));
+  }
+
+  /** A read asked for the state at a time that the clock of the store has not reached. */
+  public static StoreException timeInFuture(Instant requested, Instant now, Revision current) {
+    return error(
+        ErrorCode.REVISION_IN_FUTURE,
+        "The time %s is in the future; the clock of the store shows %s. Omit it to read the newest state."
+            .formatted(requested, now),
+        context("current", current.value()));
   }
 
   public static StoreException revisionPruned(Revision requested, Revision oldest) {

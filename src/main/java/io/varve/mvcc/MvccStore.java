@@ -99,8 +99,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * The state after the last commit at or before {@code time}. Throws REVISION_PRUNED, or
-   * REVISION_LOST if a crash or a restore took back what was visible then.
+   * The state after the last commit at or before {@code time}. Throws REVISION_IN_FUTURE,
+   * REVISION_PRUNED, or REVISION_LOST if a crash or a restore took back what was visible then.
    */
   public Snapshot snapshotAt(Instant time) {
     return parts.snapshots.at(time);

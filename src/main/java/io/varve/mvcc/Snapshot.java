@@ -52,7 +52,10 @@ public final class Snapshot implements AutoCloseable {
 
   /**
    * The next keys of {@code range} that were put or deleted after {@code since}. Throws
-   * REVISION_PRUNED if some of the deletes were pruned, REVISION_LOST and REVISION_IN_FUTURE.
+   * REVISION_PRUNED, REVISION_LOST and REVISION_IN_FUTURE as a read at {@code since} does.
+   *
+   * <p>A tombstone stays while a version under it is readable, so no key that existed at {@code
+   * since} is missed. A key that was both created and deleted later may be, once it is pruned.
    */
   public ChangePage changes(KeyRange range, Revision since, ScanOptions options) {
     snapshots.requireReached(since);
@@ -62,7 +65,7 @@ public final class Snapshot implements AutoCloseable {
       changes =
           read(() -> snapshots.scan().changes(range, since.value(), options, lease.revision()));
     }
-    lease.requireDeletesSince(since);
+    snapshots.registry().requireReadable(since);
     return changes;
   }
 
@@ -75,7 +78,7 @@ public final class Snapshot implements AutoCloseable {
     boolean changed =
         read(() -> snapshots.scan().hasChanged(range, since.value(), lease.revision()));
     if (!changed) {
-      lease.requireDeletesSince(since);
+      snapshots.registry().requireReadable(since);
     }
     return changed;
   }

@@ -40,16 +40,6 @@ final class SnapshotRegistry {
       return revision;
     }
 
-    /**
-     * Throws {@code REVISION_PRUNED} if a delete after {@code since} may be gone: where one goes,
-     * the floor has risen to its revision. Of the empty store nothing was deleted.
-     */
-    void requireDeletesSince(Revision since) {
-      if (since.value() != 0 && since.value() < floor) {
-        throw StoreErrors.revisionPruned(since, new Revision(floor));
-      }
-    }
-
     /** Marks a lease whose holder only keeps versions, and never commits on what it read. */
     void onlyKeeps() {
       onlyKeeps = true;
@@ -69,12 +59,23 @@ final class SnapshotRegistry {
     Lease lease = new Lease(revision);
     leases.add(lease);
     long now = floor;
-    if (revision < now && revision != 0 && !isHeldByAnother(lease)) {
+    if (isPruned(revision, now)) {
       lease.close();
       throw StoreErrors.revisionPruned(new Revision(revision), new Revision(now));
     }
     lease.confirmed = true;
     return lease;
+  }
+
+  /**
+   * Throws as {@link #register} does. A revision that passes has been readable ever since its
+   * commit, so a check after a read covers the whole read.
+   */
+  void requireReadable(Revision revision) {
+    long now = floor;
+    if (isPruned(revision.value(), now)) {
+      throw StoreErrors.revisionPruned(revision, new Revision(now));
+    }
   }
 
   /**
@@ -89,9 +90,13 @@ final class SnapshotRegistry {
     return lease;
   }
 
-  private boolean isHeldByAnother(Lease candidate) {
+  private boolean isPruned(long revision, long floorNow) {
+    return revision < floorNow && revision != 0 && !isHeld(revision);
+  }
+
+  private boolean isHeld(long revision) {
     for (Lease lease : leases) {
-      if (lease != candidate && lease.revision == candidate.revision && lease.confirmed) {
+      if (lease.revision == revision && lease.confirmed) {
         return true;
       }
     }

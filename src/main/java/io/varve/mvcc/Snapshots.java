@@ -8,7 +8,9 @@ import io.varve.model.FirstDamage;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,11 @@ record Snapshots(
     VersionReader reader,
     VersionScan scan,
     RecentChanges recent,
-    FirstDamage damage) {
+    FirstDamage damage,
+    InstantSource clock) {
+  /** How far the clock of a client, or of another node, may be ahead of this one. */
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
+
   private Snapshot reading(SnapshotRegistry.Lease lease) {
     return new Snapshot(lease, this);
   }
@@ -74,7 +80,18 @@ record Snapshots(
     gate.requireNotClosed();
     long revision = times.lastRevisionAt(time.toEpochMilli());
     lost.require(time, revision, times::timeOf);
+    requireReached(time);
     return reading(registry.register(revision));
+  }
+
+  /** Refuses a time after both the clock and the newest commit, which may be ahead of the clock. */
+  private void requireReached(Instant time) {
+    Instant earliest = time.minus(MAX_CLOCK_SKEW);
+    Instant now = clock.instant();
+    long visible = visibility.visible();
+    if (earliest.isAfter(now) && (visible == 0 || earliest.isAfter(times.timeOf(visible)))) {
+      throw StoreErrors.timeInFuture(time, now, new Revision(visible));
+    }
   }
 
   /** Keeps {@code revision} readable, or the newest visible one if it is null. */

@@ -95,7 +95,8 @@ final class StoreParts {
             reader,
             scan,
             new RecentChanges(log.log(), reader),
-            damage);
+            damage,
+            clock);
     this.pins = new LogPins(clock);
     this.durableCommits = new DurableCommits(overlay, log.log(), visibility, snapshots, pins);
     this.observer = new Observer(deleted, outcomes, expiries, logTime, listener);

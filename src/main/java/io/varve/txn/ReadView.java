@@ -27,8 +27,8 @@ public interface ReadView {
 
   /**
    * Whether a key of {@code range} was put or deleted after {@code since}, or by this transaction.
-   * Throws REVISION_PRUNED if deletes since then are forgotten, REVISION_LOST and
-   * REVISION_IN_FUTURE.
+   * Throws REVISION_PRUNED if none is found and {@code since} can no longer be read, REVISION_LOST
+   * and REVISION_IN_FUTURE.
    */
   boolean hasChanged(KeyRange range, Revision since);
 }

@@ -8,18 +8,22 @@ import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
+import io.varve.model.Change;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Hold;
 import io.varve.model.HoldLimits;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
+import io.varve.model.Value;
 import io.varve.overlay.OverlayLimits;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
@@ -95,6 +99,34 @@ abstract class HoldsContract extends CrashFixture {
     assertThat(versions()).containsExactly("a@" + newest, "c@" + newest);
     assertThat(holdRows()).isZero();
     model.checkNewest(store());
+  }
+
+  @Test
+  void changes_sinceAHeldRevisionBelowTheFloor() {
+    open(settings(Durability.SYNC_ON_COMMIT));
+    commit(put("deleted", "1"), put("put", "1"), put("same", "1"));
+    Hold hold = hold(1, HOUR);
+    commit(put("deleted", "2"), put("put", "2"));
+    commit(delete("deleted"), put("put", "3"));
+    store().flush();
+    prune();
+    reopen(settings(Durability.SYNC_ON_COMMIT));
+    assertThat(store().status().revisions().prunedTo()).isEqualTo(rev(4));
+
+    KeyRange same = KeyRange.prefix(Key.of("same"));
+    ScanOptions options = new ScanOptions(10, Long.MAX_VALUE, false, true);
+    try (Snapshot now = store().snapshot()) {
+      assertThat(now.changes(KeyRange.ALL, rev(1), options).changes())
+          .containsExactly(
+              new Change(Key.of("deleted"), null, rev(4)),
+              new Change(Key.of("put"), Value.EMPTY, rev(4)));
+      assertThat(now.hasChanged(KeyRange.prefix(Key.of("deleted")), rev(1))).isTrue();
+      assertThat(now.hasChanged(same, rev(1))).isFalse();
+
+      release(hold);
+      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> now.changes(same, rev(1), options));
+      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> now.hasChanged(same, rev(1)));
+    }
   }
 
   /** The held revision, the newest one, and none in between. */

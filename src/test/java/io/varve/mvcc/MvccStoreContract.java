@@ -489,6 +489,22 @@ abstract class MvccStoreContract extends CrashFixture {
     }
   }
 
+  @Test
+  void snapshotAt_timeInTheFuture() {
+    open(settings(Durability.SYNC_ON_COMMIT));
+    long nowMs = clock.millis();
+    assertThat(revisionAt(nowMs + 1_000)).as("an empty store, and a clock ahead").isZero();
+    StoreFailure.expect(ErrorCode.REVISION_IN_FUTURE, () -> revisionAt(nowMs + 1_001));
+
+    commitAt(nowMs + 60_000, put("a", "1"));
+    clock.set(nowMs);
+    assertThat(revisionAt(nowMs + 60_000)).as("a commit ahead of the clock").isEqualTo(1);
+    StoreFailure.expect(ErrorCode.REVISION_IN_FUTURE, () -> revisionAt(nowMs + 61_001));
+
+    clock.set(nowMs + 3_600_000);
+    assertThat(revisionAt(clock.millis())).as("a quiet store").isEqualTo(1);
+  }
+
   private long revisionAt(long timeMs) {
     try (Snapshot snapshot = store().snapshotAt(Instant.ofEpochMilli(timeMs))) {
       model.check(snapshot);

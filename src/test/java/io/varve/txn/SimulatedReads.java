@@ -78,7 +78,12 @@ final class SimulatedReads {
     } else if (outcome.code() != null) {
       assertThat(outcome.code()).isEqualTo(ErrorCode.REVISION_PRUNED);
       assertThat(since).isBetween(1L, sim.prunedTo - 1);
+      assertThat(sim.refusal(since)).isEqualTo(ErrorCode.REVISION_PRUNED);
       sim.count("changes since a pruned revision");
+    } else if (since > 0 && since < Math.min(sim.prunedTo, revision) && !outcome.get()) {
+      // A key that was created and deleted after a held revision may be gone.
+      assertThat(sim.refusal(since)).isNull();
+      assertThat(model.scan(range, revision)).isEqualTo(model.scan(range, since));
     } else if (since > 0) {
       assertThat(outcome.get())
           .as("whether %s has changed from %d to %d", range, since, revision)
@@ -110,21 +115,21 @@ final class SimulatedReads {
                           options,
                           (_, changes) -> changes));
       if (outcome.code() != null) {
-        assertThat(outcome.code())
-            .isEqualTo(
-                sim.refusal(since) == ErrorCode.REVISION_LOST
-                    ? ErrorCode.REVISION_LOST
-                    : ErrorCode.REVISION_PRUNED);
+        assertThat(outcome.code()).isEqualTo(sim.refusal(since));
         return;
       }
       found.addAll(outcome.get().changes());
       rest = outcome.get().rest();
     }
     List<Change> expected = model.changes(range, since);
-    if (since == 0) {
-      // What was deleted and pruned since is as if it had never been.
-      found.removeIf(change -> change.value() == null);
-      expected.removeIf(change -> change.value() == null);
+    assertThat(sim.refusal(since)).isNull();
+    if (since == 0 || since < sim.prunedTo) {
+      // What was created, deleted and pruned since is as if it had never been.
+      expected.removeIf(
+          change ->
+              change.value() == null
+                  && model.valueAt(change.key(), since).isEmpty()
+                  && !found.contains(change));
     }
     assertThat(found).isEqualTo(options.reverse() ? expected.reversed() : expected);
     sim.count("changes since a revision");

@@ -205,9 +205,13 @@ final class KvIT {
     api.put("/v1/kv/at", "1");
     String time =
         api.get("/v1/history?key=at").json().get("versions").get(0).get("time").asString();
-    String later = Instant.parse(time).plusSeconds(60).toString();
+    String later = Instant.parse(time).plusSeconds(3600).toString();
     assertThat(api.get("/v1/kv/at?at=" + time).body()).isEqualTo("1");
-    assertThat(api.get("/v1/kv/at?at=" + later).body()).isEqualTo("1");
+    for (String read : new String[] {"kv/at?", "entries/at?", "entries?", "count?"}) {
+      Answer future = api.get("/v1/" + read + "at=" + later);
+      assertThat(future.status()).as(read).isEqualTo(400);
+      assertThat(future.json().get("code").asString()).as(read).isEqualTo("REVISION_IN_FUTURE");
+    }
     assertThat(api.get("/v1/kv/at?at=2020-01-01T00:00:00%2B01:00").status()).isEqualTo(404);
   }
 

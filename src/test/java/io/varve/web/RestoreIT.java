@@ -130,7 +130,7 @@ final class RestoreIT {
         .isEqualTo("REVISION_LOST");
     expect(at("restore/a", times.get(0)), 410, "REVISION_LOST"); // "2" was seen then
     assertThat(at("restore/a", times.get(1)).body()).isEqualTo("1");
-    assertThat(api().get("/v1/kv/restore/a?at=2100-01-01T00:00:00Z").body()).isEqualTo("1");
+    expect(api().get("/v1/kv/restore/a?at=2100-01-01T00:00:00Z"), 400, "REVISION_IN_FUTURE");
     assertThat(api().get("/v1/transactions/" + transaction).status()).isEqualTo(404);
     Answer next = api().put("/v1/kv/restore/next", "4");
     assertThat(next.revision()).isGreaterThan(added.revision());
