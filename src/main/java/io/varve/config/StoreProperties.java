@@ -225,8 +225,8 @@ public record StoreProperties(
    * When a store that has failed is opened again.
    *
    * @param firstPause pause after the failure; each further pause is twice the previous one
-   * @param longestPause longest pause; a store that was open for longer than this starts again with
-   *     the first pause
+   * @param longestPause longest pause, except in a cluster, where pauses do not grow; a store that
+   *     was open for longer than this starts again with the first pause
    */
   public record Reopen(
       @NotNull @DurationMin(millis = 1) @DefaultValue("1s") Duration firstPause,

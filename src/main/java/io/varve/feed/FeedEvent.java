@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 /** A commit as sent to the watchers of its keys, which share one object. Thread-safe. */
 public final class FeedEvent {
   private final Commit commit;
+  private final long bytes;
 
   /** Encoded events by form. Guarded by itself. */
   private final Map<Object, byte[]> encoded = HashMap.newHashMap(1);
 
   FeedEvent(Commit commit) {
     this.commit = commit;
+    this.bytes = commit.heapBytes();
   }
 
   public long revision() {
@@ -95,15 +97,8 @@ public final class FeedEvent {
 
   /** Estimated heap bytes of the event. */
   public long bytes() {
-    long bytes = HEAP_BYTES;
-    List<Write> writes = commit.writes();
-    for (int i = 0; i < writes.size(); i++) {
-      bytes += writes.get(i).bytes();
-    }
     return bytes;
   }
-
-  private static final int HEAP_BYTES = 200;
 
   /**
    * Returns this event encoded in {@code form}. The first watcher that asks encodes it for all.

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,10 @@ public final class Watcher implements AutoCloseable {
   @GuardedBy("this")
   private long mailboxBytes;
 
+  /** The bytes of the events last taken from the mailbox, which count until they are sent. */
+  @GuardedBy("this")
+  private long takenBytes;
+
   /** Whether the mailbox overflowed: then it is empty and accepts no more events. */
   @GuardedBy("this")
   private boolean isOverflowed;
@@ -64,7 +69,7 @@ public final class Watcher implements AutoCloseable {
    *
    * @param events commits that changed keys of the range, oldest first; may be empty
    * @param upTo with these events, all commits up to this revision were delivered
-   * @param logBytes bytes of keys and values that were read from the log for it
+   * @param logBytes heap bytes of the commits that were read from the log for it
    */
   public record Batch(List<FeedEvent> events, long upTo, long logBytes) {}
 
@@ -114,6 +119,11 @@ public final class Watcher implements AutoCloseable {
     return position < joinedAt || joinedAt == NOT_JOINED;
   }
 
+  /** The heap that it holds between two batches, if that is more than 64 KiB; otherwise 0. */
+  public long bufferBytes() {
+    return reader.bufferBytes();
+  }
+
   /** The reason why the feed has ended, or null. Clients can resume later at their positions. */
   public @Nullable FeedEnd end() {
     return end;
@@ -124,19 +134,30 @@ public final class Watcher implements AutoCloseable {
    * trimmed from the log.
    */
   public Batch take() {
+    return take(_ -> true);
+  }
+
+  /**
+   * As {@link #take()}. Events from the mailbox are within the limits of the feed. For those from
+   * the log, {@code hasRoom} is asked with the heap bytes that this watcher would hold until the
+   * next call. If it refuses, the batch is empty, and the next call reads them again.
+   */
+  public Batch take(LongPredicate hasRoom) {
+    releaseTaken();
     if (joinedAt == NOT_JOINED && feed.isNear(position)) {
       joinedAt = feed.join(this);
     }
     if (isBehind()) {
-      return readLog();
+      return readLog(hasRoom);
     }
     letLogGo();
+    reader.close();
     long routed = feed.routed(); // read before the mailbox, which has all up to there
     List<FeedEvent> events = empty();
     if (events == null) {
       joinedAt = NOT_JOINED;
       reader.seek(position);
-      return readLog();
+      return readLog(hasRoom);
     }
     long before = position;
     events.removeIf(event -> event.revision() <= before); // it was already ahead when it joined
@@ -145,7 +166,7 @@ public final class Watcher implements AutoCloseable {
     return new Batch(events, position, 0);
   }
 
-  private Batch readLog() {
+  private Batch readLog(LongPredicate hasRoom) {
     DurableCommits.Stretch next = reader.next(STEP_BYTES);
     long limit = joinedAt == NOT_JOINED ? Long.MAX_VALUE : joinedAt;
     List<FeedEvent> events = new ArrayList<>();
@@ -157,6 +178,11 @@ public final class Watcher implements AutoCloseable {
         events.add(event);
       }
       oldestMs = commit.timeMs();
+    }
+    if (!hasRoom.test(reader.bufferBytes() + events.stream().mapToLong(FeedEvent::bytes).sum())) {
+      reader.close();
+      reader.seek(position);
+      return new Batch(List.of(), position, bytes);
     }
     position = Math.min(next.upTo(), limit);
     return new Batch(events, position, bytes);
@@ -173,9 +199,14 @@ public final class Watcher implements AutoCloseable {
     }
     List<FeedEvent> events = mailbox;
     mailbox = new ArrayList<>(0);
-    feed.giveRoom(mailboxBytes);
+    takenBytes = mailboxBytes;
     mailboxBytes = 0;
     return events;
+  }
+
+  private synchronized void releaseTaken() {
+    feed.giveRoom(takenBytes);
+    takenBytes = 0;
   }
 
   /**
@@ -224,6 +255,7 @@ public final class Watcher implements AutoCloseable {
 
   /** Waits until there may be commits to take, the feed has ended, or {@code limit} has elapsed. */
   public void await(Duration limit) throws InterruptedException {
+    releaseTaken();
     waiting = Thread.currentThread();
     if (!hasNews()) {
       LockSupport.parkNanos(this, limit.toNanos());
@@ -243,6 +275,7 @@ public final class Watcher implements AutoCloseable {
   public void close() {
     feed.leave(this);
     overflow();
+    releaseTaken();
     letLogGo();
     reader.close();
   }

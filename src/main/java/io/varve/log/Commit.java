@@ -1,5 +1,6 @@
 package io.varve.log;
 
+import io.varve.model.Entry;
 import io.varve.model.KeyRange;
 import io.varve.model.OutcomeRecord;
 import java.util.List;
@@ -27,6 +28,8 @@ public record Commit(
     List<KeyRange> deletedRanges,
     List<Write> writes)
     implements LogRecord {
+  private static final int OVERHEAD_BYTES = 100;
+
   /** A commit without outcomes and deleted ranges. */
   public Commit(
       long revision,
@@ -36,5 +39,20 @@ public record Commit(
       @Nullable String label,
       List<Write> writes) {
     this(revision, previous, timeMs, transactionId, label, List.of(), List.of(), writes);
+  }
+
+  /** Estimated heap bytes of the commit, with all that it refers to. */
+  public long heapBytes() {
+    long bytes = OVERHEAD_BYTES;
+    for (Write write : writes) {
+      bytes += Entry.heapBytes(write.key(), write.value());
+    }
+    for (KeyRange range : deletedRanges) {
+      bytes += range.heapBytes();
+    }
+    for (OutcomeRecord outcome : outcomes) {
+      bytes += outcome.estimateBytes();
+    }
+    return bytes;
   }
 }

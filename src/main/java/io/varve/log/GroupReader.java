@@ -50,6 +50,11 @@ final class GroupReader {
     return null;
   }
 
+  /** The size of the window if a large group has widened it; otherwise 0. */
+  int widenedBytes() {
+    return window.capacity() > WINDOW_BYTES ? window.capacity() : 0;
+  }
+
   private static long aligned(long position) {
     return (position + GroupCodec.ALIGNMENT - 1) & -GroupCodec.ALIGNMENT;
   }

@@ -22,6 +22,11 @@ public interface LogCursor extends AutoCloseable {
     return found;
   }
 
+  /** The heap that the cursor holds between two calls, if that is more than 64 KiB; otherwise 0. */
+  default long bufferBytes() {
+    return 0;
+  }
+
   @Override
   void close();
 }

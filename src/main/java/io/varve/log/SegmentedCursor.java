@@ -55,7 +55,15 @@ final class SegmentedCursor implements LogCursor {
     }
     LogRecord logged = ahead.next();
     passed(logged.previous(), logged.revision());
+    if (!ahead.hasNext() && bufferBytes() > 0) {
+      close(); // the next call may be far off
+    }
     return logged;
+  }
+
+  @Override
+  public long bufferBytes() {
+    return reader == null ? 0 : reader.widenedBytes();
   }
 
   @Override
@@ -180,5 +188,6 @@ final class SegmentedCursor implements LogCursor {
   @Override
   public void close() {
     records = null;
+    reader = null;
   }
 }

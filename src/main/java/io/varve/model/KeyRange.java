@@ -78,4 +78,10 @@ public record KeyRange(@Nullable Key start, @Nullable Key end) {
   public boolean isEmpty() {
     return start != null && end != null && start.compareTo(end) >= 0;
   }
+
+  /** Estimated heap bytes of this range, counted like an entry for each bound. */
+  public long heapBytes() {
+    return (start == null ? 0 : Entry.heapBytes(start, null))
+        + (end == null ? 0 : Entry.heapBytes(end, null));
+  }
 }

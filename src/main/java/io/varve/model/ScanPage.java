@@ -10,4 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param rest the range still to be scanned, which begins right after the last entry; null if it
  *     has no entry
  */
-public record ScanPage(List<Entry> entries, @Nullable KeyRange rest) {}
+public record ScanPage(List<Entry> entries, @Nullable KeyRange rest) {
+  /** Estimated heap bytes of the entries. */
+  public long heapBytes() {
+    return entries.stream().mapToLong(Entry::heapBytes).sum();
+  }
+}

@@ -99,6 +99,11 @@ public final class DurableCommits {
       return after;
     }
 
+    /** As {@link LogCursor#bufferBytes}. */
+    public long bufferBytes() {
+      return cursor == null ? 0 : cursor.bufferBytes();
+    }
+
     /** Continues after {@code revision}. */
     public void seek(long revision) {
       if (revision != after) {
@@ -108,9 +113,9 @@ public final class DurableCommits {
     }
 
     /**
-     * Returns the commits that follow, or none if there are none yet. Stops once their keys and
-     * values take {@code maxBytes}, so the first commit is always included. Throws REVISION_PRUNED
-     * if they were trimmed from the log meanwhile.
+     * Returns the commits that follow, or none if there are none yet. Stops once they take {@code
+     * maxBytes} of heap, so the first commit is always included. Throws REVISION_PRUNED if they
+     * were trimmed from the log meanwhile.
      */
     public Stretch next(long maxBytes) {
       long newest = newest();
@@ -189,13 +194,9 @@ public final class DurableCommits {
         return true;
       }
       commits.add(commit);
-      bytesLeft -= COMMIT_BYTES;
-      commit.writes().forEach(write -> bytesLeft -= write.bytes());
+      bytesLeft -= commit.heapBytes();
       isFull = bytesLeft <= 0;
       return !isFull;
     }
   }
-
-  /** Bytes that a commit counts in addition to its keys and values. */
-  private static final int COMMIT_BYTES = 100;
 }

@@ -34,16 +34,24 @@ public record OneShot(
    */
   private static final long COUNTED_KEYS = 1_000;
 
+  private static final long MIN_RESULT_ENTRIES = 100_000;
+  private static final long RESULT_BYTES_PER_ENTRY = 200;
+
   /**
    * How much a one-shot transaction may read.
    *
    * @param scanBytes bytes of keys and values after which a scan ends
    * @param resultBytes bytes of keys and values in all results together
-   * @param meter receives the number of bytes as they are read, and may throw
+   * @param meter receives the heap bytes of each entry that is read, and may throw
    */
   public record Limits(long scanBytes, long resultBytes, LongConsumer meter) {
     public Limits(long scanBytes, long resultBytes) {
       this(scanBytes, resultBytes, _ -> {});
+    }
+
+    /** The most entries in all results together: a small one takes far more heap than its bytes. */
+    long resultEntries() {
+      return Math.max(MIN_RESULT_ENTRIES, resultBytes / RESULT_BYTES_PER_ENTRY);
     }
   }
 
@@ -72,6 +80,7 @@ public record OneShot(
     private final WriteView view;
     private final Limits limits;
     private long resultBytes;
+    private long resultEntries;
 
     Run(WriteView view, Limits limits) {
       this.view = view;
@@ -191,7 +200,7 @@ public record OneShot(
     private @Nullable Entry counted(@Nullable Entry entry) {
       if (entry != null) {
         long bytes = (long) entry.key().length() + entry.value().length();
-        limits.meter().accept(bytes);
+        limits.meter().accept(entry.heapBytes());
         resultBytes += bytes;
         if (resultBytes > limits.resultBytes()) {
           throw LimitErrors.tooLarge(
@@ -200,6 +209,14 @@ public record OneShot(
               "bytes large",
               limits.resultBytes(),
               resultBytes);
+        }
+        if (++resultEntries > limits.resultEntries()) {
+          throw LimitErrors.tooLarge(
+              ErrorCode.TRANSACTION_TOO_LARGE,
+              "The result",
+              "entries long",
+              limits.resultEntries(),
+              resultEntries);
         }
       }
       return entry;

@@ -10,6 +10,8 @@ import io.varve.web.data.TxnRequest.KeyJson;
 import io.varve.web.data.TxnRequest.PutJson;
 import io.varve.web.gate.Caller;
 import io.varve.web.http.MalformedJson;
+import io.varve.web.limits.ByteBudget;
+import java.io.IOException;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -25,10 +27,11 @@ record BulkLine(
   private static final String LINE = "body";
 
   /** Parses the current line of {@code lines}. */
-  static BulkLine read(LineReader lines, ObjectReader json) {
+  static BulkLine read(LineReader lines, ObjectReader json, ByteBudget.Share share)
+      throws IOException {
     BulkLine line;
     try {
-      line = lines.read(json, BulkLine.class);
+      line = lines.read(json, share);
     } catch (JacksonException e) {
       if (lines.hasSecondValue(json)) {
         throw StoreErrors.malformed(

@@ -94,7 +94,7 @@ final class BulkLoad {
       requireUnbroken();
       while (true) {
         if (!lines.isBlank()) {
-          BulkLine.read(lines, reader).writeTo(writer, caller, clock);
+          BulkLine.read(lines, reader, share).writeTo(writer, caller, clock);
         }
         if (!lines.hasNext()) {
           break;
@@ -125,14 +125,14 @@ final class BulkLoad {
       if (more > 0) {
         share.add(more);
       } else {
-        share.shrinkTo(share.bytes() + more);
+        share.resize(share.bytes() + more);
       }
     } catch (StoreException e) {
       if (e.code() != ErrorCode.TOO_MANY_REQUESTS) {
         throw e;
       }
       writer.commitEarly();
-      share.shrinkTo(Math.min(open, share.bytes()));
+      share.resize(Math.min(open, share.bytes()));
     }
   }
 

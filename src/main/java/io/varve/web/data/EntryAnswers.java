@@ -14,6 +14,8 @@ import io.varve.web.gate.SafetyHeaders;
 import io.varve.web.http.EntityTags;
 import io.varve.web.http.Expires;
 import io.varve.web.http.Form;
+import io.varve.web.http.JsonOutput;
+import io.varve.web.http.NdjsonOutput;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.Admission;
 import io.varve.web.limits.ByteBudget;
@@ -26,6 +28,7 @@ import java.util.function.Function;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Answers the read of a key: as the bytes that are stored, or as JSON. */
@@ -37,7 +40,7 @@ public final class EntryAnswers {
   private final Admission admission;
   private final RevisionHeaders headers;
   private final WorkPools pools;
-  private final JsonMapper json;
+  private final ObjectWriter writer;
 
   EntryAnswers(
       StoreSessions sessions,
@@ -49,7 +52,7 @@ public final class EntryAnswers {
     this.admission = admission;
     this.headers = headers;
     this.pools = pools;
-    this.json = json;
+    this.writer = NdjsonOutput.writer(json);
   }
 
   /**
@@ -108,26 +111,20 @@ public final class EntryAnswers {
       return;
     }
     if (form == Form.ENTRY) {
-      byte[] body =
+      ByteBudget.Share share = ByteBudget.of(request);
+      JsonOutput body =
           pools.workIf(
               entry.value().length() > WorkPools.LARGE_BYTES,
-              () -> json.writeValueAsBytes(EntryJson.of(entry)));
-      send(response, wish.entryType(), body);
+              () -> JsonOutput.of(share, out -> writer.writeValue(out, EntryJson.of(entry))));
+      response.setContentType(wish.entryType());
+      body.sendAsBody(response);
     } else {
       // Stored values are untrusted: a browser must not run them as content of this service.
       response.setHeader(SafetyHeaders.CONTENT_SECURITY_POLICY, SafetyHeaders.STORED_VALUE);
       String stored = entry.value().contentType();
-      send(
-          response,
-          stored == null ? MediaType.APPLICATION_OCTET_STREAM_VALUE : stored,
-          entry.value().array());
+      response.setContentType(stored == null ? MediaType.APPLICATION_OCTET_STREAM_VALUE : stored);
+      response.setContentLength(entry.value().length());
+      response.getOutputStream().write(entry.value().array());
     }
-  }
-
-  private static void send(HttpServletResponse response, String contentType, byte[] body)
-      throws IOException {
-    response.setContentType(contentType);
-    response.setContentLength(body.length);
-    response.getOutputStream().write(body);
   }
 }

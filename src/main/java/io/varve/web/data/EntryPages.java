@@ -2,6 +2,7 @@ package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.ChangePage;
+import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -116,9 +117,7 @@ public final class EntryPages {
         view.scan(
             scan.rest(),
             new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly()));
-    long bytes =
-        page.entries().stream().mapToLong(e -> (long) e.key().length() + e.value().length()).sum();
-    share.shrinkTo(bytes);
+    share.resize(page.heapBytes());
     List<EntryJson> entries =
         page.entries().stream().map(entry -> EntryJson.of(entry, 0, scan.keysOnly())).toList();
     return answer(request, view.readRevision(), scan, limit, scope, page.rest(), entries);
@@ -127,11 +126,16 @@ public final class EntryPages {
   /** Reads a page of the keys that were put or deleted after {@code since}. */
   EntriesAnswer changes(
       HttpServletRequest request, ScanRequest scan, Revision since, int limit, String scope) {
-    ByteBudget.of(request).add(limits.pageBytes());
+    ByteBudget.Share share = ByteBudget.of(request);
+    share.add(limits.pageBytes());
     ScanOptions options =
         new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly());
     BiFunction<Revision, ChangePage, EntriesAnswer> answer =
         (read, page) -> {
+          share.resize(
+              page.changes().stream()
+                  .mapToLong(one -> Entry.heapBytes(one.key(), one.value()))
+                  .sum());
           List<EntryJson> entries =
               page.changes().stream().map(one -> EntryJson.of(one, scan.keysOnly())).toList();
           return answer(request, read, scan, limit, scope, page.rest(), entries);

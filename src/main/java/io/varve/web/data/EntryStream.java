@@ -8,6 +8,7 @@ import io.varve.model.StoreException;
 import io.varve.txn.ReadView;
 import io.varve.web.gate.ProblemJson;
 import io.varve.web.gate.Problems;
+import io.varve.web.http.JsonOutput;
 import io.varve.web.http.NdjsonOutput;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
@@ -56,12 +57,13 @@ public final class EntryStream {
       long limit,
       HttpServletRequest request,
       HttpServletResponse response) {
-    ByteBudget.of(request).add(STEP_BYTES);
+    ByteBudget.Share share = ByteBudget.of(request);
+    share.add(STEP_BYTES);
     try {
       NdjsonOutput out = NdjsonOutput.to(response, writer);
       if (!request.getMethod().equals("HEAD")) {
         try {
-          writeSteps(view, scan, limit, out);
+          writeSteps(view, scan, limit, out, share);
         } catch (StoreException e) {
           if (response.isCommitted()) {
             out.line(new Broken(Problems.body(request, e)));
@@ -75,12 +77,13 @@ public final class EntryStream {
     }
   }
 
-  private void writeSteps(ReadView view, ScanRequest scan, long limit, NdjsonOutput out)
+  private void writeSteps(
+      ReadView view, ScanRequest scan, long limit, NdjsonOutput out, ByteBudget.Share share)
       throws IOException {
     long left = limit;
     @Nullable KeyRange rest = scan.rest();
     while (rest != null && left > 0) {
-      Step step = read(view, scan, rest, left);
+      Step step = read(view, scan, rest, left, share);
       out.write(step.lines());
       out.flush();
       left -= step.entries();
@@ -97,22 +100,23 @@ public final class EntryStream {
    * @param entries the number of entries
    * @param rest the range that is left, or null
    */
-  @SuppressWarnings("ArrayRecordComponent") // made, sent and forgotten
-  private record Step(byte[] lines, int entries, @Nullable KeyRange rest) {}
+  private record Step(JsonOutput lines, int entries, @Nullable KeyRange rest) {}
 
   /**
-   * Reads one step; nothing of the engine is held once it returns. A step is never refused, since
-   * open streams have a limit of their own.
+   * Reads one step; nothing of the engine is held once it returns. Throws TOO_MANY_REQUESTS if a
+   * large value does not fit into the byte budget.
    */
-  private Step read(ReadView view, ScanRequest scan, KeyRange rest, long left) {
+  private Step read(
+      ReadView view, ScanRequest scan, KeyRange rest, long left, ByteBudget.Share share) {
     int entries = (int) Math.min(left, STEP_ENTRIES);
     ScanOptions options = new ScanOptions(entries, STEP_BYTES, scan.reverse(), scan.keysOnly());
     return pools.next(
         () -> {
           ScanPage page = view.scan(rest, options);
+          share.resize(Math.max(STEP_BYTES, page.heapBytes()));
           List<EntryJson> lines =
               page.entries().stream().map(e -> EntryJson.of(e, 0, scan.keysOnly())).toList();
-          return new Step(NdjsonOutput.lines(writer, lines), lines.size(), page.rest());
+          return new Step(NdjsonOutput.lines(share, writer, lines), lines.size(), page.rest());
         });
   }
 

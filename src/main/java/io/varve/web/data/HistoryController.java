@@ -8,6 +8,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.CommitRecord;
 import io.varve.model.CommitRecord.KeyWrite;
+import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
@@ -101,10 +102,15 @@ final class HistoryController {
     Caller.of(request).require(Action.READ, key);
     int limit = query.count("limit", limits.pageEntriesDefault(), limits.pageEntries());
     long before = query.number("before", Revision.MAX_VALUE);
+    ByteBudget.Share share = ByteBudget.of(request);
     Supplier<List<HistoryEntry>> read =
-        () -> sessions.transactions().historyBefore(before, key, limit + 1, limits.resultBytes());
+        () -> {
+          var all =
+              sessions.transactions().historyBefore(before, key, limit + 1, limits.resultBytes());
+          share.add(all.stream().mapToLong(one -> Entry.heapBytes(key, one.value())).sum());
+          return all;
+        };
     List<HistoryEntry> found = admission.read(() -> pools.work(read::get));
-    ByteBudget.of(request).add(bytes(found));
     List<Version> versions = found.stream().limit(limit).map(Version::of).toList();
     boolean cut =
         found.size() > limit
@@ -200,11 +206,16 @@ final class HistoryController {
     Caller caller = Caller.of(request);
     caller.requireSome(Action.READ);
     KeyRanges readable = caller.principal().of(Action.READ);
+    ByteBudget.Share share = ByteBudget.of(request);
     Supplier<CommitRecord> read =
-        () -> sessions.store().commit(asked, readable, limits.pageEntries());
+        () -> {
+          CommitRecord found = sessions.store().commit(asked, readable, limits.pageEntries());
+          share.add(found.deletedRanges().stream().mapToLong(KeyRange::heapBytes).sum());
+          share.add(
+              found.writes().stream().mapToLong(one -> Entry.heapBytes(one.key(), null)).sum());
+          return found;
+        };
     CommitRecord commit = admission.read(() -> pools.work(read::get));
-    ByteBudget.of(request)
-        .add(commit.writes().stream().mapToLong(write -> write.key().length()).sum());
     headers.set(response, asked);
     return new RevisionAnswer(
         asked.value(),

@@ -2,6 +2,10 @@ package io.varve.web.data;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
+import io.varve.web.http.JsonInput;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -170,8 +174,11 @@ final class LineReader {
     }
   }
 
-  /** Parses the line; returns null for the JSON null. Throws as {@code json} does. */
-  <T> @Nullable T read(ObjectReader json, Class<T> type) {
-    return type.cast(json.<@Nullable Object>readValue(buffer, start, length));
+  /** Parses the line as {@link JsonInput#parse} does. */
+  <T> @Nullable T read(ObjectReader json, ByteBudget.Share share) throws IOException {
+    return length <= WorkPools.LARGE_BYTES
+        ? json.readValue(buffer, start, length)
+        : JsonInput.parse(
+            json, new ByteArrayInputStream(buffer, start, length), null, share, maxBytes);
   }
 }

@@ -3,8 +3,13 @@ package io.varve.web.data;
 import io.varve.model.Key;
 import io.varve.model.RevisionKey;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
@@ -37,25 +42,64 @@ public final class PendingRevision {
    * @param keys the generated keys; may be empty if all of them end with the revision
    */
   static byte[] fill(byte[] template, long revision, List<Key> keys) {
-    byte[] digits = Long.toString(revision).getBytes(StandardCharsets.US_ASCII);
-    var filled = new ByteArrayOutputStream(template.length + 4 * digits.length);
-    int at = 0;
-    while (at < template.length) {
-      byte each = template[at++];
-      if (each == PLACE) {
-        filled.writeBytes(digits);
-      } else if (each == KEY_PLACE && !keys.isEmpty()) {
-        String number = new String(template, at + 1, NUMBER_BYTES - 1, StandardCharsets.US_ASCII);
-        byte[] key = keys.get(Integer.parseInt(number)).array();
-        filled.write(key, key.length - RevisionKey.SUFFIX_BYTES, RevisionKey.SUFFIX_BYTES);
-        at += NUMBER_BYTES;
-      } else if (each == KEY_PLACE) {
-        filled.writeBytes(RevisionKey.digits(revision).getBytes(StandardCharsets.US_ASCII));
-      } else {
-        filled.write(each);
-      }
+    var filled = new ByteArrayOutputStream(template.length);
+    try {
+      filling(filled, revision, keys).write(template);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
     return filled.toByteArray();
+  }
+
+  /** Returns a stream that does what {@link #fill} does, for a response of any length. */
+  static OutputStream filling(OutputStream out, long revision, List<Key> keys) {
+    return new Filling(out, revision, keys);
+  }
+
+  private static final class Filling extends FilterOutputStream {
+    private final long revision;
+    private final List<Key> keys;
+
+    /** What has been written of the number of a generated key; null outside of one. */
+    private @Nullable StringBuilder number;
+
+    Filling(OutputStream out, long revision, List<Key> keys) {
+      super(out);
+      this.revision = revision;
+      this.keys = keys;
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int count) throws IOException {
+      int plainFrom = offset;
+      for (int at = offset; at < offset + count; at++) {
+        if (number != null || bytes[at] == PLACE || bytes[at] == KEY_PLACE) {
+          out.write(bytes, plainFrom, at - plainFrom);
+          write(bytes[at]);
+          plainFrom = at + 1;
+        }
+      }
+      out.write(bytes, plainFrom, offset + count - plainFrom);
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      if (number != null) {
+        if (number.append((char) one).length() == NUMBER_BYTES) {
+          byte[] key = keys.get(Integer.parseInt(number.substring(1))).array();
+          out.write(key, key.length - RevisionKey.SUFFIX_BYTES, RevisionKey.SUFFIX_BYTES);
+          number = null;
+        }
+      } else if (one == PLACE) {
+        out.write(Long.toString(revision).getBytes(StandardCharsets.US_ASCII));
+      } else if (one != KEY_PLACE) {
+        out.write(one);
+      } else if (keys.isEmpty()) {
+        out.write(RevisionKey.digits(revision).getBytes(StandardCharsets.US_ASCII));
+      } else {
+        number = new StringBuilder();
+      }
+    }
   }
 
   /** Writes a revision, or the byte that stands for it. */

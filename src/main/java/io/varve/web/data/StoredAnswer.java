@@ -5,6 +5,10 @@ import io.varve.model.KeptOutcome;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
 import io.varve.web.gate.RequestFingerprint;
+import io.varve.web.http.JsonOutput;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
@@ -32,15 +36,53 @@ public record StoredAnswer(
   private static final byte FORMAT = 1;
   private static final int HEAD_BYTES = 1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
 
+  /**
+   * Returns the bytes of {@code body}. Throws as {@link #encode} does, without keeping them all.
+   */
+  static byte[] template(JsonOutput.Content body) {
+    var kept = new BoundedBuffer();
+    try {
+      body.writeTo(kept);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (kept.length > MAX_BODY_BYTES) {
+      throw tooLarge(kept.length);
+    }
+    return kept.toByteArray();
+  }
+
+  /** Only counts the bytes beyond the limit. */
+  private static final class BoundedBuffer extends ByteArrayOutputStream {
+    private long length;
+
+    @Override
+    public synchronized void write(int one) {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public synchronized void write(byte[] bytes, int offset, int size) {
+      length += size;
+      if (length <= MAX_BODY_BYTES) {
+        super.write(bytes, offset, size);
+      }
+    }
+  }
+
+  private static RuntimeException tooLarge(long bytes) {
+    return LimitErrors.tooLarge(
+        ErrorCode.TRANSACTION_TOO_LARGE,
+        "The answer, which an Idempotency-Key keeps,",
+        "bytes large",
+        MAX_BODY_BYTES,
+        bytes);
+  }
+
   /** Throws {@code TRANSACTION_TOO_LARGE} for a body over the limit. */
   byte[] encode() {
     if (template.length > MAX_BODY_BYTES) {
-      throw LimitErrors.tooLarge(
-          ErrorCode.TRANSACTION_TOO_LARGE,
-          "The answer, which an Idempotency-Key keeps,",
-          "bytes large",
-          MAX_BODY_BYTES,
-          template.length);
+      throw tooLarge(template.length);
     }
     return ByteBuffer.allocate(HEAD_BYTES + template.length)
         .put(FORMAT)

@@ -116,7 +116,7 @@ final class TxnController {
         response,
         chosen,
         view -> {
-          share.shrinkTo(bodyBytes); // it may run more than once
+          share.resize(bodyBytes); // it may run more than once
           return work.run(view);
         },
         answering,

@@ -3,7 +3,9 @@ package io.varve.web.data;
 import io.varve.web.gate.BodyLimit;
 import io.varve.web.gate.InputCheck;
 import io.varve.web.gate.ProblemAdvice;
+import io.varve.web.http.JsonInput;
 import io.varve.web.http.MalformedJson;
+import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import jakarta.servlet.ServletException;
@@ -17,7 +19,6 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.HttpRequestHandler;
 import org.springframework.web.servlet.HandlerMapping;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -85,15 +86,15 @@ final class TxnHandler implements HttpRequestHandler {
 
   private TxnRequest read(HttpServletRequest request) throws IOException {
     BodyLimit.Opened body = limit.open(request, request.getInputStream());
-    return pools.<TxnRequest, IOException>workIf(body.isReceived(), () -> parse(body.stream()));
+    ByteBudget.Share share = ByteBudget.of(request);
+    return pools.<TxnRequest, IOException>workIf(
+        body.isReceived(), () -> parse(body.stream(), share));
   }
 
-  private TxnRequest parse(InputStream json) throws IOException {
+  private TxnRequest parse(InputStream json, ByteBudget.Share share) throws IOException {
     TxnRequest body;
     try {
-      body = reader.readValue(json);
-    } catch (JacksonIOException e) {
-      throw e.getCause();
+      body = JsonInput.parse(reader, json, null, share, limit.bytes());
     } catch (JacksonException e) {
       throw MalformedJson.of(e);
     }

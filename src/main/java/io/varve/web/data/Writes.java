@@ -20,6 +20,8 @@ import io.varve.web.gate.IdempotencyKey;
 import io.varve.web.gate.RequestFingerprint;
 import io.varve.web.gate.RevisionHeaders;
 import io.varve.web.http.EntityTags;
+import io.varve.web.http.JsonOutput;
+import io.varve.web.http.NdjsonOutput;
 import io.varve.web.limits.Admission;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
@@ -27,6 +29,7 @@ import io.varve.web.limits.WorkPools;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -52,6 +56,7 @@ public final class Writes {
   private final TransactionSpans spans;
   private final RevisionHeaders headers;
   private final JsonMapper json;
+  private final ObjectWriter writer;
 
   Writes(
       StoreSessions sessions,
@@ -68,6 +73,7 @@ public final class Writes {
     this.spans = spans;
     this.headers = headers;
     this.json = json;
+    this.writer = NdjsonOutput.writer(json);
   }
 
   /**
@@ -227,7 +233,7 @@ public final class Writes {
               ? revision
               : session.store().durable().value();
       Answer answer = answering.answer(ahead.result(), revision, durable);
-      return keep(answer, json.writeValueAsBytes(answer.body()), read);
+      return keep(answer, out -> writer.writeValue(out, answer.body()), read);
     }
 
     /** Makes the answer to what an earlier commit did: all its revisions are known. */
@@ -238,7 +244,8 @@ public final class Writes {
       return keep(answer, body(answer, done), revision);
     }
 
-    private List<OutcomeRecord> keep(Answer answer, byte[] template, long read) {
+    private List<OutcomeRecord> keep(Answer answer, JsonOutput.Content body, long read) {
+      byte[] template = StoredAnswer.template(body);
       StoredAnswer stored =
           new StoredAnswer(answer.status(), answer.tagged(), read, fingerprint.bytes(), template);
       made = stored;
@@ -286,29 +293,28 @@ public final class Writes {
       Answering<T> answering,
       Executed<T> done)
       throws IOException {
-    boolean isLarge = ByteBudget.of(request).bytes() > WorkPools.LARGE_BYTES;
+    ByteBudget.Share share = ByteBudget.of(request);
     long durable = sessions.durable().value();
     Answer answer = answering.answer(done.result(), done.revision().value(), durable);
-    byte[] body = null;
-    if (isLarge) {
-      body = pools.next(() -> body(answer, done));
-    } else if (!done.generatedKeys().isEmpty()) {
-      body = body(answer, done);
-    }
+    JsonOutput body =
+        share.bytes() > WorkPools.LARGE_BYTES
+            ? pools.next(() -> JsonOutput.of(share, body(answer, done)))
+            : null;
     setHead(response, answer.status(), answer.tagged(), done.revision());
     if (body == null) {
-      json.writeValue(response.getOutputStream(), answer.body());
+      json.writeValue(filling(response.getOutputStream(), done), answer.body());
     } else {
-      response.setContentLength(body.length);
-      response.getOutputStream().write(body);
+      body.sendAsBody(response);
     }
   }
 
-  private byte[] body(Answer answer, Executed<?> done) {
-    byte[] template = json.writeValueAsBytes(answer.body());
-    return done.generatedKeys().isEmpty()
-        ? template
-        : PendingRevision.fill(template, done.revision().value(), done.generatedKeys());
+  private JsonOutput.Content body(Answer answer, Executed<?> done) {
+    return out -> writer.writeValue(filling(out, done), answer.body());
+  }
+
+  private static OutputStream filling(OutputStream out, Executed<?> done) {
+    List<Key> keys = done.generatedKeys();
+    return keys.isEmpty() ? out : PendingRevision.filling(out, done.revision().value(), keys);
   }
 
   private void setHead(

@@ -8,7 +8,6 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -23,8 +22,6 @@ import java.io.InputStream;
  * @param bytes the maximum length
  */
 public record BodyLimit(ErrorCode code, String what, long bytes) {
-  private static final int BUFFER_BYTES = 8192;
-
   /** The bound on every JSON body. */
   public static BodyLimit ofJson(WebLimits limits) {
     return new BodyLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", limits.requestBytes());
@@ -45,15 +42,13 @@ public record BodyLimit(ErrorCode code, String what, long bytes) {
     checkAnnounced(contentLength);
     if (contentLength >= 0) {
       share.add(contentLength);
-      byte[] read = body.readNBytes(Math.toIntExact(contentLength));
-      if (read.length < contentLength) {
+      byte[] read = new byte[Math.toIntExact(contentLength)];
+      if (body.readNBytes(read, 0, read.length) < contentLength) {
         throw new EOFException("The body ended before its announced length.");
       }
       return read;
     }
-    var read = new ByteArrayOutputStream(BUFFER_BYTES);
-    limit(body, share).transferTo(read);
-    return read.toByteArray();
+    return limit(body, share).readAllBytes();
   }
 
   /**

@@ -72,15 +72,15 @@ final class ForwardedAnswer implements BodySubscriber<ForwardedAnswer>, AutoClos
 
   /**
    * Copies the body. Fails if the other node does, or if it is silent: for {@code timeout}, or
-   * while it does not lead.
+   * while the rest is not wanted.
    *
-   * @param leads whether the other node may still lead
+   * @param isWanted whether the other node may still lead, and the client still waits
    */
-  void copyTo(OutputStream target, BooleanSupplier leads, Duration timeout) throws IOException {
+  void copyTo(OutputStream target, BooleanSupplier isWanted, Duration timeout) throws IOException {
     WritableByteChannel channel = Channels.newChannel(target);
-    for (List<ByteBuffer> next = take(leads, timeout);
+    for (List<ByteBuffer> next = take(isWanted, timeout);
         !next.isEmpty();
-        next = take(leads, timeout)) {
+        next = take(isWanted, timeout)) {
       for (ByteBuffer buffer : next) {
         var _ = channel.write(buffer);
       }
@@ -91,7 +91,7 @@ final class ForwardedAnswer implements BodySubscriber<ForwardedAnswer>, AutoClos
   }
 
   /** Returns the next buffers; none at the end. A node that has lost its power never says so. */
-  private List<ByteBuffer> take(BooleanSupplier leads, Duration timeout) throws IOException {
+  private List<ByteBuffer> take(BooleanSupplier isWanted, Duration timeout) throws IOException {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     List<ByteBuffer> next = null;
     while (next == null) {
@@ -101,8 +101,9 @@ final class ForwardedAnswer implements BodySubscriber<ForwardedAnswer>, AutoClos
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("The service is shutting down.");
       }
-      if (next == null && (!leads.getAsBoolean() || System.nanoTime() - deadlineNanos > 0)) {
-        throw new IOException("The node is silent for too long, or does not lead any more.");
+      if (next == null && (!isWanted.getAsBoolean() || System.nanoTime() - deadlineNanos > 0)) {
+        throw new IOException(
+            "The node is silent for too long, does not lead any more, or the client has left.");
       }
     }
     if (failure != null && next.isEmpty()) {

@@ -6,6 +6,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.security.ClientCertificate;
+import io.varve.web.http.ClientConnection;
 import io.varve.web.http.RawPath;
 import io.varve.web.http.StreamBody;
 import io.varve.web.limits.ByteBudget;
@@ -232,7 +233,12 @@ final class Forwarder {
         return false;
       }
       copy(answer, response);
-      body.copyTo(response.getOutputStream(), leads, Duration.ofNanos(forwarded.timeoutNanos));
+      // A quiet watch would keep its place on both nodes long after its client has left.
+      BooleanSupplier isWanted =
+          () ->
+              leads.getAsBoolean()
+                  && !(isRead(request) && ClientConnection.isClosedByClient(request));
+      body.copyTo(response.getOutputStream(), isWanted, Duration.ofNanos(forwarded.timeoutNanos));
     }
     return true;
   }

@@ -1,6 +1,7 @@
 package io.varve.web.gate;
 
 import io.varve.model.OwnDirectory;
+import io.varve.web.http.ClientConnection;
 import io.varve.web.http.WholeAnswer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,6 +44,7 @@ final class TomcatSetup implements WebServerFactoryCustomizer<TomcatServletWebSe
           // A compressed answer still has its end to send after a forward.
           context.setSuspendWrappedResponseAfterForward(false);
           context.getPipeline().addValve(new WholeAnswer());
+          context.getPipeline().addValve(new ClientConnection());
           var host = context.getParent();
           host.getPipeline().addValve(new ProblemValve(problems, safety));
           // Outside of the valve for problems, since an error is an answer too.

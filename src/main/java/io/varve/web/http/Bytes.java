@@ -7,7 +7,11 @@ import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -41,6 +45,8 @@ public final class Bytes {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
   private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
 
+  private static final int DECODED_CHARS = 1024;
+
   private final byte[] array;
 
   private Bytes(byte[] array) {
@@ -66,6 +72,10 @@ public final class Bytes {
   @JsonIgnore // or the OpenAPI document would have a property of this name
   public boolean isEmpty() {
     return array.length == 0;
+  }
+
+  public int length() {
+    return array.length;
   }
 
   public Value toValue(@Nullable String contentType) {
@@ -104,19 +114,28 @@ public final class Bytes {
 
   /** Writes these bytes as JSON. */
   public void write(JsonGenerator json) {
-    if (json instanceof UTF8JsonGenerator && isAscii(array)) {
+    if (!isAscii(array) && !isUtf8(array)) {
+      json.writeStartObject();
+      json.writeName(BASE64);
+      json.writeBinary(array);
+      json.writeEndObject();
+    } else if (json instanceof UTF8JsonGenerator) {
       json.writeUTF8String(array, 0, array.length); // without a string in between
-      return;
+    } else {
+      json.writeString(new String(array, StandardCharsets.UTF_8));
     }
-    String text = text();
-    if (text != null) {
-      json.writeString(text);
-      return;
-    }
-    json.writeStartObject();
-    json.writeName(BASE64);
-    json.writeString(Base64.getEncoder().encodeToString(array));
-    json.writeEndObject();
+  }
+
+  /** Decodes in steps, so that a large value is not copied. */
+  private static boolean isUtf8(byte[] bytes) {
+    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+    ByteBuffer input = ByteBuffer.wrap(bytes);
+    CharBuffer step = CharBuffer.allocate(Math.min(bytes.length, DECODED_CHARS));
+    CoderResult result;
+    do {
+      result = decoder.decode(input, step.clear(), true);
+    } while (result.isOverflow());
+    return !result.isError();
   }
 
   static final class Writer extends ValueSerializer<Bytes> {
@@ -151,12 +170,12 @@ public final class Bytes {
     @Override
     public Bytes deserialize(JsonParser json, DeserializationContext context) {
       if (json.currentToken() == JsonToken.VALUE_STRING) {
-        return new Bytes(utf8(json.getString()));
+        return new Bytes(Utf8Writer.read(json));
       }
       require(json.currentToken() == JsonToken.START_OBJECT);
       require(json.nextToken() == JsonToken.PROPERTY_NAME && json.currentName().equals(BASE64));
       require(json.nextToken() == JsonToken.VALUE_STRING);
-      byte[] bytes = base64(json.getString());
+      byte[] bytes = base64(Utf8Writer.read(json));
       require(json.nextToken() == JsonToken.END_OBJECT);
       return new Bytes(bytes);
     }
@@ -167,31 +186,12 @@ public final class Bytes {
       }
     }
 
-    private static byte[] base64(String text) {
+    private static byte[] base64(byte[] text) {
       try {
         return Base64.getDecoder().decode(text);
       } catch (IllegalArgumentException _) {
         throw StoreErrors.malformed("", "This is not base64.");
       }
-    }
-
-    private static byte[] utf8(String text) {
-      if (hasLoneSurrogate(text)) {
-        throw StoreErrors.malformed("", "This string has half of a surrogate pair.");
-      }
-      return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static boolean hasLoneSurrogate(String text) {
-      for (int i = 0; i < text.length(); i++) {
-        if (Character.isSurrogate(text.charAt(i))) {
-          if (Character.charCount(text.codePointAt(i)) == 1) {
-            return true;
-          }
-          i++;
-        }
-      }
-      return false;
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.varve.web.http;
 
+import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
@@ -17,9 +17,6 @@ import tools.jackson.databind.json.JsonMapper;
 public final class NdjsonOutput {
   /** Asks a proxy to pass on each line at once. */
   private static final String UNBUFFERED = "X-Accel-Buffering";
-
-  /** The initial buffer for many lines. */
-  private static final int LINES_BYTES = 1 << 17;
 
   private final HttpServletResponse response;
   private final OutputStream out;
@@ -57,24 +54,25 @@ public final class NdjsonOutput {
   }
 
   /** The lines of {@code values}. Touches no answer, so that a pool can make them. */
-  public static byte[] lines(ObjectWriter writer, Collection<?> values) {
-    var lines = new ByteArrayOutputStream(LINES_BYTES);
-    try (SequenceWriter sequence =
-        writer
-            .without(SerializationFeature.FLUSH_AFTER_WRITE_VALUE)
-            .withRootValueSeparator("\n")
-            .writeValues(lines)) {
-      sequence.writeAll(values);
-    }
-    if (!values.isEmpty()) {
-      lines.write('\n');
-    }
-    return lines.toByteArray();
+  public static JsonOutput lines(
+      ByteBudget.Share share, ObjectWriter writer, Collection<?> values) {
+    ObjectWriter lines =
+        writer.without(SerializationFeature.FLUSH_AFTER_WRITE_VALUE).withRootValueSeparator("\n");
+    return JsonOutput.of(
+        share,
+        out -> {
+          try (SequenceWriter sequence = lines.writeValues(out)) {
+            sequence.writeAll(values);
+          }
+          if (!values.isEmpty()) {
+            out.write('\n');
+          }
+        });
   }
 
-  /** Adds lines that are bytes already. Throws where the client is gone. */
-  public void write(byte[] lines) throws IOException {
-    out.write(lines);
+  /** Adds lines. Throws where the client is gone. */
+  public void write(JsonOutput lines) throws IOException {
+    var _ = lines.sendTo(out);
   }
 
   /** Sends the lines so far, or just the headers if there are none. */

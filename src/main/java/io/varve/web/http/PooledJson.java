@@ -1,8 +1,12 @@
 package io.varve.web.http;
 
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.ConcurrencyLimit;
+import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import jakarta.servlet.ServletRequest;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -13,6 +17,9 @@ import org.springframework.http.converter.json.JacksonJsonHttpMessageConverter;
 import org.springframework.stereotype.Component;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -22,9 +29,13 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 final class PooledJson extends JacksonJsonHttpMessageConverter {
   private final WorkPools pools;
+  private final WebLimits limits;
+  private final ObjectWriter writer;
 
-  PooledJson(JsonMapper json, WorkPools pools) {
+  PooledJson(JsonMapper json, WorkPools pools, WebLimits limits) {
     super(json);
+    this.limits = limits;
+    this.writer = NdjsonOutput.writer(json);
     this.pools = pools;
   }
 
@@ -37,13 +48,25 @@ final class PooledJson extends JacksonJsonHttpMessageConverter {
   }
 
   @Override
+  @SuppressWarnings("NullAway") // as in the superclass, the JSON null is read as null
   public Object read(
       ResolvableType type, HttpInputMessage message, @Nullable Map<String, Object> hints)
       throws IOException {
-    if (message instanceof LimitedBody body && body.isReceived()) {
-      return pools.<Object, IOException>work(() -> super.read(type, message, hints));
+    if (!(message instanceof LimitedBody body)) {
+      return super.read(type, message, hints);
     }
-    return super.read(type, message, hints);
+    ObjectReader reader = getMapper().readerFor(getMapper().constructType(type.getType()));
+    MediaType mediaType = body.getHeaders().getContentType();
+    Charset named = mediaType == null ? null : mediaType.getCharset();
+    Charset charset = named == null || named.name().startsWith("UTF-") ? null : named;
+    ByteBudget.Share share = ByteBudget.of(currentRequest());
+    try {
+      return pools.<Object, IOException>workIf(
+          body.isReceived(),
+          () -> JsonInput.parse(reader, body.body(), charset, share, limits.requestBytes()));
+    } catch (JacksonException e) {
+      throw MalformedJson.of(e);
+    }
   }
 
   @Override
@@ -54,12 +77,15 @@ final class PooledJson extends JacksonJsonHttpMessageConverter {
       @Nullable Map<String, Object> hints)
       throws IOException {
     if (answer instanceof PooledAnswer pooled) {
-      byte[] body =
-          WorkPools.isLarge(currentRequest(), pooled.itemCount())
-              ? pools.next(() -> getMapper().writeValueAsBytes(answer))
-              : getMapper().writeValueAsBytes(answer);
-      message.getHeaders().setContentLength(body.length);
-      message.getBody().write(body);
+      ServletRequest request = currentRequest();
+      ConcurrencyLimit.Call<JsonOutput, RuntimeException> write =
+          () -> JsonOutput.of(ByteBudget.of(request), out -> writer.writeValue(out, answer));
+      JsonOutput body =
+          WorkPools.isLarge(request, pooled.itemCount()) ? pools.next(write) : write.run();
+      if (body.length() >= 0) {
+        message.getHeaders().setContentLength(body.length());
+      }
+      var _ = body.sendTo(message.getBody());
     } else {
       super.writeInternal(answer, type, message, hints);
     }

@@ -1,10 +1,15 @@
 package io.varve.web.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.varve.model.ErrorCode;
+import io.varve.model.LimitErrors;
+import org.springframework.boot.jackson.autoconfigure.JsonFactoryBuilderCustomizer;
 import org.springframework.boot.jackson.autoconfigure.JsonMapperBuilderCustomizer;
 import org.springframework.core.Ordered;
 import org.springframework.stereotype.Component;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactoryBuilder;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.cfg.CoercionAction;
@@ -18,7 +23,44 @@ import tools.jackson.databind.type.LogicalType;
  * fields that are null, unless a record says otherwise.
  */
 @Component
-final class StrictJson implements JsonMapperBuilderCustomizer, Ordered {
+final class StrictJson
+    implements JsonMapperBuilderCustomizer, JsonFactoryBuilderCustomizer, Ordered {
+  @Override
+  public void customize(JsonFactoryBuilder builder) {
+    builder.streamReadConstraints(new Constraints());
+  }
+
+  /**
+   * Has the parser count tokens, for {@link JsonInput}, and bounds the strings that it keeps in the
+   * heap. Keys and values are not among them: {@link Utf8Writer} takes those part by part.
+   */
+  private static final class Constraints extends StreamReadConstraints {
+    private static final long serialVersionUID = 1;
+    private static final int MAX_KEPT_CHARS = 1 << 20;
+
+    Constraints() {
+      super(
+          DEFAULT_MAX_DEPTH,
+          DEFAULT_MAX_DOC_LEN,
+          /* maxTokenCount= */ Long.MAX_VALUE,
+          DEFAULT_MAX_NUM_LEN,
+          /* maxStringLen= */ Integer.MAX_VALUE,
+          DEFAULT_MAX_NAME_LEN);
+    }
+
+    @Override
+    public void validateStringLength(int length) {
+      if (length > MAX_KEPT_CHARS) {
+        throw LimitErrors.tooLarge(
+            ErrorCode.REQUEST_TOO_LARGE,
+            "A string that is no value",
+            "characters long or more",
+            MAX_KEPT_CHARS,
+            length);
+      }
+    }
+  }
+
   @Override
   public void customize(JsonMapper.Builder builder) {
     builder

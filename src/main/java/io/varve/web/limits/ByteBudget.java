@@ -13,10 +13,13 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Each request has a share, which grows while it reads its body and makes its answer, and ends
  * with the request. Slow clients keep their shares, so when the budget is used up, further requests
- * are refused. A request that is alone may take all it needs.
+ * are refused. A request that is nearly alone may take all it needs, which other limits bound.
  */
 public final class ByteBudget {
   private static final String SHARE = ByteBudget.class.getName();
+
+  /** A request is nearly alone while the others hold no more than this part of the budget. */
+  private static final int NEARLY_ALONE = 16;
 
   private final long maxBytes;
   private final MeanDuration meanHold = new MeanDuration();
@@ -71,29 +74,50 @@ public final class ByteBudget {
 
     /** Adds bytes to the share. Throws {@code TOO_MANY_REQUESTS}, and then adds none. */
     public void add(long more) {
-      long all = held.addAndGet(more);
-      if (all > maxBytes && all - more > bytes) {
-        held.addAndGet(-more);
+      if (!tryAdd(more)) {
         throw LimitErrors.tooManyRequests(
             "Requests hold "
-                + (all - more)
+                + held.get()
                 + " bytes of bodies and answers; the limit is "
                 + maxBytes
                 + ". Try again later.",
             maxBytes,
             meanHold.retryMs(1, 1));
       }
-      bytes += more;
+    }
+
+    /** As {@link #add}, but returns false instead of throwing. */
+    public boolean tryAdd(long more) {
+      long all = held.addAndGet(more);
+      return keepIf(all <= maxBytes || all - more - bytes <= maxBytes / NEARLY_ALONE, more);
+    }
+
+    /** Adds bytes that the request can do without, if half of the budget stays free. */
+    public boolean addIfSpare(long more) {
+      return keepIf(held.addAndGet(more) <= maxBytes / 2, more);
+    }
+
+    private boolean keepIf(boolean fits, long more) {
+      if (fits) {
+        bytes += more;
+      } else {
+        held.addAndGet(-more);
+      }
+      return fits;
     }
 
     public long bytes() {
       return bytes;
     }
 
-    /** Gives back all but {@code fewer} bytes, for instance before a retry. */
-    public void shrinkTo(long fewer) {
-      held.addAndGet(fewer - bytes);
-      bytes = fewer;
+    /** Makes the share {@code total} bytes. Throws as {@link #add} does if that is more. */
+    public void resize(long total) {
+      if (total > bytes) {
+        add(total - bytes);
+      } else {
+        held.addAndGet(total - bytes);
+        bytes = total;
+      }
     }
 
     /** Gives all bytes back. */

@@ -13,26 +13,33 @@ import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.txn.KeyExpiry;
 import io.varve.txn.ReadPoint;
+import io.varve.txn.ReadView;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.web.http.BoundsJson;
 import io.varve.web.http.Bytes;
 import io.varve.web.http.Expires;
+import io.varve.web.limits.ByteBudget;
 import io.varve.web.watch.WatchJson.Change;
 import io.varve.web.watch.WatchJson.Previous;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes commits for one watcher, limited to what it asked for and may read. Used by one thread.
  */
 final class WatchEncoder {
-  /** A line ends after the change with which its keys and values reach this many bytes. */
+  /**
+   * A line ends after the change with which its entries, previous ones included, take this heap.
+   */
   static final int LINE_BYTES = 1 << 20;
+
+  /** The watchers of a commit up to this size share its bytes, which stay as long as the commit. */
+  private static final int SHARED_BYTES = 64 << 10;
 
   private static final List<Integer> ONLY = List.of(0);
 
@@ -41,50 +48,77 @@ final class WatchEncoder {
   private final boolean readsAll;
   private final StoreTransactionManager store;
   private final WatchOutput out;
+  private final ByteBudget.Share share;
 
   /**
    * What the bytes of a commit depend on, besides the commit.
    *
    * @param range the range that its changes were chosen by; null if it has all of them
    */
-  private record Form(
-      boolean isEvents, boolean values, boolean previous, @Nullable KeyRange range) {}
+  private record Form(boolean isEvents, boolean values, @Nullable KeyRange range) {}
+
+  /** The changes of one line, and the heap bytes of the previous values that were read for it. */
+  private record Part(List<Change> changes, long previousBytes) {}
 
   WatchEncoder(
-      WatchRequest request, Principal principal, StoreTransactionManager store, WatchOutput out) {
+      WatchRequest request,
+      Principal principal,
+      StoreTransactionManager store,
+      WatchOutput out,
+      ByteBudget.Share share) {
     this.request = request;
     this.principal = principal;
     this.readsAll = principal.allows(Action.READ, request.range());
     this.store = store;
     this.out = out;
+    this.share = share;
   }
 
-  /** Writes a commit; false if it has nothing for this watcher. */
+  /**
+   * Writes a commit; false if it has nothing for this watcher. Throws TOO_MANY_REQUESTS if a
+   * previous value does not fit into the byte budget.
+   */
   boolean write(FeedEvent event) {
     List<KeyRange> deleted = deletedRanges(event);
     List<Integer> shown = shown(event);
     if (shown.isEmpty() && deleted.isEmpty()) {
       return false;
     }
-    List<List<Integer>> parts = parts(event, shown);
-    if (parts.size() == 1 && readsAll) {
+    if (readsAll && !request.previous() && event.bytes() <= SHARED_BYTES) {
       boolean isWhole = shown.size() == event.size() && deleted.isEmpty();
-      KeyRange range = isWhole ? null : request.range();
-      Form form = new Form(out.isEvents(), request.values(), request.previous(), range);
-      out.write(event.encoded(form, () -> out.encode(commit(event, deleted, shown, null, null))));
-      return true;
-    }
-    for (int i = 0; i < parts.size(); i++) {
-      boolean isWhole = parts.size() == 1;
-      out.write(
-          commit(
-              event,
-              i == 0 ? deleted : List.of(),
-              parts.get(i),
-              isWhole ? null : i + 1,
-              isWhole ? null : i == parts.size() - 1));
+      Form form = new Form(out.isEvents(), request.values(), isWhole ? null : request.range());
+      Supplier<WatchJson> line =
+          () -> commit(event, deleted, part(event, shown, _ -> null).changes(), null, null);
+      out.write(event.encoded(form, () -> out.encode(line.get())));
+    } else {
+      writeParts(event, deleted, shown);
     }
     return true;
+  }
+
+  /**
+   * Reads and sends one part after the other, so that no snapshot is open while the client reads.
+   */
+  private void writeParts(FeedEvent event, List<KeyRange> deleted, List<Integer> shown) {
+    long heldBytes = share.bytes();
+    List<Integer> rest = shown;
+    for (int number = 1; number == 1 || !rest.isEmpty(); number++) {
+      Part part = nextPart(event, rest);
+      rest = rest.subList(part.changes().size(), rest.size());
+      boolean isWhole = number == 1 && rest.isEmpty();
+      WatchJson line =
+          commit(
+              event,
+              number == 1 ? deleted : List.of(),
+              part.changes(),
+              isWhole ? null : number,
+              isWhole ? null : rest.isEmpty());
+      if (part.previousBytes() > SHARED_BYTES) {
+        share.add(part.previousBytes());
+      }
+      out.write(out.encode(List.of(line), share));
+      share.resize(heldBytes);
+    }
   }
 
   /**
@@ -115,39 +149,50 @@ final class WatchEncoder {
     return shown;
   }
 
-  /** Divides changes into lines. */
-  private List<List<Integer>> parts(FeedEvent event, List<Integer> shown) {
-    if (shown.isEmpty()) {
-      return List.of(shown);
+  /** Returns the first of these changes, as many as make a line. */
+  private Part nextPart(FeedEvent event, List<Integer> indexes) {
+    if (!request.previous()) {
+      return part(event, indexes, _ -> null);
     }
-    List<List<Integer>> parts = new ArrayList<>(1);
-    int from = 0;
-    long bytes = 0;
-    for (int i = 0; i < shown.size(); i++) {
-      Value value = request.values() ? event.value(shown.get(i)) : null;
-      bytes += event.key(shown.get(i)).length() + (value == null ? 0 : value.length());
-      if (bytes >= LINE_BYTES || i == shown.size() - 1) {
-        parts.add(shown.subList(from, i + 1));
-        from = i + 1;
-        bytes = 0;
+    try {
+      var state = new ReadPoint.AtRevision(new Revision(event.previousRevision()));
+      return store.read(state, view -> part(event, indexes, key -> previous(view, key)));
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.REVISION_PRUNED) {
+        throw e;
       }
+      return part(event, indexes, _ -> Previous.PRUNED);
     }
-    return parts;
   }
 
-  private WatchJson.Commit commit(
+  private @Nullable Previous previous(ReadView view, Key key) {
+    Entry entry = view.get(key);
+    return entry == null ? null : Previous.of(entry, request.values());
+  }
+
+  private Part part(
+      FeedEvent event, List<Integer> indexes, Function<Key, @Nullable Previous> before) {
+    Boolean expired = KeyExpiry.LABEL.equals(event.label()) ? true : null;
+    List<Change> changes = new ArrayList<>();
+    long bytes = 0;
+    long previousBytes = 0;
+    while (changes.size() < indexes.size() && bytes + previousBytes < LINE_BYTES) {
+      int index = indexes.get(changes.size());
+      Key key = event.key(index);
+      Previous previous = before.apply(key);
+      changes.add(change(key, event.value(index), previous, expired));
+      bytes += Entry.heapBytes(key, request.values() ? event.value(index) : null);
+      previousBytes += previous == null ? 0 : previous.heapBytes();
+    }
+    return new Part(changes, previousBytes);
+  }
+
+  private static WatchJson.Commit commit(
       FeedEvent event,
       List<KeyRange> deleted,
-      List<Integer> indexes,
+      List<Change> changes,
       @Nullable Integer part,
       @Nullable Boolean last) {
-    Map<Key, Previous> before = request.previous() ? before(event, indexes) : Map.of();
-    List<Change> changes = new ArrayList<>(indexes.size());
-    Boolean expired = KeyExpiry.LABEL.equals(event.label()) ? true : null;
-    for (int index : indexes) {
-      Key key = event.key(index);
-      changes.add(change(key, event.value(index), before.get(key), expired));
-    }
     List<String> origins = event.origins().stream().map(StoreId::text).toList();
     return new WatchJson.Commit(
         event.revision(),
@@ -176,32 +221,5 @@ final class WatchEncoder {
             null,
             previous)
         : new Change(Bytes.of(key), null, null, null, null, null, previous);
-  }
-
-  /** Returns the entries that the commit replaced; keys that did not exist are left out. */
-  private Map<Key, Previous> before(FeedEvent event, List<Integer> indexes) {
-    Map<Key, Previous> before = new HashMap<>();
-    try {
-      var state = new ReadPoint.AtRevision(new Revision(event.previousRevision()));
-      return store.read(
-          state,
-          view -> {
-            for (int index : indexes) {
-              Entry entry = view.get(event.key(index));
-              if (entry != null) {
-                before.put(entry.key(), Previous.of(entry, request.values()));
-              }
-            }
-            return before;
-          });
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.REVISION_PRUNED) {
-        throw e;
-      }
-      for (int index : indexes) {
-        before.put(event.key(index), Previous.PRUNED);
-      }
-      return before;
-    }
   }
 }

@@ -127,6 +127,11 @@ sealed interface WatchJson {
           entry.revision().value(),
           null);
     }
+
+    long heapBytes() {
+      return (value == null ? 0L : value.length())
+          + (contentType == null ? 0 : contentType.length());
+    }
   }
 
   @Schema(name = "WatchProgress", description = "The position of the stream.")

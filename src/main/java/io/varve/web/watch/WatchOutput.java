@@ -2,10 +2,15 @@ package io.varve.web.watch;
 
 import io.varve.model.StoreId;
 import io.varve.web.http.CodedResponse;
+import io.varve.web.http.JsonOutput;
+import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import tools.jackson.databind.ObjectWriter;
@@ -59,35 +64,58 @@ final class WatchOutput {
     flush();
   }
 
-  /** The bytes of a line or an event. */
+  /** The bytes of a short line or event. */
   byte[] encode(WatchJson line) {
-    byte[] json = writer.writeValueAsBytes(line);
-    StringBuilder head = new StringBuilder();
+    var encoded = new ByteArrayOutputStream();
+    try {
+      encode(line, encoded);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return encoded.toByteArray();
+  }
+
+  /** Lines or events of any length, whose keys and values are in {@code share}. Only computes. */
+  JsonOutput encode(List<? extends WatchJson> lines, ByteBudget.Share share) {
+    return JsonOutput.of(
+        share,
+        target -> {
+          for (WatchJson line : lines) {
+            encode(line, target);
+          }
+        });
+  }
+
+  private void encode(WatchJson line, OutputStream target) throws IOException {
     if (isEvents) {
-      head.append("event: ").append(line.event()).append('\n');
+      StringBuilder head = new StringBuilder("event: ").append(line.event()).append('\n');
       if (line.resumeAt() != WatchJson.NOWHERE) {
         head.append("id: ").append(storeId).append('-').append(line.resumeAt()).append('\n');
       }
-      head.append("data: ");
+      target.write(head.append("data: ").toString().getBytes(StandardCharsets.US_ASCII));
     }
-    byte[] before = head.toString().getBytes(StandardCharsets.US_ASCII);
-    byte[] after = (isEvents ? "\n\n" : "\n").getBytes(StandardCharsets.US_ASCII);
-    byte[] all = new byte[before.length + json.length + after.length];
-    System.arraycopy(before, 0, all, 0, before.length);
-    System.arraycopy(json, 0, all, before.length, json.length);
-    System.arraycopy(after, 0, all, before.length + json.length, after.length);
-    return all;
+    writer.writeValue(target, line);
+    target.write((isEvents ? "\n\n" : "\n").getBytes(StandardCharsets.US_ASCII));
   }
 
   void write(WatchJson line) {
     write(encode(line));
   }
 
-  /** Adds bytes of {@link #encode}. Blocks while the client does not read. */
+  /** Adds encoded bytes. Blocks while the client does not read. */
   void write(byte[] encoded) {
     try {
       response.getOutputStream().write(encoded);
       bytes += encoded.length;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** As {@link #write(byte[])}. */
+  void write(JsonOutput lines) {
+    try {
+      bytes += lines.sendTo(response.getOutputStream());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

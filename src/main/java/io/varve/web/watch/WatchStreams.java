@@ -4,7 +4,6 @@ import io.varve.feed.Feed;
 import io.varve.feed.FeedEnd;
 import io.varve.feed.FeedEvent;
 import io.varve.feed.Watcher;
-import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -20,13 +19,17 @@ import io.varve.web.data.EntryJson;
 import io.varve.web.data.EntryStream;
 import io.varve.web.gate.LastingCaller;
 import io.varve.web.gate.Problems;
+import io.varve.web.http.ClientConnection;
+import io.varve.web.http.JsonOutput;
 import io.varve.web.limits.Admission;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.watch.WatchJson.GoAway.Reason;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -39,6 +42,9 @@ final class WatchStreams {
    * streamed scan like any other, and counts as one.
    */
   private static final int LARGE_BYTES = 64 << 10;
+
+  /** How often a stream that waits looks whether its client is still there. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Admission admission;
   private final WorkPools pools;
@@ -122,6 +128,7 @@ final class WatchStreams {
   }
 
   private final class Stream {
+    private final HttpServletRequest request;
     private final WatchRequest asked;
     private final LastingCaller caller;
     private final StoreSession session;
@@ -140,12 +147,14 @@ final class WatchStreams {
         LastingCaller caller,
         StoreSession session,
         WatchOutput out) {
+      this.request = request;
       this.asked = asked;
       this.caller = caller;
       this.session = session;
       this.out = out;
-      this.encoder = new WatchEncoder(asked, caller.principal(), session.transactions(), out);
       this.share = ByteBudget.of(request);
+      this.encoder =
+          new WatchEncoder(asked, caller.principal(), session.transactions(), out, share);
     }
 
     /** Sends all that was asked for until the server has a reason to end the stream. */
@@ -186,6 +195,7 @@ final class WatchStreams {
         KeyRange from = rest;
         Step step = pools.next(() -> read(view, from));
         out.write(step.lines());
+        share.resize(0);
         out.flush();
         rest = step.rest();
       }
@@ -196,14 +206,14 @@ final class WatchStreams {
       boolean keysOnly = !asked.values();
       ScanPage page =
           view.scan(from, new ScanOptions(EntryStream.STEP_ENTRIES, LARGE_BYTES, false, keysOnly));
-      var lines = new ByteArrayOutputStream(LARGE_BYTES);
-      for (Entry entry : page.entries()) {
-        if (caller.principal().allows(Action.READ, KeyRange.single(entry.key()))) {
-          lines.writeBytes(out.encode(new WatchJson.Snapshot(EntryJson.of(entry, 0, keysOnly))));
-          snapshotEntries++;
-        }
-      }
-      return new Step(lines.toByteArray(), page.rest());
+      share.add(page.heapBytes());
+      List<WatchJson.Snapshot> lines =
+          page.entries().stream()
+              .filter(entry -> caller.principal().allows(Action.READ, KeyRange.single(entry.key())))
+              .map(entry -> new WatchJson.Snapshot(EntryJson.of(entry, 0, keysOnly)))
+              .toList();
+      snapshotEntries += lines.size();
+      return new Step(out.encode(lines, share), page.rest());
     }
 
     /** Sends commits and progress. */
@@ -214,30 +224,62 @@ final class WatchStreams {
           return Reason.ACCESS_CHANGED;
         }
         boolean wasBehind = watcher.isBehind();
-        Watcher.Batch batch = wasBehind ? pools.next(watcher::take) : watcher.take();
-        send(batch);
+        Taken taken = sendNext(watcher, wasBehind);
         if (end != null) {
           return Reason.of(end);
         }
         boolean isBehind = watcher.isBehind();
-        boolean hasCaughtUp = wasBehind && !isBehind && batch.upTo() > told;
-        if (hasCaughtUp || out.quietNanos() >= asked.progress().toNanos()) {
-          out.write(new WatchJson.Progress(batch.upTo()));
-          out.flush();
-          told = batch.upTo();
+        if (wasBehind && !isBehind && taken.upTo() > told) {
+          sendProgress(taken.upTo());
         }
         if (isBehind) {
-          Thread.sleep(Duration.ofNanos(places.payNanos(batch.logBytes())));
+          pause(places.payNanos(taken.logBytes()), taken.upTo());
         } else {
-          watcher.await(asked.progress().minusNanos(out.quietNanos()));
+          sendProgressIfDue(taken.upTo());
+          Duration untilProgress = asked.progress().minusNanos(out.quietNanos());
+          watcher.await(Collections.min(List.of(untilProgress, CHECK_INTERVAL)));
         }
       }
+    }
+
+    /** Takes and sends commits, and keeps none of them. */
+    private Taken sendNext(Watcher watcher, boolean isBehind) {
+      share.resize(0);
+      LongPredicate hasRoom = bytes -> bytes <= 2 * LARGE_BYTES || share.tryAdd(bytes);
+      Watcher.Batch batch =
+          isBehind ? pools.next(() -> watcher.take(hasRoom)) : watcher.take(hasRoom);
+      send(batch);
+      share.resize(Math.min(share.bytes(), watcher.bufferBytes()));
+      return new Taken(batch.upTo(), batch.logBytes());
+    }
+
+    private void pause(long nanos, long upTo) throws InterruptedException {
+      sendProgressIfDue(upTo);
+      for (long left = nanos; left > 0; left -= CHECK_INTERVAL.toNanos()) {
+        Thread.sleep(Duration.ofNanos(Math.min(left, CHECK_INTERVAL.toNanos())));
+        sendProgressIfDue(upTo);
+      }
+    }
+
+    /** Progress also tests the connection: only a write that fails proves that a client is gone. */
+    private void sendProgressIfDue(long upTo) {
+      long quietNanos = out.quietNanos();
+      if (quietNanos >= asked.progress().toNanos()
+          || (quietNanos >= CHECK_INTERVAL.toNanos() && ClientConnection.mayBeGone(request))) {
+        sendProgress(upTo);
+      }
+    }
+
+    private void sendProgress(long upTo) {
+      out.write(new WatchJson.Progress(upTo));
+      out.flush();
+      told = upTo;
     }
 
     private void send(Watcher.Batch batch) {
       int sent = 0;
       for (FeedEvent event : batch.events()) {
-        if (send(event)) {
+        if (encoder.write(event)) {
           sent++;
           told = event.revision();
         }
@@ -245,19 +287,6 @@ final class WatchStreams {
       if (sent > 0) {
         out.flush();
         meters.sent(sent, out.takeBytes());
-      }
-    }
-
-    /** Sends a commit. A large one counts in the share of the request while the client takes it. */
-    private boolean send(FeedEvent event) {
-      long before = share.bytes();
-      if (event.bytes() > LARGE_BYTES) {
-        share.add(event.bytes());
-      }
-      try {
-        return encoder.write(event);
-      } finally {
-        share.shrinkTo(before);
       }
     }
   }
@@ -268,6 +297,8 @@ final class WatchStreams {
    * @param lines the encoded entries
    * @param rest what is left of the range, or null
    */
-  @SuppressWarnings("ArrayRecordComponent") // made, sent and forgotten
-  private record Step(byte[] lines, @Nullable KeyRange rest) {}
+  private record Step(JsonOutput lines, @Nullable KeyRange rest) {}
+
+  /** What is left of a {@link Watcher.Batch} once its events are sent. */
+  private record Taken(long upTo, long logBytes) {}
 }

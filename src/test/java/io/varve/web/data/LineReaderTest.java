@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.web.limits.ByteBudget;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -34,7 +35,10 @@ final class LineReaderTest {
   private static List<String> lines(LineReader reader) throws IOException {
     List<String> found = new ArrayList<>();
     while (reader.next()) {
-      String text = reader.isBlank() ? "blank" : "" + reader.read(JSON, JsonNode.class);
+      String text =
+          reader.isBlank()
+              ? "blank"
+              : "" + reader.<JsonNode>read(JSON, new ByteBudget(1 << 20).open());
       found.add(reader.number() + ":" + text);
     }
     return found;
@@ -144,6 +148,6 @@ final class LineReaderTest {
     LineReader reader = new LineReader(new ByteArrayInputStream(body), -1, 10, _ -> {});
     assertThat(reader.next()).isTrue();
     assertThatExceptionOfType(JacksonException.class)
-        .isThrownBy(() -> reader.read(JSON, JsonNode.class));
+        .isThrownBy(() -> reader.<JsonNode>read(JSON, new ByteBudget(1 << 20).open()));
   }
 }

@@ -59,7 +59,7 @@ final class ByteBudgetTest {
     ByteBudget.Share share = budget.open();
     share.add(10);
     share.add(20);
-    share.shrinkTo(10);
+    share.resize(10);
     assertThat(budget.held()).isEqualTo(10);
     assertThat(share.bytes()).isEqualTo(10);
   }

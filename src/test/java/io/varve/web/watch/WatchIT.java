@@ -8,8 +8,15 @@ import io.varve.web.Api;
 import io.varve.web.Api.Answer;
 import io.varve.web.VarveServer;
 import io.varve.web.WatchedLines;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -218,7 +225,7 @@ final class WatchIT {
     awaitNoWatcher(); // of another test
     List<WatchedLines> all = new ArrayList<>();
     for (int i = 0; i < MAX_WATCHERS; i++) {
-      all.add(WatchedLines.current(port, "key=crowd&progress=PT1S"));
+      all.add(WatchedLines.current(port, "key=crowd&progress=PT5M"));
     }
     Answer tooMany = api.get("/v1/watch?key=crowd");
     assertThat(tooMany.status()).isEqualTo(429);
@@ -227,7 +234,45 @@ final class WatchIT {
     awaitNoWatcher();
   }
 
-  /** The server notices that a client has left when it tells it next how far it is. */
+  /** As {@code nc} does when its input ends. */
+  @Test
+  void watcher_thatClosesOnlyItsOwnSide_isStillServed() throws IOException {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      String request = "GET /v1/watch?key=half&progress=PT5M HTTP/1.0\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      socket.shutdownOutput();
+      var reader = new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8);
+      Iterator<String> lines = new BufferedReader(reader).lines().iterator();
+      for (int probes = 0; probes < 2; ) {
+        probes += lines.next().contains("progress") ? 1 : 0;
+      }
+      api.put("/v1/kv/half", "open");
+      String line = lines.next();
+      while (line.contains("progress")) {
+        line = lines.next();
+      }
+      assertThat(line).contains("\"value\":\"open\"");
+    }
+  }
+
+  @Test
+  void watch_withLargePreviousValues_comesInParts() {
+    String large = "x".repeat(WatchEncoder.LINE_BYTES);
+    api.put("/v1/kv/before/1", large);
+    long after = api.put("/v1/kv/before/2", large).revision();
+    api.txn(
+        "{\"success\":[{\"delete\":{\"key\":\"before/1\"}},{\"delete\":{\"key\":\"before/2\"}}]}");
+    try (var watch = WatchedLines.open(port, "prefix=before/&previous=true&after=" + after)) {
+      for (int part = 1; part <= 2; part++) {
+        JsonNode line = watch.event();
+        assertThat(line.get("changes").size()).isOne();
+        assertThat(line.get("part").asInt()).isEqualTo(part);
+        assertThat(line.get("last").asBoolean()).isEqualTo(part == 2);
+        assertThat(line.at("/changes/0/previous/value").asString().equals(large)).isTrue();
+      }
+    }
+  }
+
   private void awaitNoWatcher() {
     await()
         .atMost(Duration.ofSeconds(30))
