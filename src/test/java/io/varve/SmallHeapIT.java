@@ -42,13 +42,12 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code -Dvarve.heap.requests} sets the number of random requests, and {@code -Dvarve.fuzz.seed}
  * their choice.
  */
-@Tag("system")
-@Timeout(600)
+@Timeout(1800)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 final class SmallHeapIT {
   private static final int CLIENTS = 8;
-  private static final int REQUESTS = Integer.getInteger("varve.heap.requests", 160);
+  private static final int REQUESTS = Integer.getInteger("varve.heap.requests", 800);
   private static final long SEED = Long.getLong("varve.fuzz.seed", 1);
   private static final int LAST_LINE_BYTES = 2048;
 
@@ -92,6 +91,7 @@ final class SmallHeapIT {
   }
 
   @Test
+  @Tag("system")
   void eachLargestRequest_isServedAlone() throws Exception {
     for (Request request : requests) {
       Response response = sendAlone(request);
@@ -112,6 +112,7 @@ final class SmallHeapIT {
   }
 
   @Test
+  @Tag("system")
   void everyCall_withTheLargestBody_isAnswered() throws Exception {
     byte[] body =
         "{\"label\":\"€%s\"}".formatted("a".repeat(23 << 20)).getBytes(StandardCharsets.UTF_8);
@@ -135,6 +136,7 @@ final class SmallHeapIT {
   }
 
   @Test
+  @Tag("lab")
   void largestRequests_atRandomFromManyClients_areServedOrAskedToWait() throws Exception {
     List<Future<Integer>> clients = new ArrayList<>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -175,6 +177,7 @@ final class SmallHeapIT {
   }
 
   @Test
+  @Tag("system")
   void previousValues_ofALargeDelete_comeInParts() throws IOException {
     byte[] value = "v".repeat(4 << 20).getBytes(StandardCharsets.UTF_8);
     IntStream.range(0, 64)

@@ -23,6 +23,7 @@ import org.springframework.core.env.MapPropertySource;
 final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   private static final String SOURCE = "varve-small-memory";
   private static final long MIB = 1 << 20;
+  private static final long FIXED_HEAP_BYTES = 176 * MIB;
   private static final String MAX_WATCHERS = "varve.watch.max-watchers";
 
   /** The default in {@link WatchProperties}. */
@@ -100,7 +101,12 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   /** Returns a smaller value, by name, for each setting whose default is too large. */
   static Map<String, Object> fitting(long heapBytes, long limitBytes, long diskBytes) {
     Map<String, Object> values = new LinkedHashMap<>();
-    OVERLAY.put(values, Math.min(heapBytes / 4, diskBytes / 16));
+    // Flushed data stays for open transactions, up to as much again. And a small heap needs room
+    // for
+    // the service itself, and for the copies of a large value that is read.
+    long overlayBytes =
+        Math.clamp((heapBytes - FIXED_HEAP_BYTES) / 3, heapBytes / 10, heapBytes / 4);
+    OVERLAY.put(values, Math.min(overlayBytes, diskBytes / 16));
     FLUSH.put(values, Math.min(heapBytes / 16, diskBytes / 128));
     SORTED_FILE.put(values, diskBytes / 256);
     CACHE.put(values, heapBytes / 16);

@@ -76,7 +76,7 @@ final class SmallMemoryDefaultsTest {
     Map<String, Object> values = SmallMemoryDefaults.fitting(205 * MIB, 512 * MIB, 16_384 * MIB);
     StoreProperties store = bind(StoreProperties.class, "varve", values);
     StoreProperties.Flush flush = store.flush();
-    assertThat(store.overlay().maxBytes().toBytes()).isEqualTo(205 * MIB / 4);
+    assertThat(store.overlay().maxBytes().toBytes()).isEqualTo(205 * MIB / 10);
     assertThat(flush.maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
     assertThat(flush.maxBytes()).isGreaterThan(flush.minBytes());
     assertThat(store.cache().maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
