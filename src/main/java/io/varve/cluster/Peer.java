@@ -102,9 +102,10 @@ final class Peer implements AutoCloseable {
 
   /** Lets the calls in flight end; the next one connects anew. */
   private synchronized void disconnect() {
-    if (calls != null) {
+    ManagedChannel channel = calls;
+    if (channel != null) {
       CompletableFuture.delayedExecutor(PeerStream.TIMEOUT_MS, TimeUnit.MILLISECONDS)
-          .execute(calls::shutdownNow);
+          .execute(channel::shutdownNow);
       calls = null;
       stream = null;
     }

@@ -57,7 +57,7 @@ final class Maintenance {
     RetentionFloor floor = new RetentionFloor(meta, snapshots);
     this.flusher = new Flusher(parts, floor, this::cutoff);
     PruneStep step = new PruneStep(parts.storage, floor, key -> overlay.view().hasVersion(key));
-    this.pruner = new VersionPruner(parts.storage, log, meta, step);
+    this.pruner = new VersionPruner(parts.storage, log, step);
     this.oneTime = new OneTimePrune(parts, pruner);
     // What was skipped is behind us once no scan is left to be done.
     this.skippedTo =

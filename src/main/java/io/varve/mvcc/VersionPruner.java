@@ -47,7 +47,6 @@ final class VersionPruner {
 
   private final StorageService storage;
   private final CommitLog log;
-  private final StoreMeta meta;
   private final PruneStep step;
 
   /** Keys to be judged again, each with the revision of the first record that named it. */
@@ -63,10 +62,9 @@ final class VersionPruner {
 
   private final Deque<KeyRange> rangesLeft = new ArrayDeque<>();
 
-  VersionPruner(StorageService storage, CommitLog log, StoreMeta meta, PruneStep step) {
+  VersionPruner(StorageService storage, CommitLog log, PruneStep step) {
     this.storage = storage;
     this.log = log;
-    this.meta = meta;
     this.step = step;
     this.scannedTo =
         VersionedKeyCodec.revisionOf(storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.PRUNED));
