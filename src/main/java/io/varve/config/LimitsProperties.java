@@ -24,7 +24,8 @@ import org.springframework.validation.annotation.Validated;
  *
  * @param keyBytes bytes of a key
  * @param valueBytes bytes of a value
- * @param requestBytes bytes of a JSON body, and of a line of a bulk load
+ * @param requestBytes bytes of a JSON body, and of a line of a bulk load; 24MB unless it is set, or
+ *     as much as the largest value needs in base64
  * @param resultBytes bytes of keys and values in one answer to a transaction or a history
  * @param pageBytes bytes of keys and values at which a page ends
  * @param pageEntries most entries of a page
@@ -42,7 +43,7 @@ import org.springframework.validation.annotation.Validated;
 public record LimitsProperties(
     @NotNull @MinSize("1B") @DefaultValue("4KB") DataSize keyBytes,
     @NotNull @MinSize("1B") @DefaultValue("8MB") DataSize valueBytes,
-    @NotNull @MinSize("1B") @DefaultValue("24MB") DataSize requestBytes,
+    @Nullable @MinSize("1B") DataSize requestBytes,
     @NotNull @MinSize("1B") @DefaultValue("16MB") DataSize resultBytes,
     @NotNull @MinSize("1B") @DefaultValue("4MB") DataSize pageBytes,
     @Min(1) @Max(1_000_000) @DefaultValue("10000") int pageEntries,
@@ -98,6 +99,7 @@ public record LimitsProperties(
   }
 
   private static final int HEAP_PART_IN_FLIGHT = 4;
+  private static final DataSize DEFAULT_REQUEST = DataSize.ofMegabytes(24);
   private static final DataSize MAX_KEY = DataSize.ofKilobytes(64);
   private static final DataSize MAX_VALUE = DataSize.ofMegabytes(512);
 
@@ -109,6 +111,13 @@ public record LimitsProperties(
     return bounded("varve.limits.value-bytes", valueBytes, MAX_VALUE);
   }
 
+  /** By default, a request has room for the largest entry, so that an export can be imported. */
+  private long requestBytesOrDefault() {
+    return requestBytes == null
+        ? Math.max(DEFAULT_REQUEST.toBytes(), valueBytes.toBytes() * 3 / 2)
+        : requestBytes.toBytes();
+  }
+
   private long bytesInFlightOrDefault() {
     return bytesInFlight == null
         ? Runtime.getRuntime().maxMemory() / HEAP_PART_IN_FLIGHT
@@ -117,7 +126,7 @@ public record LimitsProperties(
 
   WebLimits toLimits(StoreProperties store, TransactionProperties transactions) {
     return new WebLimits(
-        requestBytes.toBytes(),
+        requestBytesOrDefault(),
         resultBytes.toBytes(),
         pageBytes.toBytes(),
         pageEntries,

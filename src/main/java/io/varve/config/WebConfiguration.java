@@ -7,13 +7,17 @@ import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
 import io.varve.session.StoreSessions;
+import io.varve.txn.TransactionLimits;
 import io.varve.web.data.PageTokens;
 import io.varve.web.gate.EdgeSettings;
 import io.varve.web.limits.CallerLimits;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.watch.WatchPlaces;
 import io.varve.web.watch.WatchSettings;
+import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -21,6 +25,9 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(WatchProperties.class)
 final class WebConfiguration {
+  /** The ratio of the defaults: 32 KB of headers for keys of 4 KB. */
+  private static final int HEADER_BYTES_PER_KEY_BYTE = 8;
+
   @Bean
   WebLimits webLimits(
       LimitsProperties limits, TransactionProperties transactions, StoreProperties store) {
@@ -39,6 +46,23 @@ final class WebConfiguration {
         security.mode() == Mode.NONE && !security.allowAnonymous(),
         security.allowedOrigins(),
         limits.requestBodyTimeout());
+  }
+
+  /** A URL has room for a page token, which holds four keys, also if the keys may be longer. */
+  @Bean
+  WebServerFactoryCustomizer<TomcatServletWebServerFactory> headersForLongKeys(
+      LimitsProperties limits) {
+    int keyBytes = limits.keyBytesAsInt();
+    return server ->
+        server.addConnectorCustomizers(
+            connector -> {
+              if (keyBytes > TransactionLimits.DEFAULTS.maxKeyBytes()
+                  && connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
+                http.setMaxHttpRequestHeaderSize(
+                    Math.max(
+                        http.getMaxHttpRequestHeaderSize(), HEADER_BYTES_PER_KEY_BYTE * keyBytes));
+              }
+            });
   }
 
   @Bean

@@ -84,6 +84,15 @@ public final class TransactionErrors {
         "This Idempotency-Key was used for another request. Use a new key for each request.");
   }
 
+  public static StoreException responseExpired(long revision) {
+    return error(
+        ErrorCode.RESPONSE_EXPIRED,
+        "This request was done at revision "
+            + revision
+            + ", but its large response is no longer kept. Do not send it with another key.",
+        Map.of("revision", revision));
+  }
+
   /**
    * The limit of kept outcomes is reached; {@code retryAfterMs} is the time until the first one
    * expires.

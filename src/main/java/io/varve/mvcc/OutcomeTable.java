@@ -143,10 +143,19 @@ public final class OutcomeTable {
 
   /** Throws {@code STORE_UNAVAILABLE} if no more outcomes can be kept until some expire. */
   public void requireRoom() {
+    requireRoom(limits.maxBytes());
+  }
+
+  /** Throws as {@link #requireRoom()} does, but leaves a quarter of the bytes to small outcomes. */
+  public void requireRoomForLarge() {
+    requireRoom(limits.maxBytes() - limits.maxBytes() / 4);
+  }
+
+  private void requireRoom(long maxBytes) {
     Total rows = total;
     long count = rows.count() + recent.size();
     long bytes = rows.bytes() + recentBytes.get();
-    if (count >= limits.maxCount() || bytes >= limits.maxBytes()) {
+    if (count >= limits.maxCount() || bytes >= maxBytes) {
       throw TransactionErrors.outcomesFull(
           count, bytes, Math.clamp(msToNextEnd(), 1, LONGEST_RETRY_MS));
     }

@@ -139,13 +139,12 @@ public record OneShot(
       return new Outcome.RangeDeleted(counted.keys(), counted.rest() != null);
     }
 
+    /** The last entry may exceed the limit of the results: a job must not block its queue. */
     private Outcome pop(Operation.Pop pop) {
-      ScanPage page =
-          view.scan(pop.range(), new ScanOptions(pop.limit(), limits.scanBytes(), false));
-      for (Entry entry : page.entries()) {
-        counted(entry);
-        view.delete(entry.key());
-      }
+      requireResultBytes();
+      long bytes = Math.max(1, Math.min(limits.scanBytes(), limits.resultBytes() - resultBytes));
+      ScanPage page = view.pop(pop.range(), new ScanOptions(pop.limit(), bytes, false));
+      page.entries().forEach(this::meter);
       return new Outcome.Popped(page.entries(), page.rest() != null);
     }
 
@@ -199,27 +198,35 @@ public record OneShot(
 
     private @Nullable Entry counted(@Nullable Entry entry) {
       if (entry != null) {
-        long bytes = (long) entry.key().length() + entry.value().length();
-        limits.meter().accept(entry.heapBytes());
-        resultBytes += bytes;
-        if (resultBytes > limits.resultBytes()) {
-          throw LimitErrors.tooLarge(
-              ErrorCode.TRANSACTION_TOO_LARGE,
-              "The result",
-              "bytes large",
-              limits.resultBytes(),
-              resultBytes);
-        }
-        if (++resultEntries > limits.resultEntries()) {
-          throw LimitErrors.tooLarge(
-              ErrorCode.TRANSACTION_TOO_LARGE,
-              "The result",
-              "entries long",
-              limits.resultEntries(),
-              resultEntries);
-        }
+        meter(entry);
+        requireResultBytes();
       }
       return entry;
+    }
+
+    private void meter(Entry entry) {
+      long bytes = (long) entry.key().length() + entry.value().length();
+      limits.meter().accept(entry.heapBytes());
+      resultBytes += bytes;
+      if (++resultEntries > limits.resultEntries()) {
+        throw LimitErrors.tooLarge(
+            ErrorCode.TRANSACTION_TOO_LARGE,
+            "The result",
+            "entries long",
+            limits.resultEntries(),
+            resultEntries);
+      }
+    }
+
+    private void requireResultBytes() {
+      if (resultBytes > limits.resultBytes()) {
+        throw LimitErrors.tooLarge(
+            ErrorCode.TRANSACTION_TOO_LARGE,
+            "The result",
+            "bytes large",
+            limits.resultBytes(),
+            resultBytes);
+      }
     }
   }
 }

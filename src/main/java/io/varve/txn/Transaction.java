@@ -106,6 +106,24 @@ public final class Transaction implements WriteView, AutoCloseable {
   public ScanPage scan(KeyRange range, ScanOptions page) {
     requireActive();
     buffer.countOperation();
+    return read(range, page);
+  }
+
+  /** Counts as one operation for each entry, and takes no more than the limits allow. */
+  @Override
+  public ScanPage pop(KeyRange range, ScanOptions page) {
+    requireWritable();
+    int limit = Math.clamp((long) limits.maxOperations() - buffer.operations(), 1, page.limit());
+    long bytes = Math.clamp(limits.maxBytes() - limits.maxKeyBytes(), 1, page.maxBytes());
+    ScanPage found = read(range, new ScanOptions(limit, bytes, page.reverse(), page.keysOnly()));
+    if (found.entries().isEmpty()) {
+      buffer.countOperation();
+    }
+    found.entries().forEach(entry -> delete(entry.key()));
+    return found;
+  }
+
+  private ScanPage read(KeyRange range, ScanOptions page) {
     ScanPage found = new OwnWritesScan(snapshot, buffer).page(range, page);
     buffer.read(OwnWritesScan.covered(range, found.rest(), page.reverse()));
     requireActive();

@@ -3,6 +3,8 @@ package io.varve.txn;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.RevisionKey;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
 import io.varve.model.Value;
 
 /** A {@link ReadView} that also takes writes, which become visible together at the commit. */
@@ -26,6 +28,13 @@ public interface WriteView extends ReadView {
 
   /** Deletes a key, whether it exists or not. Throws as {@link #put} does. */
   void delete(Key key);
+
+  /** Reads a page of a range and deletes its entries. Throws as {@link #put} does. */
+  default ScanPage pop(KeyRange range, ScanOptions page) {
+    ScanPage found = scan(range, page);
+    found.entries().forEach(entry -> delete(entry.key()));
+    return found;
+  }
 
   /**
    * Deletes all keys of a range, at the same cost for any number of keys. Throws as {@link #put}

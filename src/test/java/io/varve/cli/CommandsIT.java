@@ -6,6 +6,7 @@ import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -449,5 +451,24 @@ final class CommandsIT {
     Ended ended = shell.run("diff", "diff/", "--from", Long.toString(from), "--output", "ndjson");
     assertThat(ended.out()).contains("\"expiresAt\":\"2100-01-01T00:00:00Z\"");
     client.delete("diff/1");
+  }
+
+  /** A zero byte takes six bytes in a JSON string, and a quote two. */
+  @ParameterizedTest
+  @ValueSource(bytes = {0, '"'})
+  void largestEntry_isExportedImportedAndPopped(byte filling) {
+    byte[] key = ("largest/" + "\0".repeat(4096 - 8)).getBytes(StandardCharsets.UTF_8);
+    byte[] bytes = new byte[8 << 20];
+    Arrays.fill(bytes, filling);
+    VarveValue value = VarveValue.of(bytes).as("x/" + "y".repeat(253));
+    client.batch(new VarveOperation.Put(VarveKey.of(key), value));
+    String file = temp.resolve("largest.ndjson").toString();
+    assertThat(shell.run("export", file, "--prefix", "largest/").code()).isZero();
+    client.delete(VarveKey.of(key));
+    Ended ended = shell.run("import", file);
+    assertThat(ended.code()).as(ended.err()).isZero();
+    assertThat(client.pop(Scan.prefix("largest/")))
+        .extracting(VarveEntry::value)
+        .containsExactly(value);
   }
 }

@@ -221,17 +221,16 @@ final class IdempotencyIT {
   }
 
   @Test
-  void largeAnswer_isRefusedBeforeTheCommit() {
+  void largeJob_isPoppedOnce_andReplayed() {
     String value = "x".repeat(70_000);
-    api.put("/v1/kv/idem/large", value);
-    String body =
-        "{\"success\":[{\"get\":{\"key\":\"idem/large\"}},{\"add\":{\"key\":\"idem/large-n\",\"delta\":1}}]}";
-    Answer refused = txn(body, "large-1");
-    assertThat(refused.status()).isEqualTo(413);
-    assertThat(refused.json().get("code").asString()).isEqualTo("TRANSACTION_TOO_LARGE");
-    assertThat(refused.json().get("limit").asLong()).isEqualTo(65_536);
-    assertThat(refused.json().get("actual").asLong()).isGreaterThan(70_000);
-    assertThat(api.get("/v1/kv/idem/large-n").status()).isEqualTo(404);
+    api.put("/v1/kv/idem/large/1", value);
+    api.put("/v1/kv/idem/large/2", value);
+    String body = "{\"success\":[{\"pop\":{\"prefix\":\"idem/large/\"}}]}";
+    Answer first = txn(body, "large-1");
+    assertThat(first.json().at("/results/0/pop/entries/0/value").asString()).isEqualTo(value);
+    api.post("/v1/admin/flush", "");
+    assertSame(txn(body, "large-1"), first);
+    assertThat(api.get("/v1/kv/idem/large/2").status()).isEqualTo(200);
   }
 
   @Test

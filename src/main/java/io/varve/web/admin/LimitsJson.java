@@ -76,7 +76,8 @@ record LimitsJson(
         Duration idempotencyKeep,
     @Schema(
             description =
-                "The maximum size of an answer that is kept for an idempotency key, in bytes.",
+                "The size in bytes above which a response is kept for its idempotency key for ten"
+                    + " minutes only.",
             example = "65536")
         int idempotencyAnswerBytes,
     @Schema(description = "The maximum length of a label, in characters.", example = "128")

@@ -1,15 +1,21 @@
 package io.varve.web.data;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.KeptOutcome;
-import io.varve.model.LimitErrors;
+import io.varve.model.OutcomeId;
+import io.varve.model.OutcomeRecord;
 import io.varve.model.StoreErrors;
+import io.varve.model.TransactionErrors;
 import io.varve.web.gate.RequestFingerprint;
 import io.varve.web.http.JsonOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answer to a write, as it is stored with the commit for repetitions of the same request.
@@ -30,26 +36,36 @@ import java.nio.ByteBuffer;
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record StoredAnswer(
     int status, boolean tagged, long readRevision, byte[] fingerprint, byte[] template) {
-  /** Bytes of a body that may be kept. */
+  /** Bytes of a body that is kept for as long as its idempotency key. */
   public static final int MAX_BODY_BYTES = 64 << 10;
+
+  /** How long a larger body is kept: long enough for retries, too short to fill the table. */
+  static final Duration LARGE_KEEP = Duration.ofMinutes(10);
+
+  /** The status of the record that stands for a large response. No write responds with it. */
+  private static final int GONE = 410;
 
   private static final byte FORMAT = 1;
   private static final int HEAD_BYTES = 1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
 
   /**
-   * Returns the bytes of {@code body}. Throws as {@link #encode} does, without keeping them all.
+   * Returns the bytes of {@code body}. For a large one, {@code reserve} first receives its length,
+   * and may throw.
    */
-  static byte[] template(JsonOutput.Content body) {
-    var kept = new BoundedBuffer();
+  static byte[] template(JsonOutput.Content body, LongConsumer reserve) {
     try {
-      body.writeTo(kept);
+      var small = new BoundedBuffer();
+      body.writeTo(small);
+      if (small.length <= MAX_BODY_BYTES) {
+        return small.toByteArray();
+      }
+      reserve.accept(small.length);
+      var large = new ByteArrayOutputStream(Math.toIntExact(small.length));
+      body.writeTo(large);
+      return large.toByteArray();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    if (kept.length > MAX_BODY_BYTES) {
-      throw tooLarge(kept.length);
-    }
-    return kept.toByteArray();
   }
 
   /** Only counts the bytes beyond the limit. */
@@ -70,20 +86,52 @@ public record StoredAnswer(
     }
   }
 
-  private static RuntimeException tooLarge(long bytes) {
-    return LimitErrors.tooLarge(
-        ErrorCode.TRANSACTION_TOO_LARGE,
-        "The answer, which an Idempotency-Key keeps,",
-        "bytes large",
-        MAX_BODY_BYTES,
-        bytes);
+  /**
+   * Returns the records that keep this response under {@code id}. A large one is in a second
+   * record, which ends sooner; the first still keeps the request from running again.
+   */
+  List<OutcomeRecord> toRecords(OutcomeId id, Duration keep) {
+    if (!isLarge()) {
+      return List.of(OutcomeRecord.of(id, keep, encode()));
+    }
+    var gone = new StoredAnswer(GONE, false, readRevision, fingerprint, new byte[] {'{', '}'});
+    Duration shorter = keep.compareTo(LARGE_KEEP) < 0 ? keep : LARGE_KEEP;
+    return List.of(
+        OutcomeRecord.of(id, keep, gone.encode()),
+        OutcomeRecord.of(largeId(id), shorter, encode()));
   }
 
-  /** Throws {@code TRANSACTION_TOO_LARGE} for a body over the limit. */
-  byte[] encode() {
-    if (template.length > MAX_BODY_BYTES) {
-      throw tooLarge(template.length);
+  boolean isLarge() {
+    return template.length > MAX_BODY_BYTES;
+  }
+
+  private static OutcomeId largeId(OutcomeId id) {
+    return OutcomeId.of("varve", "response " + id.high() + ' ' + id.low());
+  }
+
+  /**
+   * Returns the response that {@code kept} holds or stands for. Throws {@code
+   * IDEMPOTENCY_KEY_REUSED} if it is that of another request, and {@code RESPONSE_EXPIRED}.
+   */
+  static StoredAnswer replay(
+      KeptOutcome kept,
+      RequestFingerprint request,
+      Function<OutcomeId, @Nullable KeptOutcome> outcomes) {
+    StoredAnswer stored = decode(kept);
+    if (!stored.isOf(request)) {
+      throw TransactionErrors.idempotencyKeyReused();
     }
+    if (stored.status != GONE) {
+      return stored;
+    }
+    KeptOutcome large = outcomes.apply(largeId(kept.record().id()));
+    if (large == null) {
+      throw TransactionErrors.responseExpired(stored.revision(kept.revision()));
+    }
+    return decode(large);
+  }
+
+  byte[] encode() {
     return ByteBuffer.allocate(HEAD_BYTES + template.length)
         .put(FORMAT)
         .putShort((short) status)

@@ -7,7 +7,6 @@ import io.varve.model.OutcomeId;
 import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
-import io.varve.model.TransactionErrors;
 import io.varve.session.StoreSession;
 import io.varve.session.StoreSessions;
 import io.varve.txn.Executed;
@@ -48,6 +47,9 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 public final class Writes {
   private static final Logger log = LoggerFactory.getLogger(Writes.class);
+
+  /** A stored response is in the heap as a template, as a record, and twice while it is filled. */
+  private static final int STORED_COPIES = 4;
 
   private final StoreSessions sessions;
   private final WebLimits limits;
@@ -161,7 +163,7 @@ public final class Writes {
       respond(request, response, answering, write(session, execution, _ -> List.of()));
       return;
     }
-    Keeper<T> keeper = new Keeper<>(session, id, RequestFingerprint.of(request), answering);
+    Keeper<T> keeper = new Keeper<>(session, id, request, answering);
     KeptOutcome kept;
     Executed<T> done = null;
     try (RequestOutcomes.Claim claim = session.outcomes().claim(id)) {
@@ -211,17 +213,15 @@ public final class Writes {
     private final StoreSession session;
     private final OutcomeId id;
     private final RequestFingerprint fingerprint;
+    private final ByteBudget.Share share;
     private final Answering<T> answering;
     private @Nullable StoredAnswer made;
 
-    Keeper(
-        StoreSession session,
-        OutcomeId id,
-        RequestFingerprint fingerprint,
-        Answering<T> answering) {
+    Keeper(StoreSession session, OutcomeId id, HttpServletRequest request, Answering<T> answering) {
       this.session = session;
       this.id = id;
-      this.fingerprint = fingerprint;
+      this.fingerprint = RequestFingerprint.of(request);
+      this.share = ByteBudget.of(request);
       this.answering = answering;
     }
 
@@ -248,16 +248,24 @@ public final class Writes {
       byte[] template = StoredAnswer.template(body);
       StoredAnswer stored =
           new StoredAnswer(answer.status(), answer.tagged(), read, fingerprint.bytes(), template);
+      if (stored.isLarge()) {
+        session.store().outcomes().requireRoomForLarge();
+      }
       made = stored;
-      return List.of(OutcomeRecord.of(id, limits.idempotencyKeep(), stored.encode()));
+      return stored.toRecords(id, limits.idempotencyKeep());
+    }
+
+    private void reserve(long templateBytes) {
+      share.add(STORED_COPIES * templateBytes);
     }
   }
 
   private void replay(HttpServletResponse response, KeptOutcome kept, Keeper<?> keeper)
       throws IOException {
-    StoredAnswer stored = StoredAnswer.decode(kept);
-    if (!stored.isOf(keeper.fingerprint)) {
-      throw TransactionErrors.idempotencyKeyReused();
+    StoredAnswer stored =
+        StoredAnswer.replay(kept, keeper.fingerprint, keeper.session.store().outcomes()::find);
+    if (stored.isLarge()) {
+      keeper.reserve(stored.template().length);
     }
     response.setHeader(IdempotencyKey.REPLAYED, "true");
     List<Key> generated = GeneratedKeys.keptAt(keeper.session.store(), kept.revision());

@@ -101,6 +101,7 @@ final class ErrorExamples implements ProblemCatalog {
       case TRANSACTION_TOO_LARGE ->
           tooLarge(code, "The transaction", "bytes large", 16_777_216, 20_000_000);
       case REQUEST_TOO_LARGE -> tooLarge(code, "The body", "bytes", 33_554_432, 40_000_000);
+      case RESPONSE_EXPIRED -> TransactionErrors.responseExpired(913);
       case IDEMPOTENCY_KEY_REUSED -> TransactionErrors.idempotencyKeyReused();
       case TOO_MANY_TRANSACTIONS -> TransactionErrors.tooManyTransactions(1000);
       case STORE_UNAVAILABLE -> TransactionErrors.unknownOutcome(null);

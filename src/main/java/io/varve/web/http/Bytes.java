@@ -29,18 +29,26 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /**
  * A byte string in JSON: a plain string, which is UTF-8, or {@code {"base64": "…"}}. Answers have
- * the string wherever the bytes are valid UTF-8. Immutable.
+ * the string wherever the bytes are valid UTF-8, except for large values full of control
+ * characters. Immutable.
  */
 @Schema(
     description =
         "A byte string: either a string, which stands for its UTF-8 bytes, or an object with the"
-            + " base64 form. Answers contain a string wherever the bytes are valid UTF-8.",
+            + " base64 form. Answers contain a string wherever the bytes are valid UTF-8, except"
+            + " for a value over 1 KiB that escaping would more than double.",
     oneOf = {String.class, Bytes.Encoded.class},
     example = "users/42")
 @JsonSerialize(using = Bytes.Writer.class)
 @JsonDeserialize(using = Bytes.Reader.class)
 public final class Bytes {
   private static final String BASE64 = "base64";
+
+  /** A longer value is sent as base64 if escaping would more than double it, as for zero bytes. */
+  private static final int ALWAYS_TEXT_BYTES = 1 << 10;
+
+  private static final byte[] ESCAPE_BYTES = escapeTable();
+
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
   private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
@@ -49,8 +57,15 @@ public final class Bytes {
 
   private final byte[] array;
 
+  private final boolean isValue;
+
   private Bytes(byte[] array) {
+    this(array, false);
+  }
+
+  private Bytes(byte[] array, boolean isValue) {
     this.array = array;
+    this.isValue = isValue;
   }
 
   public static Bytes of(Key key) {
@@ -58,7 +73,7 @@ public final class Bytes {
   }
 
   public static Bytes of(Value value) {
-    return new Bytes(value.array());
+    return new Bytes(value.array(), true);
   }
 
   /** Returns the key of these bytes; errors name {@code field}. */
@@ -114,7 +129,7 @@ public final class Bytes {
 
   /** Writes these bytes as JSON. */
   public void write(JsonGenerator json) {
-    if (!isAscii(array) && !isUtf8(array)) {
+    if (isLongerAsText() || (!isAscii(array) && !isUtf8(array))) {
       json.writeStartObject();
       json.writeName(BASE64);
       json.writeBinary(array);
@@ -124,6 +139,26 @@ public final class Bytes {
     } else {
       json.writeString(new String(array, StandardCharsets.UTF_8));
     }
+  }
+
+  /** Whether this is a large value that the escapes of a JSON string would more than double. */
+  private boolean isLongerAsText() {
+    if (!isValue || array.length <= ALWAYS_TEXT_BYTES) {
+      return false;
+    }
+    long added = 0;
+    for (byte each : array) {
+      added += ESCAPE_BYTES[each & 0xFF];
+    }
+    return added > array.length;
+  }
+
+  /** Returns the bytes that escaping adds, by byte: five for most control characters. */
+  private static byte[] escapeTable() {
+    byte[] added = new byte[1 << Byte.SIZE];
+    Arrays.fill(added, 0, ' ', (byte) 5);
+    "\b\t\n\f\r\"\\".chars().forEach(shortForm -> added[shortForm] = 1);
+    return added;
   }
 
   /** Decodes in steps, so that a large value is not copied. */

@@ -33,7 +33,11 @@ public final class HttpStatuses {
           CHECKPOINT_DAMAGED,
           UNKNOWN_FORMAT ->
           HttpStatus.CONFLICT;
-      case REVISION_PRUNED, REVISION_LOST, TRANSACTION_EXPIRED, TRANSACTION_FINISHED ->
+      case REVISION_PRUNED,
+          REVISION_LOST,
+          TRANSACTION_EXPIRED,
+          TRANSACTION_FINISHED,
+          RESPONSE_EXPIRED ->
           HttpStatus.GONE;
       case REQUEST_TIMEOUT -> HttpStatus.REQUEST_TIMEOUT;
       case PRECONDITION_FAILED -> HttpStatus.PRECONDITION_FAILED;

@@ -33,7 +33,8 @@ import java.lang.annotation.Target;
   ErrorCode.RANGE_IS_RESERVED,
   ErrorCode.REQUEST_TOO_LARGE,
   ErrorCode.IDEMPOTENCY_IN_PROGRESS,
-  ErrorCode.IDEMPOTENCY_KEY_REUSED
+  ErrorCode.IDEMPOTENCY_KEY_REUSED,
+  ErrorCode.RESPONSE_EXPIRED
 })
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.mock.web.MockHttpServletRequest;
 
 /** Tests for {@link StoredAnswer}. The bytes are on disk: never change an expected value. */
 final class StoredAnswerTest {
@@ -75,15 +76,22 @@ final class StoredAnswerTest {
   }
 
   @Test
-  void encode_tooLarge() {
-    byte[] most = new byte[StoredAnswer.MAX_BODY_BYTES];
-    assertThat(new StoredAnswer(200, false, 0, FINGERPRINT, most).encode())
-        .hasSizeGreaterThan(StoredAnswer.MAX_BODY_BYTES);
-    byte[] more = new byte[StoredAnswer.MAX_BODY_BYTES + 1];
-    assertThatThrownBy(() -> new StoredAnswer(200, false, 0, FINGERPRINT, more).encode())
+  void largeBody_endsSoonerThanItsKey() {
+    RequestFingerprint request =
+        RequestFingerprint.of(new MockHttpServletRequest("POST", "/v1/pop"));
+    byte[] body = new byte[StoredAnswer.MAX_BODY_BYTES + 1];
+    List<OutcomeRecord> records =
+        new StoredAnswer(200, false, 0, request.bytes(), body)
+            .toRecords(OutcomeId.of("caller", "key"), Duration.ofDays(1));
+    assertThat(records)
+        .extracting(OutcomeRecord::keepMs)
+        .containsExactly(Duration.ofDays(1).toMillis(), StoredAnswer.LARGE_KEEP.toMillis());
+    var key = new KeptOutcome(records.getFirst(), 7, 0);
+    var large = new KeptOutcome(records.getLast(), 7, 0);
+    assertThat(StoredAnswer.replay(key, request, _ -> large).template()).isEqualTo(body);
+    assertThatThrownBy(() -> StoredAnswer.replay(key, request, _ -> null))
         .isInstanceOfSatisfying(
-            StoreException.class,
-            e -> assertThat(e.code()).isEqualTo(ErrorCode.TRANSACTION_TOO_LARGE));
+            StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.RESPONSE_EXPIRED));
   }
 
   @ParameterizedTest

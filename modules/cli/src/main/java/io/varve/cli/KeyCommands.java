@@ -29,8 +29,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for single keys. */
 final class KeyCommands {
-  /** The largest value to read: more than any server accepts, and less than fills the memory. */
-  private static final int MAX_VALUE_BYTES = 64 << 20;
+  /** The largest value to read: the most that a server can be set to accept. */
+  private static final int MAX_VALUE_BYTES = 512 << 20;
 
   private KeyCommands() {}
 

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -16,6 +17,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 final class Notation {
   private static final String BASE64 = "base64:";
   private static final String JSON_BASE64 = "base64";
+  private static final int ALWAYS_TEXT_BYTES = 1 << 10;
 
   private Notation() {}
 
@@ -47,12 +49,23 @@ final class Notation {
 
   /** Converts bytes to the JSON of the HTTP API: a string, or an object with base64. */
   static JsonNode toJson(byte[] bytes) {
-    String text = decode(bytes);
+    String text = isMostlyEscapes(bytes) ? null : decode(bytes);
     return text != null
         ? JsonNodeFactory.instance.stringNode(text)
         : JsonNodeFactory.instance
             .objectNode()
             .put(JSON_BASE64, Base64.getEncoder().encodeToString(bytes));
+  }
+
+  /** Whether a large string would more than double in JSON, where a zero byte takes six. */
+  private static boolean isMostlyEscapes(byte[] bytes) {
+    return bytes.length > ALWAYS_TEXT_BYTES
+        && IntStream.range(0, bytes.length).filter(i -> hasLongEscape(bytes[i])).count()
+            > bytes.length / 5;
+  }
+
+  private static boolean hasLongEscape(byte one) {
+    return one >= 0 && one < ' ' && one != '\n' && one != '\r' && one != '\t';
   }
 
   /** Decodes base64 as other stores write it: they omit what is empty. */

@@ -28,8 +28,8 @@ enum Fate {
       default ->
           switch (problem.code()) {
             case Problem.TRANSACTION_BUSY -> REFUSED_FOR_NOW;
-            // It is our own earlier request that is in progress.
-            case Problem.IDEMPOTENCY_IN_PROGRESS -> UNKNOWN;
+            // It is our own earlier request that is in progress, or was done.
+            case Problem.IDEMPOTENCY_IN_PROGRESS, Problem.RESPONSE_EXPIRED -> UNKNOWN;
             default -> problem.status() >= SERVER_ERROR ? UNKNOWN : REFUSED;
           };
     };

@@ -14,6 +14,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Creates the JSON bodies of requests. */
 final class RequestJson {
+  /** The bytes that the escape of a control character adds. */
+  private static final int LONG_ESCAPE_BYTES = 5;
+
+  /** How much longer than base64 a string may be, since people can read it. */
+  private static final int READABLE_BYTES = 32;
+
   private RequestJson() {}
 
   static byte[] of(OneShotRequest transaction) {
@@ -95,7 +101,7 @@ final class RequestJson {
   }
 
   private static void write(String name, byte[] bytes, JsonGenerator lines) {
-    String text = Utf8.decode(bytes);
+    String text = shortText(bytes);
     if (text == null) {
       lines.writeObjectPropertyStart(name);
       lines.writeBinaryProperty("base64", bytes);
@@ -208,9 +214,25 @@ final class RequestJson {
     return value == null ? json : json.put(name, value.toString());
   }
 
-  /** Returns a string if the bytes are UTF-8, and otherwise an object with base64. */
+  /**
+   * Returns the bytes as text, or null if they are not UTF-8 or base64 is clearly shorter. With
+   * escapes, a value that the server takes could exceed its limit for a request.
+   */
+  private static @Nullable String shortText(byte[] bytes) {
+    long escapeBytes = 0;
+    for (byte each : bytes) {
+      if (each == '"' || each == '\\' || each == '\n' || each == '\r' || each == '\t') {
+        escapeBytes++;
+      } else if (each >= 0 && each < ' ') {
+        escapeBytes += LONG_ESCAPE_BYTES;
+      }
+    }
+    return escapeBytes > bytes.length / 3 + READABLE_BYTES ? null : Utf8.decode(bytes);
+  }
+
+  /** Returns a string, or an object with base64; see {@link #shortText}. */
   private static JsonNode text(byte[] bytes) {
-    String text = Utf8.decode(bytes);
+    String text = shortText(bytes);
     return text == null ? object().put("base64", bytes) : JsonNodeFactory.instance.stringNode(text);
   }
 }
