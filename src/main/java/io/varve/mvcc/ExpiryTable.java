@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 
 /**
  * Lists the versions that expire, in the order in which they do. Thread-safe.
@@ -81,15 +82,17 @@ final class ExpiryTable {
     flushed.forEach(recent::remove);
   }
 
-  /** Returns up to {@code limit} expiries that are due, the earliest first. */
-  List<Expiry> due(int limit) {
+  /** Returns up to {@code limit} expiries that are due and {@code wanted}, the earliest first. */
+  List<Expiry> due(int limit, Predicate<Expiry> wanted) {
     long now = clock.millis();
     NavigableSet<Expiry> due = new TreeSet<>(FIRST);
     for (Expiry expiry : recent) {
       if (expiry.atMs() > now || due.size() == limit) {
         break;
       }
-      due.add(expiry);
+      if (wanted.test(expiry)) {
+        due.add(expiry);
+      }
     }
     try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
       int found = 0;
@@ -98,8 +101,10 @@ final class ExpiryTable {
         if (expiry.atMs() > now) {
           break;
         }
-        due.add(expiry);
-        found++;
+        if (wanted.test(expiry)) {
+          due.add(expiry);
+          found++;
+        }
       }
     }
     return due.stream().limit(limit).toList();

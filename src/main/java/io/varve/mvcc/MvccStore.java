@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,9 +216,9 @@ public final class MvccStore implements AutoCloseable {
     return parts.gate.isLive() ? parts.outcomes.expireOverdue() : 0;
   }
 
-  /** Returns up to {@code limit} expired versions; none while the store takes no writes. */
-  public List<Expiry> expired(int limit) {
-    return parts.gate.isOpen() ? parts.expiries.due(limit) : List.of();
+  /** Returns up to {@code limit} wanted expired versions; none while the store takes no writes. */
+  public List<Expiry> expired(int limit, Predicate<Expiry> wanted) {
+    return parts.gate.isOpen() ? parts.expiries.due(limit, wanted) : List.of();
   }
 
   /**
@@ -227,7 +228,9 @@ public final class MvccStore implements AutoCloseable {
   public int forgetReplaced(int limit) {
     try (Snapshot now = snapshot()) {
       List<Expiry> replaced =
-          parts.expiries.due(limit).stream().filter(expiry -> isReplaced(expiry, now)).toList();
+          parts.expiries.due(limit, _ -> true).stream()
+              .filter(expiry -> isReplaced(expiry, now))
+              .toList();
       parts.expiries.remove(replaced);
       return replaced.size();
     }

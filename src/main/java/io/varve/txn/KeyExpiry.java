@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Deletes expired keys in ordinary transactions, so every reader, watcher and follower sees the
@@ -64,6 +65,7 @@ public final class KeyExpiry {
     int deleted = 0;
     int keys = STEP_KEYS;
     try {
+      forgetMirrored();
       for (int step = 0; step < MAX_STEPS; step++) {
         try {
           int done = expireStep(keys);
@@ -75,9 +77,8 @@ public final class KeyExpiry {
           if (!OF_SOME_KEYS.contains(e.code())) {
             throw e;
           }
-          List<Expiry> foreign = mirrored(next(keys));
-          if (!foreign.isEmpty() || keys == 1) {
-            stuck.addAll(foreign.isEmpty() ? next(1) : foreign);
+          if (keys == 1) {
+            stuck.addAll(next(1));
             keys = STEP_KEYS;
           } else {
             keys /= 2;
@@ -114,18 +115,46 @@ public final class KeyExpiry {
 
   /** Returns the first expired versions that a commit may be able to delete. */
   private List<Expiry> next(int keys) {
-    return store.expired(keys + stuck.size()).stream()
-        .filter(expiry -> !stuck.contains(expiry))
-        .limit(keys)
-        .toList();
+    Predicate<Expiry> isMirrored = inMirroredRange();
+    return store.expired(keys, expiry -> !stuck.contains(expiry) && !isMirrored.test(expiry));
   }
 
-  /** Returns those whose keys only a follower may delete. */
-  private List<Expiry> mirrored(List<Expiry> due) {
+  /** Only its mirror deletes such a key, when the source does: the source may have renewed it. */
+  private Predicate<Expiry> inMirroredRange() {
     List<MirroredRange> ranges = transactions.mirrors().ranges();
-    return due.stream()
-        .filter(expiry -> ranges.stream().anyMatch(each -> expiry.key().startsWith(each.prefix())))
-        .toList();
+    return expiry -> ranges.stream().anyMatch(range -> expiry.key().startsWith(range.prefix()));
+  }
+
+  /** Forgets the expired versions that mirrors have deleted or replaced. */
+  private void forgetMirrored() {
+    if (transactions.mirrors().ranges().isEmpty()) {
+      return;
+    }
+    for (int step = 0; step < MAX_STEPS; step++) {
+      List<Expiry> due = store.expired(STEP_KEYS, inMirroredRange());
+      if (due.isEmpty()
+          || transactions.read(ReadPoint.LATEST, view -> forgetReplaced(due, view))
+              < STEP_KEYS / 2) {
+        return;
+      }
+    }
+  }
+
+  private int forgetReplaced(List<Expiry> due, ReadView view) {
+    List<Expiry> replaced =
+        due.stream()
+            .filter(expiry -> expiry.revision().compareTo(view.readRevision()) <= 0)
+            .filter(expiry -> !isNewest(expiry, view))
+            .toList();
+    if (!replaced.isEmpty()) {
+      store.forgetExpired(replaced, view.readRevision());
+    }
+    return replaced.size();
+  }
+
+  private static boolean isNewest(Expiry expiry, ReadView view) {
+    Entry entry = view.get(expiry.key());
+    return entry != null && entry.revision().equals(expiry.revision());
   }
 
   private record Step(List<Expiry> handled, int deleted) {}
@@ -137,8 +166,7 @@ public final class KeyExpiry {
       if (expiry.revision().compareTo(view.readRevision()) > 0) {
         continue; // it came after the state that this transaction reads
       }
-      Entry entry = view.get(expiry.key());
-      if (entry != null && entry.revision().equals(expiry.revision())) {
+      if (isNewest(expiry, view)) {
         view.delete(expiry.key());
         deleted++;
       }

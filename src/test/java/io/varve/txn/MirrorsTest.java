@@ -17,6 +17,7 @@ import io.varve.model.Value;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +126,32 @@ final class MirrorsTest {
     assertThat(new KeyExpiry(fixture.store, fixture.manager).expireOverdue()).isEqualTo(2);
     assertThat(fixture.get("beside/2")).isNull();
     assertThat(fixture.get("bank/a")).isEqualTo("v");
+  }
+
+  /** More than one run of the expiry looks at, as when the source has been down for a while. */
+  @Test
+  void manyExpiredKeysOfARange_waitForTheSourceOrTheDetach() {
+    mirrors.attach(BANK, false);
+    Value due = Value.of("v").expiringAt(1);
+    List<Write> writes =
+        IntStream.range(0, 101_000).mapToObj(i -> new Write(Key.of("bank/" + i), due)).toList();
+    var _ = mirrors.begin("bank", null, at(1, true), WriteSet.of(writes), null).get();
+    var _ = fixture.store.flush();
+    var _ =
+        fixture.manager.execute(
+            TransactionOptions.DEFAULTS,
+            view -> {
+              view.put(Key.of("own"), due.expiringAt(2));
+              return true;
+            });
+    assertThat(new KeyExpiry(fixture.store, fixture.manager).expireOverdue()).isOne();
+
+    apply(at(1, true), at(2, true), "bank/0");
+    assertThat(new KeyExpiry(fixture.store, fixture.manager).expireOverdue()).isZero();
+    assertThat(fixture.store.expired(1, _ -> true).getFirst().key()).isEqualTo(Key.of("bank/1"));
+
+    mirrors.detach("bank");
+    assertThat(new KeyExpiry(fixture.store, fixture.manager).expireStep(10)).isEqualTo(10);
   }
 
   /** What is there belongs to other keys of the source. */
