@@ -245,7 +245,7 @@ public final class Writes {
     }
 
     private List<OutcomeRecord> keep(Answer answer, JsonOutput.Content body, long read) {
-      byte[] template = StoredAnswer.template(body);
+      byte[] template = StoredAnswer.template(body, this::reserve);
       StoredAnswer stored =
           new StoredAnswer(answer.status(), answer.tagged(), read, fingerprint.bytes(), template);
       if (stored.isLarge()) {
