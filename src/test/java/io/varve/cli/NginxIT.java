@@ -41,25 +41,28 @@ final class NginxIT {
   private static final int KEYS = 4_000;
 
   private static final String VALUE = "v".repeat(16_000);
-  private static final String CONFIGURATION =
-      """
-      daemon off;
-      master_process off;
-      pid nginx.pid;
-      events {}
-      http {
-        access_log off;
-        client_body_temp_path body;
-        proxy_temp_path proxy;
-        fastcgi_temp_path fastcgi;
-        uwsgi_temp_path uwsgi;
-        scgi_temp_path scgi;
-        server {
-          listen 127.0.0.1:%d;
-          location / { proxy_pass http://127.0.0.1:%d; }
-        }
+
+  private static String configuration(int port, int serverPort) {
+    return """
+    daemon off;
+    master_process off;
+    pid nginx.pid;
+    events {}
+    http {
+      access_log off;
+      client_body_temp_path body;
+      proxy_temp_path proxy;
+      fastcgi_temp_path fastcgi;
+      uwsgi_temp_path uwsgi;
+      scgi_temp_path scgi;
+      server {
+        listen 127.0.0.1:%s;
+        location / { proxy_pass http://127.0.0.1:%s; }
       }
-      """;
+    }
+    """
+        .formatted(port, serverPort);
+  }
 
   @TempDir private Path temp;
 
@@ -103,8 +106,7 @@ final class NginxIT {
   }
 
   private Process start(String program, int port, int serverPort) throws IOException {
-    Path file =
-        Files.writeString(temp.resolve("nginx.conf"), CONFIGURATION.formatted(port, serverPort));
+    Path file = Files.writeString(temp.resolve("nginx.conf"), configuration(port, serverPort));
     return new ProcessBuilder(program, "-p", temp.toString(), "-e", "stderr", "-c", file.toString())
         .redirectErrorStream(true)
         .redirectOutput(temp.resolve("nginx.log").toFile())

@@ -53,7 +53,7 @@ final class NumbersAndTimesIT {
 
     Answer answer =
         post(
-            "/v1/txn", "{'compare':[{'key':'n','number':{'%s':%d}}]}".formatted(operator, operand));
+            "/v1/txn", "{'compare':[{'key':'n','number':{'%s':%s}}]}".formatted(operator, operand));
 
     assertThat(answer.json().get("succeeded").asBoolean()).isEqualTo(holds);
   }

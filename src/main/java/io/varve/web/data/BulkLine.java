@@ -31,7 +31,7 @@ record BulkLine(
       throws IOException {
     BulkLine line;
     try {
-      line = lines.read(json, share);
+      line = lines.read(json, BulkLine.class, share);
     } catch (JacksonException e) {
       if (lines.hasSecondValue(json)) {
         throw StoreErrors.malformed(

@@ -175,10 +175,12 @@ final class LineReader {
   }
 
   /** Parses the line as {@link JsonInput#parse} does. */
-  <T> @Nullable T read(ObjectReader json, ByteBudget.Share share) throws IOException {
-    return length <= WorkPools.LARGE_BYTES
-        ? json.readValue(buffer, start, length)
-        : JsonInput.parse(
-            json, new ByteArrayInputStream(buffer, start, length), null, share, maxBytes);
+  <T> @Nullable T read(ObjectReader json, Class<T> type, ByteBudget.Share share)
+      throws IOException {
+    return type.cast(
+        length <= WorkPools.LARGE_BYTES
+            ? json.<@Nullable Object>readValue(buffer, start, length)
+            : JsonInput.parse(
+                json, new ByteArrayInputStream(buffer, start, length), null, share, maxBytes));
   }
 }

@@ -94,7 +94,7 @@ final class TxnHandler implements HttpRequestHandler {
   private TxnRequest parse(InputStream json, ByteBudget.Share share) throws IOException {
     TxnRequest body;
     try {
-      body = JsonInput.parse(reader, json, null, share, limit.bytes());
+      body = (TxnRequest) JsonInput.parse(reader, json, null, share, limit.bytes());
     } catch (JacksonException e) {
       throw MalformedJson.of(e);
     }

@@ -55,7 +55,7 @@ public final class JsonInput extends FilterInputStream {
    * @param charset null for the encodings of Unicode, which the parser tells apart
    * @param maxBytes the limit of the body, from which that of its tokens follows
    */
-  public static <T> @Nullable T parse(
+  public static @Nullable Object parse(
       ObjectReader reader,
       InputStream body,
       @Nullable Charset charset,
@@ -68,7 +68,7 @@ public final class JsonInput extends FilterInputStream {
             ? reader.createParser(input)
             : reader.createParser(new InputStreamReader(input, charset))) {
       input.parser = parser;
-      return reader.readValue(parser);
+      return reader.<@Nullable Object>readValue(parser);
     } catch (JacksonIOException e) {
       throw e.getCause();
     } finally {

@@ -38,7 +38,7 @@ final class LineReaderTest {
       String text =
           reader.isBlank()
               ? "blank"
-              : "" + reader.<JsonNode>read(JSON, new ByteBudget(1 << 20).open());
+              : "" + reader.read(JSON, JsonNode.class, new ByteBudget(1 << 20).open());
       found.add(reader.number() + ":" + text);
     }
     return found;
@@ -148,6 +148,6 @@ final class LineReaderTest {
     LineReader reader = new LineReader(new ByteArrayInputStream(body), -1, 10, _ -> {});
     assertThat(reader.next()).isTrue();
     assertThatExceptionOfType(JacksonException.class)
-        .isThrownBy(() -> reader.<JsonNode>read(JSON, new ByteBudget(1 << 20).open()));
+        .isThrownBy(() -> reader.read(JSON, JsonNode.class, new ByteBudget(1 << 20).open()));
   }
 }
