@@ -77,7 +77,8 @@ final class ArchitectureTest {
               "health", Set.of("model", "storage", "mvcc", "txn", "session", "admission", "jobs")),
           Map.entry("tracing", Set.of()),
           Map.entry("security.access", Set.of("model")),
-          Map.entry("security", Set.of("model", "security.access")),
+          Map.entry("settings", Set.of()),
+          Map.entry("security", Set.of("model", "settings", "security.access")),
           // No package of "web" may use "commit", so every write goes through "txn".
           Map.entry("web.limits", Set.of("model", "txn")),
           Map.entry("web.http", Set.of("model", "txn", "web.limits")),

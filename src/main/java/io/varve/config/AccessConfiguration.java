@@ -40,7 +40,7 @@ import org.springframework.security.authentication.ProviderManager;
 public final class AccessConfiguration {
   @Bean
   AccessRules accessRules(
-      Environment environment,
+      ConfigurableEnvironment environment,
       ObjectProvider<SecurityProperties> security,
       LimitsProperties limits,
       ServerProperties server,

@@ -108,6 +108,26 @@ final class StartFailureIT {
         .contains("It must be above varve.flush.max-bytes");
   }
 
+  @Test
+  void unknownSettingInAFile_namesTheNearest(CapturedOutput output) throws IOException {
+    Path file = Files.writeString(temp.resolve("varve.yml"), "varve.checkpoint.intervall: 1h");
+
+    assertRefused(
+        "--spring.config.import=" + file,
+        "The setting varve.checkpoint.intervall is not known; the nearest one is"
+            + " varve.checkpoint.interval.",
+        output);
+  }
+
+  private void assertRefused(String argument, String sentence, CapturedOutput output) {
+    Path directory = temp.resolve("unused");
+
+    assertThat(catchThrowable(() -> start(directory, argument).close())).isNotNull();
+
+    assertThat(output.getAll()).contains(sentence).doesNotContain("\tat io.varve");
+    assertThat(directory).doesNotExist();
+  }
+
   private static void assertFails(
       Path directory, CapturedOutput output, String description, String action) {
     Throwable failure = catchThrowable(() -> start(directory).close());

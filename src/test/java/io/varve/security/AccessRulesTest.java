@@ -301,7 +301,7 @@ final class AccessRulesTest {
     run(
         context -> {
           AccessException refusal = refusal(context);
-          assertThat(refusal).hasMessageContaining("The setting " + key + " is not known.");
+          assertThat(refusal).hasMessageContaining("The setting " + key + " is not known;");
           assertThat(stackTrace(refusal)).doesNotContain("the-token-itself");
         },
         LOOPBACK,

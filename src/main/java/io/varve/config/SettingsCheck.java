@@ -1,0 +1,139 @@
+package io.varve.config;
+
+import io.varve.security.SecurityProperties;
+import io.varve.settings.KnownSettings;
+import io.varve.settings.WrittenSetting;
+import io.varve.web.http.Fields;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Stops the start for a setting below {@code varve} that is unknown, or that lacks a unit. Runs
+ * before any bean is created.
+ */
+public final class SettingsCheck
+    implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+  /** All records of settings, also those of features that are off. */
+  static final List<Class<? extends Record>> RECORDS =
+      List.of(
+          AuditProperties.class,
+          BatchProperties.class,
+          CheckpointProperties.class,
+          ClusterProperties.class,
+          EvmProperties.class,
+          LimitsProperties.class,
+          LogProperties.class,
+          SecurityProperties.class,
+          StoreProperties.class,
+          SyncProperties.class,
+          TracingProperties.class,
+          TransactionProperties.class,
+          WatchProperties.class);
+
+  /** Variables of the command line, the launchers, the chart and the examples. */
+  private static final Set<String> OF_TOOLS =
+      Set.of(
+          "VARVE_CACHE_DIR",
+          "VARVE_CURL_OPTIONS",
+          "VARVE_FOLLOWER_URL",
+          "VARVE_JAR",
+          "VARVE_JAVA_OPTIONS",
+          "VARVE_RPC_URL",
+          "VARVE_TOKEN",
+          "VARVE_URL");
+
+  /** The settings of the Spring Boot starter, which may share a file with those of a server. */
+  private static final String OF_CLIENTS = "varve.client";
+
+  private final KnownSettings known = new KnownSettings(RECORDS);
+  private final boolean ownsProcess;
+
+  /**
+   * Creates the check for a context in the JVM of another program, which has its own properties.
+   */
+  SettingsCheck() {
+    this(false);
+  }
+
+  private SettingsCheck(boolean ownsProcess) {
+    this.ownsProcess = ownsProcess;
+  }
+
+  /** Returns the check for a process that runs only Varve. It covers the system properties too. */
+  public static SettingsCheck ofProcess() {
+    return new SettingsCheck(true);
+  }
+
+  @Override
+  public void initialize(ConfigurableApplicationContext context) {
+    check(context.getEnvironment());
+  }
+
+  /** Throws {@link FailureAnalyzedException} for the first setting that is wrong. */
+  void check(ConfigurableEnvironment environment) {
+    List<WrittenSetting> all = WrittenSetting.in(environment.getPropertySources());
+    for (WrittenSetting written : all) {
+      if (!isOfServer(written)) {
+        continue;
+      }
+      Class<?> type = known.typeOf(written);
+      if (type == Duration.class || type == DataSize.class) {
+        checkAmount(written.name(), environment.resolvePlaceholders(written.text()).strip(), type);
+      } else if (!known.contains(written) && !isPlaceholder(written, all)) {
+        throw new FailureAnalyzedException(
+            known.describeUnknown(written),
+            "Correct or remove it. All settings are in docs/operations.md.");
+      }
+    }
+  }
+
+  private boolean isOfServer(WrittenSetting written) {
+    boolean isSystemProperty =
+        written
+            .source()
+            .getName()
+            .equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+    return written.isAtOrBelow("varve")
+        && !written.isAtOrBelow(OF_CLIENTS)
+        && !OF_TOOLS.contains(written.name())
+        && (ownsProcess || !isSystemProperty);
+  }
+
+  /** Returns whether another setting refers to this one, such as {@code ${VARVE_ADMIN_HASH}}. */
+  private static boolean isPlaceholder(WrittenSetting written, List<WrittenSetting> all) {
+    String begin = "${" + written.name();
+    return all.stream()
+        .map(WrittenSetting::text)
+        .anyMatch(text -> text.contains(begin + "}") || text.contains(begin + ":"));
+  }
+
+  private static void checkAmount(String name, String text, Class<?> type) {
+    boolean isDuration = type == Duration.class;
+    if (text.matches("[+-]?[0-9]+") && !text.matches("[+-]?0+")) {
+      throw new FailureAnalyzedException(
+          "The setting %s is %s, without a unit.".formatted(name, text),
+          isDuration ? "Add ms, s, m, h or d." : "Add B, KB, MB or GB.");
+    }
+    if (isDuration && isTooLong(text)) {
+      throw new FailureAnalyzedException(
+          "The setting %s is %s, which is above 100 years.".formatted(name, text),
+          "Set it to 36500d or less.");
+    }
+  }
+
+  private static boolean isTooLong(String duration) {
+    try {
+      return DurationStyle.detectAndParse(duration).compareTo(Fields.LONGEST) > 0;
+    } catch (IllegalArgumentException _) {
+      return false; // binding reports what is no duration
+    }
+  }
+}
