@@ -3,6 +3,7 @@
 # Varve's own settings begin with "varve." and have their defaults in the code; docs/operations.md lists them all.
 # An operator changes a setting by an option (--varve.flush.max-bytes=32MB), an environment variable
 # (VARVE_FLUSH_MAXBYTES=32MB), or an application.yml in the working directory. This file is part of the jar.
+# The settings of Spring Boot that the API depends on are fixed in SpringBootSettings.
 
 # --- Application ---
 spring:
@@ -15,28 +16,9 @@ spring:
   main:
     # No banner at the start of the log.
     banner-mode: "off"
-  threads:
-    virtual:
-      # Each request runs on a virtual thread.
-      enabled: true
   lifecycle:
     # How long a stopping server waits for running requests, then for jobs, then for the last flush.
     timeout-per-shutdown-phase: 20s
-
-  # --- Bodies and files: Varve reads request bodies itself and serves no files ---
-  servlet:
-    multipart:
-      # Multipart bodies are stored as they are, not parsed.
-      enabled: false
-  mvc:
-    formcontent:
-      filter:
-        # This filter would consume the body of a PUT with the content type of a form, which is what curl sends.
-        enabled: false
-  web:
-    resources:
-      # Unknown paths get Varve's own 404.
-      add-mappings: false
 
 # --- HTTP server ---
 server:
@@ -120,9 +102,6 @@ management:
     health:
       # Health needs no token. Its details contain states and reasons, but no data.
       show-details: always
-      probes:
-        # Serves /livez and /readyz on the port of the API, even if the Actuator has a separate port.
-        add-additional-paths: true
       group:
         liveness:
           # The process works; the store does not matter here.

@@ -1,7 +1,6 @@
 package io.varve;
 
 import io.varve.cli.Cli;
-import io.varve.config.SettingsCheck;
 import io.varve.process.Carriers;
 import io.varve.process.NameCache;
 import io.varve.process.Termination;
@@ -48,7 +47,6 @@ public final class VarveApplication {
     NameCache.setUp();
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(
-        SettingsCheck.ofProcess(),
         context -> Termination.handleFor(context, status -> System.exit(status)));
     application.run(args);
   }

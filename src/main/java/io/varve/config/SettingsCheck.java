@@ -7,10 +7,10 @@ import io.varve.web.http.Fields;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
-import org.springframework.context.ApplicationContextInitializer;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.unit.DataSize;
@@ -19,8 +19,7 @@ import org.springframework.util.unit.DataSize;
  * Stops the start for a setting below {@code varve} that is unknown, or that lacks a unit. Runs
  * before any bean is created.
  */
-public final class SettingsCheck
-    implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+final class SettingsCheck implements EnvironmentPostProcessor {
   /** All records of settings, also those of features that are off. */
   static final List<Class<? extends Record>> RECORDS =
       List.of(
@@ -54,34 +53,25 @@ public final class SettingsCheck
   private static final String OF_CLIENTS = "varve.client";
 
   private final KnownSettings known = new KnownSettings(RECORDS);
-  private final boolean ownsProcess;
+
+  /** Defers the check until the log is set up, so that a refusal has the format of the log. */
+  @Override
+  public void postProcessEnvironment(
+      ConfigurableEnvironment environment, SpringApplication application) {
+    boolean ownsProcess =
+        application.getAllSources().contains(application.getMainApplicationClass());
+    application.addInitializers(context -> check(context.getEnvironment(), ownsProcess));
+  }
 
   /**
-   * Creates the check for a context in the JVM of another program, which has its own properties.
+   * Throws {@link FailureAnalyzedException} for the first setting that is wrong.
+   *
+   * @param ownsProcess false in the JVM of another program, whose system properties are left alone
    */
-  SettingsCheck() {
-    this(false);
-  }
-
-  private SettingsCheck(boolean ownsProcess) {
-    this.ownsProcess = ownsProcess;
-  }
-
-  /** Returns the check for a process that runs only Varve. It covers the system properties too. */
-  public static SettingsCheck ofProcess() {
-    return new SettingsCheck(true);
-  }
-
-  @Override
-  public void initialize(ConfigurableApplicationContext context) {
-    check(context.getEnvironment());
-  }
-
-  /** Throws {@link FailureAnalyzedException} for the first setting that is wrong. */
-  void check(ConfigurableEnvironment environment) {
+  void check(ConfigurableEnvironment environment, boolean ownsProcess) {
     List<WrittenSetting> all = WrittenSetting.in(environment.getPropertySources());
     for (WrittenSetting written : all) {
-      if (!isOfServer(written)) {
+      if (!isOfServer(written, ownsProcess)) {
         continue;
       }
       Class<?> type = known.typeOf(written);
@@ -95,13 +85,14 @@ public final class SettingsCheck
     }
   }
 
-  private boolean isOfServer(WrittenSetting written) {
+  private static boolean isOfServer(WrittenSetting written, boolean ownsProcess) {
     boolean isSystemProperty =
         written
             .source()
             .getName()
             .equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
-    return written.isAtOrBelow("varve")
+    return written.elements().size() > 1
+        && written.isAtOrBelow("varve")
         && !written.isAtOrBelow(OF_CLIENTS)
         && !OF_TOOLS.contains(written.name())
         && (ownsProcess || !isSystemProperty);

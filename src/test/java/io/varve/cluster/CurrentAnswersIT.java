@@ -70,8 +70,9 @@ final class CurrentAnswersIT {
     assertThat(member(0).isLeader()).isTrue();
     assertThat(api(1).put("/v1/kv/x", "old").status()).isEqualTo(201);
     assertThat(api(0).put("/v1/kv/x2", "old").status()).isEqualTo(201);
-    assertThat(statuses(CALLS))
-        .allSatisfy((_, status) -> assertThat(status).isIn(200, 201, 404, 412));
+    Map<String, Integer> statuses = new TreeMap<>(statuses(CALLS));
+    assertThat(statuses.remove("/v1;a/kv/x")).as("a semicolon is refused").isEqualTo(400);
+    assertThat(statuses).allSatisfy((_, status) -> assertThat(status).isIn(200, 201, 404, 412));
     followersRead_andShareTheirPageTokens();
 
     try (RaftFaults _ = RaftFaults.isolate("n0")) {

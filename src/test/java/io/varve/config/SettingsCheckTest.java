@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
@@ -62,6 +63,7 @@ final class SettingsCheckTest {
         "logging.level.varve.audit=info",
         "VARVE_DATA_DIR=data",
         "VARVE_DATADIR=data",
+        "VARVE=/opt/varve/bin/varve",
         "VARVE_STALL_LEVEL0_SLOW=2",
         "VARVE_CLUSTER_MEMBERS_0_=a=localhost:1",
         "VARVE_SYNC_WEST_TOKEN_FILE=token",
@@ -69,7 +71,7 @@ final class SettingsCheckTest {
         "VARVE_URL=http://localhost"
       })
   void knownSetting_isAccepted(String setting) {
-    SettingsCheck.ofProcess().check(environment(setting));
+    check(environment(setting));
   }
 
   @ParameterizedTest
@@ -94,13 +96,12 @@ final class SettingsCheckTest {
 
   @Test
   void variableThatAPlaceholderNames_isAccepted() {
-    SettingsCheck.ofProcess()
-        .check(environment("VARVE_HOME=/opt/varve", "varve.data-dir=${VARVE_HOME}/data"));
+    check(environment("VARVE_HOME=/opt/varve", "varve.data-dir=${VARVE_HOME}/data"));
   }
 
   @Test
   void systemPropertiesOfAnotherProgram_areLeftAlone() {
-    new SettingsCheck().check(environment("varve.tier=default"));
+    new SettingsCheck().check(environment("varve.tier=default"), false);
   }
 
   @ParameterizedTest
@@ -118,9 +119,10 @@ final class SettingsCheckTest {
             service + "_PORT_8080_TCP_PROTO=tcp",
             "VARVE_FLUSH_INTERVAL=5s");
 
-    SettingsCheck.ofProcess().check(environment);
+    check(environment);
 
-    assertThat(Binder.get(environment).bind("varve", Map.class).get())
+    assertThat(
+            Binder.get(environment).bind("varve", Bindable.mapOf(String.class, Object.class)).get())
         .isEqualTo(Map.of("flush", Map.of("interval", "5s")));
     assertThat(environment.resolvePlaceholders("${" + service + "_SERVICE_HOST}"))
         .isEqualTo("10.0.0.1");
@@ -137,8 +139,12 @@ final class SettingsCheckTest {
             SettingsCheck.RECORDS.stream().map(Class::getName).toList());
   }
 
+  private static void check(ConfigurableEnvironment environment) {
+    new SettingsCheck().check(environment, true);
+  }
+
   private static void assertRefused(String message, String setting) {
-    assertThatThrownBy(() -> SettingsCheck.ofProcess().check(environment(setting)))
+    assertThatThrownBy(() -> check(environment(setting)))
         .isInstanceOf(FailureAnalyzedException.class)
         .hasMessage(message);
   }

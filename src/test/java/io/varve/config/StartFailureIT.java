@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -117,6 +119,22 @@ final class StartFailureIT {
         "The setting varve.checkpoint.intervall is not known; the nearest one is"
             + " varve.checkpoint.interval.",
         output);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "management.endpoints.web.exposure.exclude=*",
+        "management.endpoints.access.max-permitted=none",
+        "management.endpoint.health.access=none",
+        "management.server.port=-1",
+        "management.endpoints.web.base-path=/manage",
+        "management.endpoints.web.path-mapping.health=healthz",
+        "spring.mvc.servlet.path=/api",
+        "spring.mvc.apiversion.use.header=Version"
+      })
+  void springSettingThatMovesOrRemovesAPath_isRefused(String setting, CapturedOutput output) {
+    assertRefused("--" + setting, "Varve cannot run with " + setting.split("=", -1)[0], output);
   }
 
   private void assertRefused(String argument, String sentence, CapturedOutput output) {

@@ -81,10 +81,10 @@ final class CheckpointsController {
   @AnswerHeader("Location")
   @Guarded(Guarded.By.OPERATE)
   @PostMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  ResponseEntity<CheckpointJson.One> createCheckpoint() {
+  ResponseEntity<CheckpointJson.One> createCheckpoint(HttpServletRequest request) {
     CheckpointManifest made =
         pools.job(() -> runner.runNow(() -> job.runOnce(CheckpointOrigin.MANUAL)));
-    return ResponseEntity.created(URI.create(PATH + "/" + made.id()))
+    return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + made.id()))
         .body(CheckpointJson.One.of(made));
   }
 

@@ -17,6 +17,7 @@ import io.varve.web.http.Fields;
 import io.varve.web.openapi.AnswerHeader;
 import io.varve.web.openapi.Errors;
 import io.varve.web.openapi.Takes;
+import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,12 +69,13 @@ final class HoldsController {
       path = PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  ResponseEntity<HoldJson> addHold(@RequestBody AddRequest body) {
+  ResponseEntity<HoldJson> addHold(HttpServletRequest request, @RequestBody AddRequest body) {
     Duration ttl = ttl(body.ttl());
     String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     HoldJson made =
         HoldJson.of(holds().add(id, body.revisionOrNull(), ttl, Fields.label(body.label())));
-    return ResponseEntity.created(URI.create(PATH + "/" + made.id())).body(made);
+    return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + made.id()))
+        .body(made);
   }
 
   @Operation(summary = "List the holds")

@@ -22,7 +22,7 @@ final class ProblemErrorController implements ErrorController {
   }
 
   /** Writes the problem of the failed request. A client that calls this path itself gets a 404. */
-  @RequestMapping("${server.error.path:/error}")
+  @RequestMapping("/error")
   void error(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Object status = request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE);
     Object thrown = request.getAttribute(RequestDispatcher.ERROR_EXCEPTION);

@@ -24,10 +24,12 @@ final class ProblemValve extends ErrorReportValve {
 
   private final Problems problems;
   private final SafetyHeaders safety;
+  private final String contextPath;
 
-  ProblemValve(Problems problems, SafetyHeaders safety) {
+  ProblemValve(Problems problems, SafetyHeaders safety, String contextPath) {
     this.problems = problems;
     this.safety = safety;
+    this.contextPath = contextPath;
   }
 
   @Override
@@ -46,7 +48,7 @@ final class ProblemValve extends ErrorReportValve {
     }
   }
 
-  private static StoreException problem(Request request, int status, @Nullable Throwable thrown) {
+  private StoreException problem(Request request, int status, @Nullable Throwable thrown) {
     StoreException problem = HttpStatuses.errorOf(status, thrown);
     if (problem.code() != ErrorCode.MALFORMED_REQUEST) {
       return problem;
@@ -56,11 +58,12 @@ final class ProblemValve extends ErrorReportValve {
   }
 
   /** Returns what is wrong with the key in the path, or null if there is no key or it is valid. */
-  private static @Nullable StoreException problemOfPath(Request request) {
-    String path = request.getRequestURI();
-    if (path == null) {
+  private @Nullable StoreException problemOfPath(Request request) {
+    String uri = request.getRequestURI();
+    if (uri == null || !uri.startsWith(contextPath)) {
       return null;
     }
+    String path = uri.substring(contextPath.length());
     try {
       if (KEY.matcher(path).lookingAt()) {
         Key _ = KeyConverter.fromPath(path);

@@ -46,7 +46,7 @@ final class TomcatSetup implements WebServerFactoryCustomizer<TomcatServletWebSe
           context.getPipeline().addValve(new WholeAnswer());
           context.getPipeline().addValve(new ClientConnection());
           var host = context.getParent();
-          host.getPipeline().addValve(new ProblemValve(problems, safety));
+          host.getPipeline().addValve(new ProblemValve(problems, safety, context.getPath()));
           // Outside of the valve for problems, since an error is an answer too.
           host.getParent().getPipeline().addValve(new ProbeClose());
           host.getParent().getPipeline().addValve(new UnreadBody(edge.bodyTimeout()));

@@ -3,13 +3,11 @@ package io.varve.web.http;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
-import org.springframework.boot.jackson.autoconfigure.JsonFactoryBuilderCustomizer;
-import org.springframework.boot.jackson.autoconfigure.JsonMapperBuilderCustomizer;
-import org.springframework.core.Ordered;
-import org.springframework.stereotype.Component;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.json.JsonFactoryBuilder;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.cfg.CoercionAction;
@@ -19,17 +17,12 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.LogicalType;
 
 /**
- * Makes the JSON parser strict: a mistake of a client is refused, not misunderstood. Answers omit
+ * Provides the JSON mapper of the API, in place of Spring Boot's, which {@code spring.jackson.*}
+ * would change. It is strict: a mistake of a client is refused, not misunderstood. Answers omit
  * fields that are null, unless a record says otherwise.
  */
-@Component
-final class StrictJson
-    implements JsonMapperBuilderCustomizer, JsonFactoryBuilderCustomizer, Ordered {
-  @Override
-  public void customize(JsonFactoryBuilder builder) {
-    builder.streamReadConstraints(new Constraints());
-  }
-
+@Configuration(proxyBeanMethods = false)
+final class StrictJson {
   /**
    * Has the parser count tokens, for {@link JsonInput}, and bounds the strings that it keeps in the
    * heap. Keys and values are not among them: {@link Utf8Writer} takes those part by part.
@@ -61,9 +54,10 @@ final class StrictJson
     }
   }
 
-  @Override
-  public void customize(JsonMapper.Builder builder) {
-    builder
+  @Bean
+  JsonMapper jsonMapper() {
+    return JsonMapper.builder(
+            JsonFactory.builder().streamReadConstraints(new Constraints()).build())
         .changeDefaultPropertyInclusion(
             fields -> fields.withValueInclusion(JsonInclude.Include.NON_NULL))
         .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -80,11 +74,7 @@ final class StrictJson
                 texts
                     .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail)
                     .setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
-                    .setCoercion(CoercionInputShape.Float, CoercionAction.Fail));
-  }
-
-  @Override
-  public int getOrder() {
-    return Ordered.LOWEST_PRECEDENCE;
+                    .setCoercion(CoercionInputShape.Float, CoercionAction.Fail))
+        .build();
   }
 }

@@ -20,6 +20,7 @@ import io.swagger.v3.oas.models.responses.ApiResponses;
 import io.swagger.v3.oas.models.servers.Server;
 import io.swagger.v3.oas.models.tags.Tag;
 import io.varve.model.ErrorCode;
+import jakarta.servlet.ServletContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -70,15 +71,17 @@ final class DocumentFinish implements OpenApiCustomizer {
 
   private final ProblemCatalog problems;
   private final ErrorAnswers answers;
+  private final String basePath;
 
-  DocumentFinish(ProblemCatalog problems, ErrorAnswers answers) {
+  DocumentFinish(ProblemCatalog problems, ErrorAnswers answers, ServletContext servlets) {
+    this.basePath = servlets.getContextPath().isEmpty() ? "/" : servlets.getContextPath();
     this.problems = problems;
     this.answers = answers;
   }
 
   @Override
   public void customise(OpenAPI document) {
-    document.servers(List.of(new Server().url("/").description("This server")));
+    document.servers(List.of(new Server().url(basePath).description("This server")));
     document.setPaths(paths(document.getPaths()));
     document.getPaths().forEach(DocumentFinish::finish);
     addComponents(document);

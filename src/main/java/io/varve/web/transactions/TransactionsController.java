@@ -95,7 +95,7 @@ final class TransactionsController {
     if (begun.lease() != null) {
       headers.set(response, begun.lease().snapshot());
     }
-    return ResponseEntity.created(URI.create(PATH + "/" + begun.id()))
+    return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + begun.id()))
         .body(TransactionJson.of(begun));
   }
 

@@ -41,7 +41,8 @@ final class OriginGuardIT {
             + path
             + " HTTP/1.1\r\n"
             + headers.replaceAll("; *", "\r\n")
-            + "\r\nContent-Length: 1\r\nConnection: close\r\n\r\nx");
+            + "\r\nConnection: close\r\n"
+            + (method.equals("GET") ? "\r\n" : "Content-Length: 1\r\n\r\nx"));
   }
 
   private static void assertForbidden(Answer answer, String why, String path) {
