@@ -1,0 +1,219 @@
+package io.varve.crossing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.FreePorts;
+import io.varve.ServerProcess;
+import io.varve.web.Api;
+import io.varve.web.Api.Answer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import org.assertj.core.api.SoftAssertions;
+import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Drives all features of a store and its mirror in a random order, and compares every view with a
+ * model. {@code -Dvarve.model.seed} and {@code -Dvarve.model.rounds} choose other runs.
+ */
+@Tag("system")
+@Timeout(600)
+@SuppressWarnings("NullAway.Init") // the test sets the fields
+final class FeatureModelIT {
+  private static final Duration MIRROR_TIMEOUT = Duration.ofSeconds(30);
+  private static final String MIRROR = "/v1/admin/sync/all";
+
+  private enum Event {
+    HOLD_AND_PRUNE,
+    RELEASE,
+    RESTART,
+    RESTORE,
+    RESTORE_MIRROR,
+    MOVE_TO_EMPTY_STORE
+  }
+
+  private final Random random = new Random(Long.getLong("varve.model.seed", 1));
+  private final SoftAssertions softly = new SoftAssertions();
+  private final int port = FreePorts.find(1).getFirst();
+  private final Api api = new Api(port);
+  private final List<ServerProcess> servers = new ArrayList<>();
+
+  @TempDir private Path directory;
+  private Path storeDirectory;
+  private Api mirror;
+  private StoreModel model = new StoreModel(0, Collections.emptySortedMap());
+
+  @AfterEach
+  void stop() {
+    servers.forEach(ServerProcess::close);
+  }
+
+  @Test
+  void everyView_agreesWithTheModel() throws Exception {
+    String[] mirroring = {
+      "--varve.sync.all.url=http://127.0.0.1:" + port, "--varve.sync.all.prefix=k/"
+    };
+    servers.add(ServerProcess.launch(newDirectory(), "mirror", List.of(), mirroring));
+    start(newDirectory());
+    mirror = servers.getFirst().awaitStarted().api();
+    try {
+      for (int round = Integer.getInteger("varve.model.rounds", 1); round > 0; round--) {
+        List<Event> events = new ArrayList<>(List.of(Event.values()));
+        Collections.shuffle(events, random);
+        for (Event event : events) {
+          writeAndCompare();
+          cause(event);
+          compare();
+        }
+      }
+      writeAndCompare();
+    } catch (AssertionError e) {
+      softly.fail("The run ended early", e);
+    }
+    softly.assertAll();
+  }
+
+  private Path newDirectory() throws IOException {
+    return Files.createTempDirectory(directory, "store");
+  }
+
+  /** Kills the store, if one runs, and starts that in {@code next} at its address. */
+  private void start(Path next) throws IOException {
+    if (servers.size() > 1) {
+      servers.removeLast().close();
+    }
+    storeDirectory = next;
+    String[] settings = {
+      "--server.port=" + port,
+      "--varve.flush.interval=1d",
+      "--varve.prune.interval=1d",
+      "--varve.page.lease=1s",
+      "--varve.transaction.expire-interval=50ms"
+    };
+    servers.add(ServerProcess.start(next, "store", List.of(), settings));
+  }
+
+  private RandomWrites writes() {
+    return new RandomWrites(api, model, random, softly);
+  }
+
+  private void writeAndCompare() {
+    writes().append();
+    for (int i = 0; i < 20; i++) {
+      writes().any();
+    }
+    var _ = call(api, "/v1/admin/flush", "");
+    var _ = call(api, "/v1/admin/prune", ""); // by the settings, which keep all of this
+    compare();
+  }
+
+  private void compare() {
+    Views views = new Views(port, model, softly);
+    List<Long> revisions = List.copyOf(model.states.keySet());
+    random.ints(4, 0, revisions.size()).forEach(i -> views.compareAt(revisions.get(i)));
+    model.holds.values().forEach(views::compareAt);
+    views.compareAt(revisions.getLast());
+    views.compareFuture();
+    RandomWrites.KEYS.forEach(views::compareHistory);
+    awaitMirror("the mirror", () -> Views.scan(mirror, "").equals(model.newest()));
+  }
+
+  private void awaitMirror(String what, Callable<Boolean> isDone) {
+    try {
+      await().atMost(softly.wasSuccess() ? MIRROR_TIMEOUT : Duration.ofSeconds(3)).until(isDone);
+    } catch (ConditionTimeoutException _) {
+      softly.fail("%s: it has %s, not %s", what, Views.scan(mirror, ""), model.newest());
+    }
+  }
+
+  private void cause(Event event) throws Exception {
+    new Views(port, model, softly).compareWatch();
+    switch (event) {
+      case HOLD_AND_PRUNE -> holdAndPrune();
+      case RELEASE -> {
+        model.holds.keySet().forEach(id -> api.delete("/v1/admin/holds/" + id));
+        model.holds.clear();
+      }
+      case RESTART -> start(storeDirectory);
+      case RESTORE -> {
+        StoreModel saved = model.copy();
+        saved.keptFrom = restoreAfterAWrite(api);
+        resyncBlockedMirror(saved);
+      }
+      case RESTORE_MIRROR -> {
+        var _ = restoreAfterAWrite(mirror);
+      }
+      case MOVE_TO_EMPTY_STORE -> moveToEmptyStore();
+    }
+  }
+
+  private void holdAndPrune() {
+    Answer hold = call(api, "/v1/admin/holds", "{\"ttl\":\"PT1H\"}");
+    model.holds.put(hold.json().get("id").asString(), hold.json().get("revision").asLong());
+    RandomWrites.KEYS.forEach(writes()::put);
+    var _ = call(api, "/v1/admin/flush", "");
+    await() // the pages that were read keep their revisions for a moment
+        .atMost(ServerProcess.PATIENCE)
+        .until(
+            () -> api.get("/v1/status").json().get("openSnapshots").asInt() <= model.holds.size());
+    Answer pruned = call(api, "/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
+    softly.assertThat(pruned.json().get("complete").asBoolean()).as("prune is complete").isTrue();
+    model.keptFrom = model.states.lastKey();
+  }
+
+  /** Takes back what {@code restored} has of one write. Returns the revision afterwards. */
+  private long restoreAfterAWrite(Api restored) {
+    String id = call(restored, "/v1/admin/checkpoints", "").json().get("id").asString();
+    writes().put("k/b/1");
+    awaitMirror("the mirror", () -> Views.scan(mirror, "").equals(model.newest()));
+    String store = "{\"storeId\":\"%s\"}".formatted(restored.get("/v1/status").storeId());
+    var _ = call(restored, "/v1/admin/checkpoints/" + id + "/restore", store);
+    return restored.get("/v1/count").revision();
+  }
+
+  /** The mirror must keep its keys until it is told to accept the state {@code next}. */
+  private void resyncBlockedMirror(StoreModel next) {
+    awaitMirror("a blocked mirror", () -> mirror.get("/v1/admin/sync").body().contains("BLOCKED"));
+    softly.assertThat(Views.scan(mirror, "")).as("a blocked mirror").isEqualTo(model.newest());
+    var _ = call(mirror, MIRROR + "/resync", "");
+    model = next;
+  }
+
+  private void moveToEmptyStore() throws Exception {
+    Path file = newDirectory().resolve("export.ndjson");
+    runCommand("export", file.toString(), "--prefix", "k/");
+    start(newDirectory());
+    runCommand("import", file.toString());
+    var imported = Views.scan(api, "");
+    softly.assertThat(imported).as("imported entries").isEqualTo(model.newest());
+    resyncBlockedMirror(new StoreModel(api.get("/v1/count").revision(), imported));
+  }
+
+  private void runCommand(String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(ServerProcess.commandWithoutCache(List.of()));
+    command.addAll(List.of(arguments));
+    command.addAll(List.of("--url", "http://127.0.0.1:" + port));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  private static Answer call(Api store, String path, String body) {
+    Answer answer = store.post(path, body);
+    assertThat(answer.status()).as("%s: %s", path, answer.body()).isBetween(200, 204);
+    return answer;
+  }
+}

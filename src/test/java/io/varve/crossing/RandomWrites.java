@@ -1,0 +1,143 @@
+package io.varve.crossing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.ServerProcess;
+import io.varve.crossing.StoreModel.Value;
+import io.varve.web.Api;
+import io.varve.web.Api.Answer;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SortedMap;
+import org.assertj.core.api.SoftAssertions;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Makes each kind of write, in a store and in its model. */
+record RandomWrites(Api api, StoreModel model, Random random, SoftAssertions softly) {
+  static final List<String> KEYS = List.of("k/a/1", "k/a/2", "k/a/3", "k/b/1");
+  private static final List<String> TYPES = List.of("", "text/plain", "application/octet-stream");
+  private static final List<String> EXPIRIES =
+      List.of("", "2070-01-01T00:00:00Z", "2080-01-01T00:00:00Z");
+
+  void any() {
+    switch (random.nextInt(12)) {
+      case 0, 1 -> append();
+      case 2 -> pop();
+      case 3 -> deleteRange();
+      case 4 -> touch();
+      case 5 -> rollBackToSavepoint();
+      case 6 -> expire();
+      default -> put(pick(KEYS));
+    }
+  }
+
+  private <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private Value newValue() {
+    return new Value("v" + random.nextInt(1_000_000), pick(TYPES), pick(EXPIRIES));
+  }
+
+  private static String put(String keyJson, Value value) {
+    return "{'put':{'key':%s,'value':'%s'%s%s}}"
+        .formatted(
+            keyJson,
+            value.text(),
+            value.contentType().isEmpty() ? "" : ",'contentType':'" + value.contentType() + "'",
+            value.expiresAt().isEmpty() ? "" : ",'expiresAt':'" + value.expiresAt() + "'");
+  }
+
+  void put(String key) {
+    Value value = newValue();
+    commit(run(put("'" + key + "'", value)), key, value);
+  }
+
+  private JsonNode post(String path, String json) {
+    Answer answer = api.post(path, json.replace('\'', '"'));
+    assertThat(answer.status()).as("%s %s: %s", path, json, answer.body()).isBetween(200, 202);
+    return answer.json();
+  }
+
+  private JsonNode run(String operation) {
+    return post("/v1/txn", "{'success':[" + operation + "]}");
+  }
+
+  private void commit(JsonNode response, String key, @Nullable Value value) {
+    model.commit(response.get("revision").asLong(), Collections.singletonMap(key, value));
+  }
+
+  private SortedMap<String, Value> queue() {
+    return model.newest().subMap("k/q/", "k/q0");
+  }
+
+  void append() {
+    Value value = newValue();
+    JsonNode response = run(put("{'prefix':'k/q/','revision':true}", value));
+    String key = response.at("/results/0/put/key").asString();
+    softly.assertThat(queue().tailMap(key)).as("keys from the generated %s on", key).isEmpty();
+    commit(response, key, value);
+  }
+
+  private void pop() {
+    JsonNode response = post("/v1/pop", "{'prefix':'k/q/'}");
+    softly.assertThat(response.has("more")).as("more after a pop").isEqualTo(queue().size() > 1);
+    if (queue().isEmpty()) {
+      assertThat(response.get("entries")).isEmpty();
+    } else {
+      String key = queue().firstKey();
+      assertThat(Value.of(response.at("/entries/0"))).isEqualTo(queue().get(key));
+      commit(response, key, null);
+    }
+  }
+
+  private void deleteRange() {
+    Map<String, @Nullable Value> deleted = new HashMap<>();
+    model.newest().subMap("k/a/", "k/a0").keySet().forEach(key -> deleted.put(key, null));
+    JsonNode response = run("{'deleteRange':{'prefix':'k/a/'}}");
+    assertThat(response.at("/results/0/deleteRange/keys").asInt()).isEqualTo(deleted.size());
+    model.commit(response.get("revision").asLong(), deleted);
+  }
+
+  private void touch() {
+    String key = pick(KEYS);
+    String until = EXPIRIES.getLast();
+    Value before = model.newest().get(key);
+    JsonNode response = run("{'touch':{'key':'%s','expiresAt':'%s'}}".formatted(key, until));
+    assertThat(response.at("/results/0/touch/touched").asBoolean()).isEqualTo(before != null);
+    if (before != null) {
+      commit(response, key, new Value(before.text(), before.contentType(), until));
+    }
+  }
+
+  private void rollBackToSavepoint() {
+    String key = pick(KEYS);
+    Value value = newValue();
+    String path = "/v1/transactions/" + post("/v1/transactions", "{}").get("id").asString();
+    var _ =
+        post(path + "/operations", "{'operations':[%s]}".formatted(put("'" + key + "'", value)));
+    var _ = post(path + "/savepoints", "");
+    var _ = post(path + "/operations", "{'operations':[{'deleteRange':{'prefix':'k/'}}]}");
+    var _ = post(path + "/savepoints/1/rollback", "");
+    commit(post(path + "/commit", ""), key, value);
+  }
+
+  /** The store chooses the times and the revision of the delete, so the history tells them. */
+  private void expire() {
+    String key = pick(KEYS);
+    JsonNode response = run("{'put':{'key':'%s','value':'brief','ttl':'PT0.05S'}}".formatted(key));
+    JsonNode versions =
+        await()
+            .atMost(ServerProcess.PATIENCE)
+            .until(
+                () -> api.get("/v1/history?key=" + key).json().get("versions"),
+                all -> all.at("/0/deleted").asBoolean());
+    commit(response, key, new Value("brief", "", versions.at("/1/expiresAt").asString("")));
+    commit(versions.get(0), key, null);
+  }
+}
