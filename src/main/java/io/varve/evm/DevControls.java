@@ -123,7 +123,6 @@ public final class DevControls {
       if (e.kind() != MISSING_STATE) {
         throw e;
       }
-      // A hold would not help: it keeps a state, but not the list of changes after it.
       throw MISSING_STATE.because(
           "missing state: the store no longer has the history since the snapshot. To keep snapshots"
               + " longer, raise varve.prune.keep-age.");

@@ -61,6 +61,9 @@ record RecentChanges(CommitLog log, VersionReader reader) {
 
   /** Returns the keys with the revision of their last write, or null if the log cannot tell. */
   private @Nullable NavigableMap<Key, Long> written(KeyRange range, long since, long snapshot) {
+    if (since == 0) {
+      return null; // every key has changed, so a scan passes over none
+    }
     LogBounds bounds = log.bounds();
     if (since < bounds.base() || bounds.last() < snapshot) {
       return null; // trimmed, or a commit that is ordered is on its way to the log

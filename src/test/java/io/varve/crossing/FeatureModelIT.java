@@ -133,7 +133,9 @@ final class FeatureModelIT {
 
   private void awaitMirror(String what, Callable<Boolean> isDone) {
     try {
-      await().atMost(softly.wasSuccess() ? MIRROR_TIMEOUT : Duration.ofSeconds(3)).until(isDone);
+      await()
+          .atMost(softly.errorsCollected().isEmpty() ? MIRROR_TIMEOUT : Duration.ofSeconds(3))
+          .until(isDone);
     } catch (ConditionTimeoutException _) {
       softly.fail("%s: it has %s, not %s", what, Views.scan(mirror, ""), model.newest());
     }

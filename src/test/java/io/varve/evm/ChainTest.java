@@ -274,16 +274,29 @@ final class ChainTest {
   }
 
   @Test
-  void revert_afterAPrune_advisesNoHold() {
+  void revert_afterAPrune_namesTheSetting() {
     long id = chain.dev().snapshot();
-    test.store().holds().add("0123456789abcdef", test.store().durable(), Duration.ofDays(1), null);
     test.send(payment(0));
     test.send(payment(1));
     test.prune();
 
     assertThatThrownBy(() -> chain.dev().revert(id))
-        .hasMessageContainingAll("missing state", "varve.prune.keep-age")
-        .hasMessageNotContaining("hold");
+        .hasMessageContainingAll("missing state", "varve.prune.keep-age");
+  }
+
+  @Test
+  void revert_afterAPrune_returnsToAHeldState() {
+    long id = chain.dev().snapshot();
+    long number = test.head().header().number();
+    test.store().holds().add("0123456789abcdef", test.store().durable(), Duration.ofDays(1), null);
+    test.send(payment(0));
+    test.send(payment(1));
+    test.prune();
+
+    assertThat(chain.dev().revert(id)).isTrue();
+    assertThat(test.head().header().number()).isEqualTo(number);
+    test.send(payment(0)); // the nonce is back too
+    assertThat(test.head().header().number()).isEqualTo(number + 1);
   }
 
   @Test

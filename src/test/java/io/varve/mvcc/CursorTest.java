@@ -245,11 +245,11 @@ final class CursorTest {
 
     ScanPage bytes = scan.page(KeyRange.ALL, new ScanOptions(10, 6, false), 1);
     assertThat(bytes.entries()).as("it may exceed the bytes by one entry").hasSize(2);
-    assertThat(bytes.rest()).isEqualTo(new KeyRange(Key.of("c"), null));
+    assertThat(bytes.rest()).isEqualTo(new KeyRange(Key.of("b").successor(), null));
 
     ScanPage reverse = scan.page(KeyRange.ALL, ScanOptions.last(2), 1);
     assertThat(reverse.entries()).extracting(Entry::key).containsExactly(Key.of("c"), Key.of("b"));
-    assertThat(reverse.rest()).isEqualTo(new KeyRange(null, Key.of("a").successor()));
+    assertThat(reverse.rest()).isEqualTo(new KeyRange(null, Key.of("b")));
 
     ScanPage all = scan.page(KeyRange.ALL, ScanOptions.first(3), 1);
     assertThat(all.rest()).as("nothing is left").isNull();
