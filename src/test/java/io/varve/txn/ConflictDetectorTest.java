@@ -173,17 +173,17 @@ final class ConflictDetectorTest {
     "cz, true, 99, true",
     "d, false, 99, true",
     "a, false, 99, true",
-    // One entry, b, and c is where the rest begins: nothing at or after c was looked at.
+    // One entry, b. A key after it would not change the page.
     "b, true, 1, false",
-    "bb, true, 1, false",
+    "bb, false, 1, false",
     "c, false, 1, false",
     "cc, false, 1, false",
-    // Downwards: one entry, c, and the rest ends with b.
+    // Downwards: one entry, c. A key before it would not change the page.
     "cc, true, 1, true",
     "c, true, 1, true",
-    "bb, true, 1, true",
+    "bb, false, 1, true",
     "b, false, 1, true",
-    "ba, true, 1, true"
+    "ba, false, 1, true"
   })
   void commit_phantomInAScan(String written, boolean conflicts, int limit, boolean reverse) {
     fixture.put("b", "0");
@@ -216,9 +216,9 @@ final class ConflictDetectorTest {
     try (Transaction late = fixture.begin()) {
       late.put(B, ONE);
       late.put(Key.of("d"), ONE);
-      // Own b and stored c; own d is where the rest begins.
+      // Own b and stored c: a key between them would be on the page.
       late.scan(new KeyRange(B, null), ScanOptions.first(2));
-      fixture.put("cc", "2");
+      fixture.put("bb", "2");
 
       assertThat(conflicts(late)).extracting(Conflict::kind).containsExactly(ConflictKind.RANGE);
     }
