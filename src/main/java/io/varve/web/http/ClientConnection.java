@@ -26,23 +26,15 @@ public final class ClientConnection extends ValveBase {
   }
 
   /**
-   * Whether the client of a request without a body has closed its side of an HTTP/1 connection. It
-   * may still read, as {@code nc} does. Does not block; for the thread of the request only.
+   * Whether the client of a request without a body has closed its side of the connection. It may
+   * still read, as {@code nc} does. Does not block; for the thread of the request only.
    */
   public static boolean isClosedByClient(ServletRequest request) {
     // Tomcat reports the end as a byte that is available, each time. It reports the bytes of a
     // pipelined request once.
-    return request.getProtocol().startsWith("HTTP/1")
-        && request.getAttribute(ATTRIBUTE) instanceof org.apache.coyote.Request received
+    return request.getAttribute(ATTRIBUTE) instanceof org.apache.coyote.Request received
         && hasInput(received)
         && hasInput(received);
-  }
-
-  /**
-   * As {@link #isClosedByClient}, and true over HTTP/2, where only a write shows a reset stream.
-   */
-  public static boolean mayBeGone(ServletRequest request) {
-    return !request.getProtocol().startsWith("HTTP/1") || isClosedByClient(request);
   }
 
   private static boolean hasInput(org.apache.coyote.Request request) {

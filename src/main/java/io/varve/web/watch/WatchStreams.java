@@ -265,7 +265,8 @@ final class WatchStreams {
     private void sendProgressIfDue(long upTo) {
       long quietNanos = out.quietNanos();
       if (quietNanos >= asked.progress().toNanos()
-          || (quietNanos >= CHECK_INTERVAL.toNanos() && ClientConnection.mayBeGone(request))) {
+          || (quietNanos >= CHECK_INTERVAL.toNanos()
+              && ClientConnection.isClosedByClient(request))) {
         sendProgress(upTo);
       }
     }
