@@ -223,6 +223,8 @@ final class StoreFormatIT {
   private static Api.Answer call(ConfigurableApplicationContext context, String id, String action) {
     String path = "/v1/admin/checkpoints/" + id + "/" + action;
     String store = '"' + context.getBean(StoreSessions.class).storeId().text() + '"';
-    return api(context).send("POST", path, "", "If-Match", store);
+    return action.equals("restore")
+        ? api(context).send("POST", path, "", "If-Match", store)
+        : api(context).send("POST", path, "");
   }
 }
