@@ -5,6 +5,7 @@ import io.varve.settings.KnownSettings;
 import io.varve.settings.WrittenSetting;
 import io.varve.web.http.Fields;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.springframework.boot.EnvironmentPostProcessor;
@@ -20,14 +21,13 @@ import org.springframework.util.unit.DataSize;
  * before any bean is created.
  */
 final class SettingsCheck implements EnvironmentPostProcessor {
-  /** All records of settings, also those of features that are off. */
-  static final List<Class<? extends Record>> RECORDS =
+  /** The records of settings, also those of features that are off, but for that of the EVM. */
+  private static final List<Class<? extends Record>> RECORDS =
       List.of(
           AuditProperties.class,
           BatchProperties.class,
           CheckpointProperties.class,
           ClusterProperties.class,
-          EvmProperties.class,
           LimitsProperties.class,
           LogProperties.class,
           SecurityProperties.class,
@@ -52,7 +52,14 @@ final class SettingsCheck implements EnvironmentPostProcessor {
   /** The settings of the Spring Boot starter, which may share a file with those of a server. */
   private static final String OF_CLIENTS = "varve.client";
 
-  private final KnownSettings known = new KnownSettings(RECORDS);
+  /**
+   * Returns all records of settings. Loads that of the EVM, which costs nothing while it is off.
+   */
+  static List<Class<? extends Record>> allRecords() {
+    List<Class<? extends Record>> all = new ArrayList<>(RECORDS);
+    all.add(EvmProperties.class);
+    return all;
+  }
 
   /** Defers the check until the log is set up, so that a refusal has the format of the log. */
   @Override
@@ -70,6 +77,8 @@ final class SettingsCheck implements EnvironmentPostProcessor {
    */
   void check(ConfigurableEnvironment environment, boolean ownsProcess) {
     List<WrittenSetting> all = WrittenSetting.in(environment.getPropertySources());
+    boolean namesEvm = all.stream().anyMatch(written -> written.isAtOrBelow("varve.evm"));
+    KnownSettings known = new KnownSettings(namesEvm ? allRecords() : RECORDS);
     for (WrittenSetting written : all) {
       if (!isOfServer(written, ownsProcess)) {
         continue;
@@ -79,7 +88,7 @@ final class SettingsCheck implements EnvironmentPostProcessor {
         checkAmount(written.name(), environment.resolvePlaceholders(written.text()).strip(), type);
       } else if (!known.contains(written) && !isPlaceholder(written, all)) {
         throw new FailureAnalyzedException(
-            known.describeUnknown(written),
+            new KnownSettings(allRecords()).describeUnknown(written),
             "Correct or remove it. All settings are in docs/operations.md.");
       }
     }

@@ -136,7 +136,7 @@ final class SettingsCheckTest {
     assertThat(scanner.findCandidateComponents("io.varve"))
         .map(BeanDefinition::getBeanClassName)
         .containsExactlyInAnyOrderElementsOf(
-            SettingsCheck.RECORDS.stream().map(Class::getName).toList());
+            SettingsCheck.allRecords().stream().map(Class::getName).toList());
   }
 
   private static void check(ConfigurableEnvironment environment) {
