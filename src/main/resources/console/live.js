@@ -71,15 +71,17 @@ function take(line) {
 }
 
 function changesOf(commit) {
-  return (commit.changes ?? [])
+  const renewals = (commit.renewals ?? []).map(renewal => ({...renewal, renewed: true}));
+  return [...commit.changes ?? [], ...renewals]
     .map(change => ({...change, key: ofJson(change.key), value: change.value === undefined ? null : ofJson(change.value)}))
     .filter(({key, value}) => key.includes(filter) || value?.includes(filter));
 }
 
-function changeView({key, value, deleted, expired}) {
+function changeView({key, value, deleted, expired, renewed}) {
+  const note = renewed ? 'renewed' : expired ? 'expired' : 'deleted';
   return html`
     <li class="cut"><a href=${link('keys', {key: toParameter(key)})}><bdi>${toLine(key)}</bdi></a>
-      ${deleted || value === null ? html`<em>${expired ? 'expired' : 'deleted'}</em>` : html`= ${toLine(value.slice(0, 200))}`}</li>`;
+      ${deleted || value === null ? html`<em>${note}</em>` : html`= ${toLine(value.slice(0, 200))}`}</li>`;
 }
 
 function commitView(commit) {

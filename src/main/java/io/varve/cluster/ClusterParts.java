@@ -22,6 +22,7 @@ record ClusterParts(
       MemberLifecycle lifecycle,
       StoreClock clock) {
     Peers peers = new Peers(node, others);
+    store.connect(peers);
     GroupWatch watch = new GroupWatch(settings, node, peers, store, lifecycle);
     ReadIndex reads =
         new ReadIndex(node, peers, store.position(), settings.usesLeaderLease(), clock.system());

@@ -1,5 +1,6 @@
 package io.varve.cluster;
 
+import io.varve.mvcc.StoreFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     the request explains; negative if it is behind
  * @param state its state; null if its version does not tell, or tells one that is unknown here
  * @param oldestRead the oldest revision that it reads, or may begin to read
+ * @param storeFormat the newest version of the on-disk format that it reads
  */
 record Greeting(
     int format,
@@ -36,7 +38,8 @@ record Greeting(
     List<String> members,
     long aheadMs,
     @Nullable MemberState state,
-    long oldestRead) {
+    long oldestRead,
+    int storeFormat) {
   /** Raised with every change that another version of Varve could not read. */
   static final int FORMAT = 1;
 
@@ -56,7 +59,8 @@ record Greeting(
         members,
         aheadMs,
         now,
-        oldestReadNow);
+        oldestReadNow,
+        storeFormat);
   }
 
   /** Encodes the greeting; {@code timeMs} is the time on the clock of this node. */
@@ -73,6 +77,7 @@ record Greeting(
       target.writeUTF(String.join(BETWEEN, members));
       target.writeUTF(state == null ? "" : state.name());
       target.writeLong(oldestRead);
+      target.writeInt(storeFormat);
       // Later versions may add fields here: this one ignores them.
     } catch (IOException e) {
       throw new IllegalStateException("a greeting is too long", e);
@@ -99,7 +104,8 @@ record Greeting(
           List.of(source.readUTF().split(BETWEEN, -1)),
           aheadMs,
           source.available() == 0 ? null : stateOf(source.readUTF()),
-          source.available() == 0 ? Long.MAX_VALUE : source.readLong());
+          source.available() == 0 ? Long.MAX_VALUE : source.readLong(),
+          source.available() == 0 ? StoreFormat.INITIAL : source.readInt());
     }
   }
 

@@ -68,6 +68,16 @@ final class Peers implements AutoCloseable {
     return 1 + all.stream().filter(each -> each.peer.isReachable()).count() > (1 + all.size()) / 2;
   }
 
+  /** Whether all other members answer, and read this version of the on-disk format. */
+  boolean allRead(int storeFormat) {
+    return node.members().stream()
+        .map(RaftPeer::getId)
+        .filter(id -> !id.equals(node.id()))
+        .map(this::get)
+        .map(peer -> peer == null ? null : peer.greeting())
+        .allMatch(greeting -> greeting != null && greeting.storeFormat() >= storeFormat);
+  }
+
   /** The latest greetings of the members that answer. */
   List<Greeting> greetings() {
     return connected.values().stream()

@@ -2,6 +2,7 @@ package io.varve.cluster;
 
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.mvcc.StoreFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -98,7 +99,8 @@ final class RaftNode implements AutoCloseable {
             : settings.members().stream().map(Member::id).toList(),
         0,
         null,
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        StoreFormat.NEWEST);
   }
 
   /** Whether another node, which is in the group, does not know this one as a member of it. */

@@ -61,6 +61,9 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Set once, before anything is applied. */
   private @Nullable StoreSessions sessions;
 
+  /** Null until the node has started. */
+  private volatile @Nullable Peers peers;
+
   /** The log of the store that is open. */
   private volatile @Nullable RaftCommitLog current;
 
@@ -123,6 +126,16 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   void takeCopy() {
     log.info("This node was too far behind, and goes on with a copy of the store from its leader");
     replacement.replace(copies::take);
+  }
+
+  void connect(Peers others) {
+    peers = others;
+  }
+
+  @Override
+  public boolean allRead(int storeFormat) {
+    Peers others = peers;
+    return others != null && others.allRead(storeFormat);
   }
 
   @Override

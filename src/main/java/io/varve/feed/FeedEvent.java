@@ -79,7 +79,7 @@ public final class FeedEvent {
     return commit.writes().get(index).key();
   }
 
-  /** The new value of the key, or null if it was deleted. */
+  /** The new value of the key, which may be a renewal, or null if it was deleted. */
   public @Nullable Value value(int index) {
     return commit.writes().get(index).value();
   }

@@ -1,5 +1,6 @@
 package io.varve.log;
 
+import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import java.nio.BufferUnderflowException;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * | flags, 1 byte | content type: length (varint), ASCII | expiry, 8 bytes | user bytes to the end |
- * flags: 01 delete (nothing follows), 02 content type is there, 04 expiry is there
+ * flags: 01 delete (nothing follows), 02 content type is there, 04 expiry is there,
+ *        08 renewal: no content type, and the renewed revision (8 bytes) in place of the user bytes
  * </pre>
  *
  * <p>The expiry is in milliseconds since 1970, 1 or more.
@@ -21,6 +23,7 @@ public final class VersionValueCodec {
   private static final int DELETE = 1;
   private static final int CONTENT_TYPE = 2;
   private static final int EXPIRY = 4;
+  private static final int RENEWAL = 8;
   private static final byte[] TOMBSTONE = {DELETE};
 
   private VersionValueCodec() {}
@@ -42,7 +45,8 @@ public final class VersionValueCodec {
     }
     String contentType = value.contentType();
     int header = contentType == null ? 1 : 1 + sizeOf(contentType);
-    return header + (value.expiresAtMs() == Value.NEVER ? 0 : Long.BYTES) + value.length();
+    int content = value.isRenewal() ? Long.BYTES : value.length();
+    return header + (value.expiresAtMs() == Value.NEVER ? 0 : Long.BYTES) + content;
   }
 
   /** Writes the row at the position of {@code target}. */
@@ -53,7 +57,8 @@ public final class VersionValueCodec {
     }
     String contentType = value.contentType();
     boolean expires = value.expiresAtMs() != Value.NEVER;
-    target.put((byte) ((contentType == null ? 0 : CONTENT_TYPE) | (expires ? EXPIRY : 0)));
+    int flags = (contentType == null ? 0 : CONTENT_TYPE) | (expires ? EXPIRY : 0);
+    target.put((byte) (flags | (value.isRenewal() ? RENEWAL : 0)));
     if (contentType != null) {
       byte[] ascii = contentType.getBytes(StandardCharsets.US_ASCII);
       Varints.put(target, ascii.length);
@@ -62,12 +67,22 @@ public final class VersionValueCodec {
     if (expires) {
       target.putLong(value.expiresAtMs());
     }
-    target.put(value.array());
+    if (value.isRenewal()) {
+      target.putLong(value.renewedRevision());
+    } else {
+      target.put(value.array());
+    }
   }
 
   /** The value, or null for a delete. Throws {@code STORAGE_CORRUPTED} for anything else. */
   public static @Nullable Value decode(byte[] row) {
     return read(ByteBuffer.wrap(row));
+  }
+
+  /** The {@link Value#renewedRevision} of a row; copies no value. Throws as {@link #decode}. */
+  public static long renewedRevision(byte[] row) {
+    Value renewal = row.length > 0 && (row[0] & RENEWAL) != 0 ? decode(row) : null;
+    return renewal == null ? 0 : renewal.renewedRevision();
   }
 
   /** Bytes of a row that tell a put from a delete. */
@@ -89,7 +104,7 @@ public final class VersionValueCodec {
   }
 
   private static void requireKnown(int flags) {
-    if ((flags & ~(CONTENT_TYPE | EXPIRY)) != 0) {
+    if ((flags & ~(CONTENT_TYPE | EXPIRY)) != 0 && (flags & ~EXPIRY) != RENEWAL) {
       throw StoreErrors.corrupted("a version has unknown flags " + flags + ".", null);
     }
   }
@@ -113,6 +128,9 @@ public final class VersionValueCodec {
       if ((flags & EXPIRY) != 0 && expiresAtMs <= Value.NEVER) {
         throw StoreErrors.corrupted("a version has no sound expiry.", null);
       }
+      if ((flags & RENEWAL) != 0) {
+        return readRenewal(row, expiresAtMs);
+      }
       byte[] bytes = new byte[row.remaining()];
       row.get(bytes);
       Value value = Value.wrap(bytes, contentType);
@@ -120,6 +138,14 @@ public final class VersionValueCodec {
     } catch (BufferUnderflowException e) {
       throw StoreErrors.corrupted("a version is cut short.", e);
     }
+  }
+
+  private static Value readRenewal(ByteBuffer row, long expiresAtMs) {
+    long revision = row.getLong();
+    if (revision < 1 || revision > Revision.MAX_VALUE || row.hasRemaining()) {
+      throw StoreErrors.corrupted("a renewal has no sound revision.", null);
+    }
+    return Value.renewal(revision, expiresAtMs);
   }
 
   private static int sizeOf(String contentType) {

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction, its log record and the overlay share one array, which must not be changed. The
  * read cache, the log files and the sorted files hold copies.
+ *
+ * <p>In commits and stored versions, a value may be a {@link #renewal}. Reads never return one.
  */
 public final class Value {
   /** The longest content type, in characters. */
@@ -27,8 +29,15 @@ public final class Value {
   private final byte[] bytes;
   private final @Nullable String contentType;
   private final long expiresAtMs;
+  private final long renewedRevision;
 
   private Value(byte[] bytes, @Nullable String contentType, long expiresAtMs) {
+    this(bytes, contentType, expiresAtMs, 0);
+  }
+
+  private Value(
+      byte[] bytes, @Nullable String contentType, long expiresAtMs, long renewedRevision) {
+    this.renewedRevision = renewedRevision;
     this.bytes = bytes;
     this.contentType = contentType;
     this.expiresAtMs = expiresAtMs;
@@ -74,6 +83,24 @@ public final class Value {
   }
 
   /**
+   * Returns a renewal: it stands for the value that the same key got at {@code renewedRevision},
+   * with another expiry. It has neither bytes nor a content type of its own.
+   */
+  public static Value renewal(long renewedRevision, long expiresAtMs) {
+    Invariant.check(renewedRevision > 0, "a renewal names a revision");
+    return new Value(EMPTY.bytes, null, NEVER, renewedRevision).expiringAt(expiresAtMs);
+  }
+
+  public boolean isRenewal() {
+    return renewedRevision != 0;
+  }
+
+  /** The revision of the version that has the bytes of this renewal; 0 for any other value. */
+  public long renewedRevision() {
+    return renewedRevision;
+  }
+
+  /**
    * Returns this value with another expiry. When it is reached, the store deletes the key unless it
    * was written again.
    *
@@ -81,7 +108,7 @@ public final class Value {
    */
   public Value expiringAt(long expiresAtMs) {
     Invariant.check(expiresAtMs >= NEVER, "an expiry is after 1970");
-    return new Value(bytes, contentType, expiresAtMs);
+    return new Value(bytes, contentType, expiresAtMs, renewedRevision);
   }
 
   /** When the store deletes the key, in milliseconds since 1970, or {@link #NEVER}. */
@@ -96,6 +123,7 @@ public final class Value {
 
   /** The bytes themselves, shared and not copied: callers must not change them. */
   public byte[] array() {
+    Invariant.check(!isRenewal(), "a renewal is resolved before its bytes are read");
     return bytes;
   }
 
@@ -106,7 +134,7 @@ public final class Value {
 
   /** The text whose UTF-8 form these bytes are, or null if they are not valid UTF-8. */
   public @Nullable String utf8() {
-    return Key.Utf8.decode(bytes);
+    return Key.Utf8.decode(array());
   }
 
   @Override
@@ -114,13 +142,14 @@ public final class Value {
     return other instanceof Value that
         && Arrays.equals(bytes, that.bytes)
         && Objects.equals(contentType, that.contentType)
-        && expiresAtMs == that.expiresAtMs;
+        && expiresAtMs == that.expiresAtMs
+        && renewedRevision == that.renewedRevision;
   }
 
   @Override
   public int hashCode() {
     return 31 * (31 * Arrays.hashCode(bytes) + Objects.hashCode(contentType))
-        + Long.hashCode(expiresAtMs);
+        + Long.hashCode(expiresAtMs + renewedRevision);
   }
 
   /** Shows only the length: values must never reach a log or an error. */

@@ -133,7 +133,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
     @Override
     public void visit(Key key, List<VersionNode> versions) {
       if (versions.size() > 1) {
-        floor = Math.max(floor, plan.judge(revisions(versions), false).floor());
+        floor = Math.max(floor, judge(plan, versions).floor());
       }
     }
   }
@@ -200,7 +200,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
         newestFirst.forEach(version -> put(key, version));
         return;
       }
-      boolean[] drops = fate.judge(revisions(newestFirst), false).drops();
+      boolean[] drops = judge(fate, newestFirst).drops();
       for (int i = 0; i < drops.length; i++) {
         if (drops[i]) {
           collapsed++;
@@ -218,11 +218,14 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
     }
   }
 
-  private static long[] revisions(List<VersionNode> newestFirst) {
+  private static VersionFate.Verdict judge(VersionFate fate, List<VersionNode> newestFirst) {
     long[] revisions = new long[newestFirst.size()];
+    long[] renewed = new long[revisions.length];
     for (int i = 0; i < revisions.length; i++) {
-      revisions[i] = newestFirst.get(i).revision();
+      VersionNode version = newestFirst.get(i);
+      revisions[i] = version.revision();
+      renewed[i] = version.value() == null ? 0 : version.value().renewedRevision();
     }
-    return revisions;
+    return fate.judge(revisions, renewed, false);
   }
 }

@@ -5,6 +5,7 @@ import io.varve.model.CommitRecord;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Expiry;
+import io.varve.model.Key;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StorageStats;
@@ -13,6 +14,7 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
+import io.varve.model.Value;
 import io.varve.overlay.OverlayGeneration;
 import io.varve.overlay.OverlayView;
 import io.varve.storage.ColumnFamily;
@@ -82,6 +84,14 @@ public final class MvccStore implements AutoCloseable {
   /** The newest visible state. */
   public Snapshot snapshot() {
     return parts.snapshots.newest();
+  }
+
+  /**
+   * As {@link Snapshot#renew}, after all ordered commits, visible or not. The caller must be the
+   * only writer of {@code key}.
+   */
+  public @Nullable Value renewNewest(Key key, long expiresAtMs) {
+    return parts.snapshots.renew(key, Revision.MAX_VALUE, expiresAtMs);
   }
 
   /**

@@ -51,16 +51,18 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
 
   /** A version: its key in the engine, and the bytes of that and of its value. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Row(byte[] key, long bytes) {}
+  private record Row(byte[] key, long bytes, long renewedRevision) {}
 
   /** The versions of a key, newest first; {@code buried} if the newest is a tombstone. */
   private record Chain(Key key, List<Row> rows, boolean buried) {
     VersionFate.Verdict judge(VersionFate fate) {
       long[] revisions = new long[rows.size()];
+      long[] renewed = new long[revisions.length];
       for (int i = 0; i < revisions.length; i++) {
+        renewed[i] = rows.get(i).renewedRevision();
         revisions[i] = VersionedKeyCodec.revision(rows.get(i).key());
       }
-      return fate.judge(revisions, buried);
+      return fate.judge(revisions, renewed, buried);
     }
   }
 
@@ -144,7 +146,8 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
       if (found.isEmpty()) {
         tombstone = VersionValueCodec.decode(value) == null;
       }
-      found.add(new Row(row, (long) row.length + value.length));
+      found.add(
+          new Row(row, (long) row.length + value.length, VersionValueCodec.renewedRevision(value)));
     }
     return new Chain(key, found, tombstone && !hasLater && !hasUnflushed.test(key));
   }

@@ -46,14 +46,14 @@ record RecentChanges(CommitLog log, VersionReader reader) {
     if (written == null) {
       return null;
     }
-    VersionScan.Changes changes = new VersionScan.Changes(options, since);
+    VersionScan.Changes changes = new VersionScan.Changes(options, reader.renewals(), since);
     for (Map.Entry<Key, Long> one :
         (options.reverse() ? written.descendingMap() : written).entrySet()) {
       Key key = one.getKey();
       if (changes.isFull()) {
         return changes.page(VersionScan.rest(range, key, options.reverse()));
       }
-      Entry entry = reader.get(key, snapshot);
+      Entry entry = reader.stored(key, snapshot);
       changes.add(key, one.getValue(), entry == null ? null : entry.value());
     }
     return changes.page(null);

@@ -10,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreException;
+import io.varve.model.Value;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,20 @@ public final class Snapshot implements AutoCloseable {
   /** The entry of {@code key}, or null if there is none. */
   public @Nullable Entry get(Key key) {
     return read(() -> snapshots.reader().get(key, lease.revision()));
+  }
+
+  /**
+   * Returns what a commit must write so that only the expiry of {@code key} changes, or null if
+   * there is no such key. For a large value that is a {@linkplain Value#renewal renewal}, so the
+   * commit must conflict with every write of the key after this snapshot.
+   */
+  public @Nullable Value renew(Key key, long expiresAtMs) {
+    return read(() -> snapshots.renew(key, lease.revision(), expiresAtMs));
+  }
+
+  /** Returns {@code written} as a read sees it: resolved, if it came from {@link #renew}. */
+  public Value resolve(Key key, Value written) {
+    return read(() -> snapshots.reader().renewals().resolve(key, written));
   }
 
   /** The first entries of {@code range}, in the order of {@code options}. */

@@ -3,11 +3,14 @@ package io.varve.mvcc;
 import io.varve.commit.RevisionSource;
 import io.varve.commit.Visibility;
 import io.varve.commit.WriteGate;
+import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.FirstDamage;
+import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.Value;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,6 +28,7 @@ record Snapshots(
     VersionReader reader,
     VersionScan scan,
     RecentChanges recent,
+    StoreFormat format,
     FirstDamage damage,
     InstantSource clock) {
   /** How far the clock of a client, or of another node, may be ahead of this one. */
@@ -32,6 +36,18 @@ record Snapshots(
 
   private Snapshot reading(SnapshotRegistry.Lease lease) {
     return new Snapshot(lease, this);
+  }
+
+  /** Implements {@link Snapshot#renew}. */
+  @Nullable Value renew(Key key, long snapshot, long expiresAtMs) {
+    Entry stored = reader.stored(key, snapshot);
+    if (stored == null) {
+      return null;
+    }
+    boolean isLarge = stored.value().length() > Renewals.MAX_COPIED_BYTES;
+    return isLarge && format.allowsRenewals()
+        ? Value.renewal(stored.revision().value(), expiresAtMs)
+        : stored.value().expiringAt(expiresAtMs);
   }
 
   Snapshot newest() {

@@ -82,7 +82,7 @@ public record StateDigest(long keys, String sha256) {
       for (Key key = cursor.key(); key != null; key = cursor.key()) {
         Value value = cursor.value();
         if (value != null) {
-          add(hash, key, cursor.revision(), value);
+          add(hash, key, cursor.revision(), Renewals.resolveFlushed(storage, key, value));
           if (++keys % KEYS_BETWEEN_LOOKS == 0 && Thread.currentThread().isInterrupted()) {
             throw StoreErrors.shuttingDown();
           }

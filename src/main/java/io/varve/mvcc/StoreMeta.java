@@ -121,7 +121,7 @@ record StoreMeta(StorageService storage) {
     byte[] id = get(STORE_ID_KEY);
     if (format == null && id == null) {
       StorageBatch rows = new StorageBatch();
-      putFormat(rows);
+      put(rows, StoreFormat.key(), StoreFormat.row(StoreFormat.INITIAL));
       put(rows, STORE_ID_KEY, ascii(idOfNewStore.text()));
       write(rows);
       return idOfNewStore;
@@ -143,13 +143,17 @@ record StoreMeta(StorageService storage) {
     return sound("store-id", () -> new StoreId(new String(row, StandardCharsets.US_ASCII)));
   }
 
-  private static StorageBatch putFormat(StorageBatch rows) {
-    return put(rows, StoreFormat.key(), StoreFormat.row());
+  int format() {
+    return StoreFormat.versionIn(get(StoreFormat.key()));
+  }
+
+  void writeFormat(int version) {
+    write(put(new StorageBatch(), StoreFormat.key(), StoreFormat.row(version)));
   }
 
   /** Writes a row again as it is, to check that writes succeed. */
   void probe() {
-    write(putFormat(new StorageBatch()));
+    writeFormat(format());
   }
 
   LogRow log() {

@@ -26,6 +26,7 @@ final class StoreParts {
   final StorageService storage;
   final ReadOnlyStorage readOnlyStorage;
   final StoreMeta meta;
+  final StoreFormat format;
   final StoreId storeId;
   final OpenedLog log;
   final SyncedFile syncedFile;
@@ -63,6 +64,7 @@ final class StoreParts {
     this.storage = storage;
     this.readOnlyStorage = new ReadOnlyStorage(storage);
     this.meta = meta;
+    this.format = new StoreFormat(meta, settings.logs().replication());
     this.storeId = storeId;
     this.log = log;
     this.syncedFile = syncedFile;
@@ -95,11 +97,12 @@ final class StoreParts {
             reader,
             scan,
             new RecentChanges(log.log(), reader),
+            format,
             damage,
             clock);
     this.pins = new LogPins(clock);
     this.durableCommits = new DurableCommits(overlay, log.log(), visibility, snapshots, pins);
-    this.observer = new Observer(deleted, outcomes, expiries, logTime, listener);
+    this.observer = new Observer(format, deleted, outcomes, expiries, logTime, listener);
     this.commits =
         new CommitPipeline(
             commitLock,
@@ -133,6 +136,7 @@ final class StoreParts {
   }
 
   private record Observer(
+      StoreFormat format,
       DeletedSpans deleted,
       OutcomeTable outcomes,
       ExpiryTable expiries,
@@ -141,6 +145,7 @@ final class StoreParts {
       implements CommitObserver {
     @Override
     public void ordered(Commit commit) {
+      format.raiseFor(commit);
       deleted.written(commit);
       outcomes.add(commit);
       expiries.add(commit);

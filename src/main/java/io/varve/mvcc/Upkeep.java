@@ -70,7 +70,7 @@ final class Upkeep {
           parts.storeId,
           new Revision(parts.maintenance.flushed()),
           new Revision(parts.meta.ceiling().revision()), // at or above the one in the copy
-          StoreFormat.VERSION);
+          parts.format.version());
     } finally {
       turn.unlock();
     }

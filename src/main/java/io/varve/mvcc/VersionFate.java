@@ -14,6 +14,8 @@ final class VersionFate {
    * goes with everything under it, whatever keepVersions is. If a snapshot still needs something
    * under it, it stays: without it that something would come back to life.
    *
+   * A version also stays while a renewal of it does. Only renewals of it lie between the two.
+   *
    * Dropping a version makes every revision from its own up to its successor's inexact, so the
    * floor is the highest successor. A tombstone with nothing under it can go unnoticed.
    */
@@ -43,16 +45,22 @@ final class VersionFate {
   @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
   record Verdict(boolean[] drops, int dropped, long floor, boolean deferred) {}
 
-  /** Judges the versions of a key, newest first. */
-  Verdict judge(long[] revisions, boolean newestIsTombstone) {
+  /**
+   * Judges the versions of a key, newest first.
+   *
+   * @param renewed for each version the revision that it renews, or 0
+   */
+  Verdict judge(long[] revisions, long[] renewed, boolean newestIsTombstone) {
     boolean buried = newestIsTombstone && revisions[0] <= cutoff;
     boolean[] drops = new boolean[revisions.length];
     int dropped = 0;
     long floor = 0;
     boolean deferred = false;
+    long keptValue = 0;
     for (int i = 1; i < revisions.length; i++) {
       long successor = revisions[i - 1];
-      if (successor > cutoff || (i < keepVersions && !buried)) {
+      keptValue = drops[i - 1] ? keptValue : renewed[i - 1];
+      if (revisions[i] == keptValue || successor > cutoff || (i < keepVersions && !buried)) {
         continue;
       }
       if (isNeeded(revisions[i], successor)) {

@@ -24,6 +24,18 @@ import org.jspecify.annotations.Nullable;
 record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, CommitTimes times) {
   /** The entry of {@code key} at {@code snapshot}, which the caller has registered, or null. */
   @Nullable Entry get(Key key, long snapshot) {
+    Entry stored = stored(key, snapshot);
+    return stored == null || !stored.value().isRenewal()
+        ? stored
+        : new Entry(key, renewals().resolve(key, stored.value()), stored.revision());
+  }
+
+  Renewals renewals() {
+    return new Renewals(overlay, storage);
+  }
+
+  /** As {@link #get}, but the value may be a renewal. */
+  @Nullable Entry stored(Key key, long snapshot) {
     int stamp = cache.stamp(key);
     OverlayView view = overlay.view();
     VersionNode unflushed = view.find(key, snapshot);
@@ -131,7 +143,12 @@ record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, C
     }
 
     /** Adds a version, and before it the tombstone of a deleted range that ended it. */
-    void add(long revision, Instant time, @Nullable Value value) {
+    void add(long revision, Instant time, @Nullable Value version) {
+      Value value =
+          version != null && version.isRenewal() ? renewals().find(key, version) : version;
+      if (value == null && version != null) {
+        return; // pruned while the history was read
+      }
       long deleted =
           hasDeletedRanges && value != null ? view.firstRangeDelete(key, revision, below) : 0;
       if (deleted != 0) {

@@ -41,7 +41,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
 
   /** The next page of {@code range} at {@code snapshot}, which the caller has registered. */
   ScanPage page(KeyRange range, ScanOptions options, long snapshot) {
-    Page page = new Page(options, stretch(range, options, snapshot));
+    Page page = new Page(options, renewals(), stretch(range, options, snapshot));
     var _ = scan(page.stretch.first(range), options, snapshot, page);
     // The rest does not begin at the next live key: a transaction has read all that is before it.
     return new ScanPage(
@@ -74,7 +74,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
 
   /** The next keys of {@code range} that were put or deleted above {@code since}. */
   ChangePage changes(KeyRange range, long since, ScanOptions options, long snapshot) {
-    Changes changes = new Changes(options, since);
+    Changes changes = new Changes(options, renewals(), since);
     boolean reverse = options.reverse();
     KeyRange rest = scan(range, options, snapshot, changes);
     Key next = rest == null ? null : firstChanged(rest, since, reverse, snapshot);
@@ -83,7 +83,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
 
   private @Nullable Key firstChanged(KeyRange range, long since, boolean reverse, long snapshot) {
     ScanOptions oneKey = new ScanOptions(1, Long.MAX_VALUE, reverse, true);
-    Changes changes = new Changes(oneKey, since);
+    Changes changes = new Changes(oneKey, renewals(), since);
     var _ = scan(range, oneKey, snapshot, changes);
     return changes.found.isEmpty() ? null : changes.found.getFirst().key();
   }
@@ -121,6 +121,10 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
       count.stretch.endsBefore(rest.start());
     }
     return false;
+  }
+
+  private Renewals renewals() {
+    return new Renewals(overlay, storage);
   }
 
   private DeadStretch stretch(KeyRange range, ScanOptions options, long snapshot) {
@@ -189,6 +193,10 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
   /** The part of {@code range} that begins with {@code key} in the order of the scan. */
   static KeyRange rest(KeyRange range, Key key, boolean reverse) {
     return reverse ? new KeyRange(range.start(), key.successor()) : new KeyRange(key, range.end());
+  }
+
+  private static Value shown(Key key, Value version, ScanOptions options, Renewals renewals) {
+    return options.keysOnly() ? Value.EMPTY : renewals.resolve(key, version);
   }
 
   /** Processes the keys that a scan meets, in its order. */
@@ -268,12 +276,14 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
   /** Collects entries until one of the bounds is reached, and then looks for one more live key. */
   private static final class Page extends LiveKeys {
     private final ScanOptions options;
+    private final Renewals renewals;
     private final List<Entry> entries = new ArrayList<>();
     private long bytes;
     private boolean hasMore;
 
-    Page(ScanOptions options, DeadStretch stretch) {
+    Page(ScanOptions options, Renewals renewals, DeadStretch stretch) {
       super(stretch);
+      this.renewals = renewals;
       this.options = options;
     }
 
@@ -294,7 +304,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
 
     @Override
     void add(Key key, long revision, Value value) {
-      Value shown = options.keysOnly() ? Value.EMPTY : value;
+      Value shown = shown(key, value, options, renewals);
       entries.add(new Entry(key, shown, new Revision(revision)));
       bytes += key.length() + shown.length();
     }
@@ -323,11 +333,13 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
   /** Collects keys that were put or deleted above a revision. */
   static final class Changes implements Pass {
     private final ScanOptions options;
+    private final Renewals renewals;
     private final long since;
     private final List<Change> found = new ArrayList<>();
     private long bytes;
 
-    Changes(ScanOptions options, long since) {
+    Changes(ScanOptions options, Renewals renewals, long since) {
+      this.renewals = renewals;
       this.options = options;
       this.since = since;
     }
@@ -346,7 +358,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
     }
 
     void add(Key key, long revision, @Nullable Value value) {
-      Value shown = value != null && options.keysOnly() ? Value.EMPTY : value;
+      Value shown = value == null ? null : shown(key, value, options, renewals);
       found.add(new Change(key, shown, new Revision(revision)));
       bytes += key.length() + (shown == null ? 0 : shown.length());
     }

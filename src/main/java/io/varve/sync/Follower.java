@@ -30,6 +30,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -340,6 +341,10 @@ public final class Follower implements AutoCloseable {
       for (WatchEvent.Change change : commit.changes()) {
         writes.add(new Write(here(change.key()), change.value().map(Follower::value).orElse(null)));
       }
+      commit.renewals().stream()
+          .map(renewal -> mirrors.renewal(here(renewal.key()), expiryMs(renewal.expiresAt())))
+          .filter(Objects::nonNull)
+          .forEach(writes::add);
       long timeMs = commit.time().toEpochMilli();
       commit(
           new SyncPosition(new StoreId(commit.storeId()), commit.revision(), timeMs, true, origins),
@@ -404,7 +409,11 @@ public final class Follower implements AutoCloseable {
   /** Converts a value, with all its attributes. */
   private static Value value(VarveValue from) {
     return Value.wrap(from.bytes(), from.declaredContentType().orElse(null))
-        .expiringAt(from.expiresAt().map(Instant::toEpochMilli).orElse(Value.NEVER));
+        .expiringAt(expiryMs(from.expiresAt().orElse(null)));
+  }
+
+  private static long expiryMs(@Nullable Instant expiresAt) {
+    return expiresAt == null ? Value.NEVER : expiresAt.toEpochMilli();
   }
 
   public SyncState state() {

@@ -1,7 +1,9 @@
 package io.varve.txn;
 
+import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.KeptOutcome;
+import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.MirroredRange;
 import io.varve.model.OutcomeId;
@@ -11,6 +13,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.SyncErrors;
 import io.varve.model.SyncPosition;
+import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
 import java.util.ArrayList;
@@ -197,6 +200,15 @@ public final class Mirrors {
   public @Nullable SyncPosition position(String follower) {
     KeptOutcome kept = store.outcomes().find(SyncPosition.idOf(follower));
     return kept == null ? null : SyncPosition.of(kept.record());
+  }
+
+  /**
+   * Returns the write that changes only the expiry of a mirrored key, or null if the key is missing
+   * after the commits that were begun so far. Must be passed to the next {@link #begin}.
+   */
+  public @Nullable Write renewal(Key key, long expiresAtMs) {
+    Value renewed = store.renewNewest(key, expiresAtMs);
+    return renewed == null ? null : new Write(key, renewed);
   }
 
   /**

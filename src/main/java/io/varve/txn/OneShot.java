@@ -102,7 +102,8 @@ public record OneShot(
         case Operation.Count count -> count(count.range());
         case Operation.DeleteRange delete -> deleteRange(delete);
         case Operation.Pop pop -> pop(pop);
-        case Operation.Touch touch -> touch(touch);
+        case Operation.Touch touch ->
+            new Outcome.Touched(view.touch(touch.key(), touch.expiresAtMs()));
       };
     }
 
@@ -146,14 +147,6 @@ public record OneShot(
       ScanPage page = view.pop(pop.range(), new ScanOptions(pop.limit(), bytes, false));
       page.entries().forEach(this::meter);
       return new Outcome.Popped(page.entries(), page.rest() != null);
-    }
-
-    private Outcome touch(Operation.Touch touch) {
-      Entry entry = view.get(touch.key());
-      if (entry != null) {
-        view.put(touch.key(), entry.value().expiringAt(touch.expiresAtMs()));
-      }
-      return new Outcome.Touched(entry != null);
     }
 
     private Outcome delete(Key key) {

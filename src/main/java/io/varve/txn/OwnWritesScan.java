@@ -118,7 +118,7 @@ final class OwnWritesScan {
       if (value == null) {
         merged.remove(own.getKey());
       } else {
-        Value shown = options.keysOnly() ? Value.EMPTY : value;
+        Value shown = options.keysOnly() ? Value.EMPTY : snapshot.resolve(own.getKey(), value);
         merged.put(own.getKey(), new Entry(own.getKey(), shown, Revision.ZERO));
       }
     }

@@ -91,7 +91,9 @@ public final class Transaction implements WriteView, AutoCloseable {
     buffer.countOperation();
     Write own = buffer.written(key);
     if (own != null) {
-      return own.value() == null ? null : new Entry(key, own.value(), Revision.ZERO);
+      return own.value() == null
+          ? null
+          : new Entry(key, snapshot.resolve(key, own.value()), Revision.ZERO);
     }
     if (buffer.deletedKeys().contains(key)) {
       return null;
@@ -157,6 +159,33 @@ public final class Transaction implements WriteView, AutoCloseable {
     requireWritable();
     effective = null;
     buffer.write(key, value);
+  }
+
+  @Override
+  public boolean touch(Key key, long expiresAtMs) {
+    limits.check(key);
+    requireWritable();
+    Value renewed = renewed(key, expiresAtMs);
+    requireActive(); // had it expired meanwhile, the snapshot would not hold any more
+    if (renewed == null) {
+      buffer.countOperation();
+      return false;
+    }
+    effective = null;
+    buffer.write(key, renewed);
+    return true;
+  }
+
+  private @Nullable Value renewed(Key key, long expiresAtMs) {
+    Write own = buffer.written(key);
+    if (own != null) {
+      return own.value() == null ? null : own.value().expiringAt(expiresAtMs);
+    }
+    if (buffer.deletedKeys().contains(key)) {
+      return null;
+    }
+    buffer.read(key);
+    return snapshot.renew(key, expiresAtMs);
   }
 
   @Override

@@ -26,6 +26,14 @@ public interface WriteView extends ReadView {
    */
   Key append(Key prefix, Value value);
 
+  /**
+   * Changes the expiry of a key and keeps its value, at the same cost for a value of any size.
+   * Returns whether the key exists. Throws as {@link #put} does.
+   *
+   * @param expiresAtMs in milliseconds since 1970, or {@link Value#NEVER}
+   */
+  boolean touch(Key key, long expiresAtMs);
+
   /** Deletes a key, whether it exists or not. Throws as {@link #put} does. */
   void delete(Key key);
 

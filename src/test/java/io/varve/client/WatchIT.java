@@ -133,6 +133,19 @@ final class WatchIT {
   }
 
   @Test
+  void renewal_changesTheExpiryInTheMirror() {
+    client.put("renewed/a", "x".repeat(2_000));
+    try (Mirror mirror = client.mirror(Scan.prefix("renewed/"))) {
+      mirror.awaitCurrent(PATIENCE);
+      var touch = VarveOperation.touch("renewed/a", Duration.ofHours(1));
+      mirror.await(client.run(OneShotRequest.of(touch)).revision(), PATIENCE);
+      VarveEntry entry = mirror.get("renewed/a").orElseThrow();
+      assertThat(entry.value().expiresAt()).isPresent();
+      assertThat(client.scan(Scan.prefix("renewed/")).toList()).containsExactly(entry);
+    }
+  }
+
+  @Test
   void write_canBeReadFromTheMirror() {
     client.put("mirror/a", "1");
     try (Mirror mirror = client.mirror(Scan.prefix("mirror/"))) {

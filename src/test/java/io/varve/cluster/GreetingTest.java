@@ -24,7 +24,8 @@ final class GreetingTest {
         List.of("n1=a", "n2=b"),
         0,
         MemberState.FOLLOWER,
-        7);
+        7,
+        4);
   }
 
   private static final Greeting HERE = greeting(1, "varve", "n1", false);
@@ -59,9 +60,9 @@ final class GreetingTest {
   @Test
   void greeting_ofAVersionThatTellsNoState_holdsNothingBack() throws IOException {
     byte[] bytes = HERE.encode(1_000);
-    int added = Short.BYTES + "FOLLOWER".length() + Long.BYTES;
+    int added = Short.BYTES + "FOLLOWER".length() + Long.BYTES + Integer.BYTES;
     assertThat(Greeting.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
-        .extracting(Greeting::nodeId, Greeting::state, Greeting::oldestRead)
-        .containsExactly("n1", null, Long.MAX_VALUE);
+        .extracting(Greeting::nodeId, Greeting::state, Greeting::oldestRead, Greeting::storeFormat)
+        .containsExactly("n1", null, Long.MAX_VALUE, 3);
   }
 }

@@ -16,6 +16,7 @@ import io.varve.model.StoreId;
 import io.varve.model.SyncPosition;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.StoreFormat;
 import io.varve.session.StoreSessions;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -94,6 +95,37 @@ final class ReplicationTest {
       group.nodes().forEach(node -> awaitValue(node, "a", "2"));
       assertThat(group.nodes()).allMatch(node -> node.sessions().visible().compareTo(last) >= 0);
     }
+  }
+
+  @Test
+  void firstRenewal_waitsUntilAllMembersAreKnownToReadIt() {
+    try (TestGroup group = TestGroup.start(directory, 3)) {
+      TestGroup.Node leader = group.leader();
+      TestGroup.Node absent =
+          group.nodes().stream().filter(n -> !n.equals(leader)).toList().getFirst();
+      String large = "x".repeat(100_000);
+      absent.kill();
+      await().atMost(TestGroup.PATIENCE).until(() -> !leader.readsEverywhere(StoreFormat.NEWEST));
+      put(leader, "a", large);
+      assertThat(bytesOfTouch(leader)).isGreaterThan(large.length());
+
+      absent.start();
+      await().atMost(TestGroup.PATIENCE).until(() -> leader.readsEverywhere(StoreFormat.NEWEST));
+      assertThat(bytesOfTouch(leader)).isLessThan(1_000);
+      put(leader, "b", "after");
+      group.nodes().forEach(node -> awaitValue(node, "b", "after"));
+      assertThat(group.nodes()).allMatch(node -> large.equals(get(node, "a")));
+    }
+  }
+
+  private static long bytesOfTouch(TestGroup.Node leader) {
+    long before = leader.sessions().store().overlayBytes();
+    var _ =
+        leader
+            .sessions()
+            .transactions()
+            .execute(TransactionOptions.DEFAULTS, view -> view.touch(Key.of("a"), Value.NEVER));
+    return leader.sessions().store().overlayBytes() - before;
   }
 
   @Test

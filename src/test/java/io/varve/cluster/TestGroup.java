@@ -157,6 +157,10 @@ final class TestGroup implements AutoCloseable {
       return new String(Objects.requireNonNull(found).value().array(), StandardCharsets.UTF_8);
     }
 
+    boolean readsEverywhere(int storeFormat) {
+      return Objects.requireNonNull(replicated).allRead(storeFormat);
+    }
+
     void reportFullDisk() {
       isDiskFull = true;
     }

@@ -24,12 +24,15 @@ record RandomWrites(Api api, StoreModel model, Random random, SoftAssertions sof
   private static final List<String> EXPIRIES =
       List.of("", "2070-01-01T00:00:00Z", "2080-01-01T00:00:00Z");
 
+  /** A touch of a longer value is stored and watched as a renewal. */
+  private static final int RENEWED_BYTES = 1024;
+
   void any() {
-    switch (random.nextInt(12)) {
+    switch (random.nextInt(14)) {
       case 0, 1 -> append();
       case 2 -> pop();
       case 3 -> deleteRange();
-      case 4 -> touch();
+      case 4, 7, 8 -> touch();
       case 5 -> rollBackToSavepoint();
       case 6 -> expire();
       default -> put(pick(KEYS));
@@ -41,7 +44,8 @@ record RandomWrites(Api api, StoreModel model, Random random, SoftAssertions sof
   }
 
   private Value newValue() {
-    return new Value("v" + random.nextInt(1_000_000), pick(TYPES), pick(EXPIRIES));
+    String padding = random.nextBoolean() ? "" : "-".repeat(RENEWED_BYTES);
+    return new Value("v" + random.nextInt(1_000_000) + padding, pick(TYPES), pick(EXPIRIES));
   }
 
   private static String put(String keyJson, Value value) {
@@ -106,7 +110,7 @@ record RandomWrites(Api api, StoreModel model, Random random, SoftAssertions sof
 
   private void touch() {
     String key = pick(KEYS);
-    String until = EXPIRIES.getLast();
+    String until = pick(EXPIRIES.subList(1, 3));
     Value before = model.newest().get(key);
     JsonNode response = run("{'touch':{'key':'%s','expiresAt':'%s'}}".formatted(key, until));
     assertThat(response.at("/results/0/touch/touched").asBoolean()).isEqualTo(before != null);

@@ -62,6 +62,12 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
     }
   }
 
+  private static void renew(JsonNode renewal, SortedMap<String, Value> entries) {
+    entries.computeIfPresent(
+        renewal.get("key").asString(),
+        (_, value) -> new Value(value.text(), value.contentType(), Value.of(renewal).expiresAt()));
+  }
+
   void compareFuture() {
     for (String point : List.of("at=2999-01-01T00:00:00Z", "revision=999999999999")) {
       softly.assertThat(api().get("/v1/count?" + point).status()).as(point).isEqualTo(400);
@@ -101,6 +107,7 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
           entries.subMap(range.get("start").asString(), range.get("end").asString()).clear();
         }
         commit.get("changes").forEach(change -> apply(change, entries));
+        commit.path("renewals").forEach(renewal -> renew(renewal, entries));
         softly.assertThat(entries).as("watched commit %s", commit).isEqualTo(model.at(revision));
       }
     }

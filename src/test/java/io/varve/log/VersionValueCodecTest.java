@@ -26,6 +26,8 @@ final class VersionValueCodecTest {
     assertRow(Value.of("x").expiringAt(258), "04000000000000010278");
     assertRow(Value.wrap(new byte[0], "a").expiringAt(1), "0601610000000000000001");
     assertRow(Value.wrap(new byte[] {1}, "x".repeat(200)), "02c801" + "78".repeat(200) + "01");
+    assertRow(Value.renewal(7, 258), "0c00000000000001020000000000000007");
+    assertRow(Value.renewal(7, Value.NEVER), "080000000000000007");
   }
 
   private static void assertRow(@Nullable Value value, String hex) {
@@ -53,6 +55,9 @@ final class VersionValueCodecTest {
         "040000000000000000", // one that says never
         "0400000001", // cut short
         "80",
+        "080000000000000000", // a renewal of no revision
+        "08000000000000000700", // one with bytes
+        "0a000000000000000007", // one with a content type
         "02", // no content type
         "0205612f62", // cut short
         "02ffffffffffffffffff01", // a length of over 2^63

@@ -97,7 +97,7 @@ final class CheckpointedStoreTest {
     long revision = made.revision().value();
     assertThat(revision).isEqualTo(model.newest() - 5);
     assertThat(made.storeId()).isEqualTo(ID);
-    assertThat(made.formatVersion()).isEqualTo(StoreFormat.VERSION);
+    assertThat(made.formatVersion()).isEqualTo(StoreFormat.INITIAL);
     assertThat(made.ceiling().value()).isGreaterThanOrEqualTo(model.newest());
     work(store, random, 100);
     long handedOut = model.newest();

@@ -52,11 +52,11 @@ final class StoreMetaTest {
   @Test
   void openOrCreate_unknownFormat() {
     meta.openOrCreate(ID);
-    write(text("format"), hex("00000004"));
+    write(text("format"), hex("00000005"));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
-        .containsEntry("found", 4)
-        .containsEntry("known", 3);
+        .containsEntry("found", 5)
+        .containsEntry("known", 4);
   }
 
   @ParameterizedTest

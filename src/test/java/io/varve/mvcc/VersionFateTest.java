@@ -65,12 +65,24 @@ final class VersionFateTest {
       boolean deferred) {
     VersionFate fate = new VersionFate(keepVersions, cutoff, longs(snapshots));
 
-    VersionFate.Verdict verdict = fate.judge(longs(revisions), tombstone);
+    long[] versions = longs(revisions);
+    VersionFate.Verdict verdict = fate.judge(versions, new long[versions.length], tombstone);
 
     assertThat(marks(verdict.drops())).isEqualTo(drops);
     assertThat(verdict.dropped()).isEqualTo((int) drops.chars().filter(c -> c == 'x').count());
     assertThat(verdict.floor()).isEqualTo(floor);
     assertThat(verdict.deferred()).isEqualTo(deferred);
+  }
+
+  /** Revisions 9 and 8 renew 7, and 5 and 4 renew 3. */
+  @ParameterizedTest
+  @CsvSource({",.x.xxx", "4,.x.x..", "3,.x.xx."})
+  void judge_keepsTheValueOfARenewalThatStays(@Nullable String snapshots, String drops) {
+    VersionFate.Verdict verdict =
+        new VersionFate(1, 99, longs(snapshots))
+            .judge(new long[] {9, 8, 7, 5, 4, 3}, new long[] {7, 7, 0, 3, 3, 0}, false);
+
+    assertThat(marks(verdict.drops())).isEqualTo(drops);
   }
 
   @Test
@@ -79,7 +91,7 @@ final class VersionFateTest {
     VersionFate fate = new VersionFate(1, 99, snapshots);
     snapshots[0] = 1;
 
-    assertThat(fate.judge(new long[] {9, 5}, false).dropped()).isZero();
+    assertThat(fate.judge(new long[] {9, 5}, new long[2], false).dropped()).isZero();
   }
 
   /**
@@ -159,7 +171,7 @@ final class VersionFateTest {
 
     private VersionFate.Verdict judge(long[] inUse) {
       return new VersionFate(keepVersions, cutoff, inUse)
-          .judge(revisions, isNewest && tombstones[0]);
+          .judge(revisions, new long[revisions.length], isNewest && tombstones[0]);
     }
 
     private boolean isBuried() {

@@ -69,6 +69,15 @@ final class OneShotTest {
     }
 
     @Override
+    public boolean touch(Key key, long expiresAtMs) {
+      Entry entry = get(key);
+      if (entry != null) {
+        put(key, entry.value().expiringAt(expiresAtMs));
+      }
+      return entry != null;
+    }
+
+    @Override
     public void put(Key key, Value value) {
       entries.put(key, new Entry(key, value, Revision.ZERO));
     }

@@ -265,7 +265,7 @@ public final class CheckpointService {
 
   private boolean hasOtherFormat(CheckpointId id) {
     CheckpointManifest manifest = ManifestFile.read(pathOf(id));
-    return manifest != null && manifest.formatVersion() != StoreFormat.VERSION;
+    return manifest != null && !StoreFormat.isKnown(manifest.formatVersion());
   }
 
   private @Nullable CheckpointId newestSound() {

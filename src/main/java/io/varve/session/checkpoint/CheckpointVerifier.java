@@ -42,9 +42,9 @@ final class CheckpointVerifier {
       problems.add("File " + ManifestFile.NAME + " is no manifest.");
     } else if (!manifest.id().equals(id.text())) {
       problems.add("The manifest is that of another checkpoint.");
-    } else if (problems.isEmpty() && manifest.formatVersion() != StoreFormat.VERSION) {
+    } else if (problems.isEmpty() && !StoreFormat.isKnown(manifest.formatVersion())) {
       throw StoreErrors.unknownCheckpointFormat(
-          id.text(), manifest.formatVersion(), StoreFormat.VERSION);
+          id.text(), manifest.formatVersion(), StoreFormat.NEWEST);
     }
     StateDigest digest =
         manifest != null && problems.isEmpty()

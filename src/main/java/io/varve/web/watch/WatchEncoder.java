@@ -25,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +57,16 @@ final class WatchEncoder {
   private record Form(boolean isEvents, boolean values, @Nullable KeyRange range) {}
 
   /** The changes of one line, and the heap bytes of the previous values that were read for it. */
-  private record Part(List<Change> changes, long previousBytes) {}
+  private record Part(List<Change> changes, List<Change> renewals, long previousBytes) {
+    int size() {
+      return changes.size() + renewals.size();
+    }
+  }
+
+  /** Reads the version that a change replaced. */
+  private interface PreviousReader {
+    @Nullable Previous read(Key key, boolean withValue);
+  }
 
   WatchEncoder(
       WatchRequest request,
@@ -88,7 +96,7 @@ final class WatchEncoder {
       boolean isWhole = shown.size() == event.size() && deleted.isEmpty();
       Form form = new Form(out.isEvents(), request.values(), isWhole ? null : request.range());
       Supplier<WatchJson> line =
-          () -> commit(event, deleted, part(event, shown, _ -> null).changes(), null, null);
+          () -> commit(event, deleted, part(event, shown, (_, _) -> null), null, null);
       out.write(event.encoded(form, () -> out.encode(line.get())));
     } else {
       writeParts(event, deleted, shown);
@@ -104,13 +112,13 @@ final class WatchEncoder {
     List<Integer> rest = shown;
     for (int number = 1; number == 1 || !rest.isEmpty(); number++) {
       Part part = nextPart(event, rest);
-      rest = rest.subList(part.changes().size(), rest.size());
+      rest = rest.subList(part.size(), rest.size());
       boolean isWhole = number == 1 && rest.isEmpty();
       WatchJson line =
           commit(
               event,
               number == 1 ? deleted : List.of(),
-              part.changes(),
+              part,
               isWhole ? null : number,
               isWhole ? null : rest.isEmpty());
       if (part.previousBytes() > SHARED_BYTES) {
@@ -152,46 +160,49 @@ final class WatchEncoder {
   /** Returns the first of these changes, as many as make a line. */
   private Part nextPart(FeedEvent event, List<Integer> indexes) {
     if (!request.previous()) {
-      return part(event, indexes, _ -> null);
+      return part(event, indexes, (_, _) -> null);
     }
     try {
       var state = new ReadPoint.AtRevision(new Revision(event.previousRevision()));
-      return store.read(state, view -> part(event, indexes, key -> previous(view, key)));
+      return store.read(state, view -> part(event, indexes, previousIn(view)));
     } catch (StoreException e) {
       if (e.code() != ErrorCode.REVISION_PRUNED) {
         throw e;
       }
-      return part(event, indexes, _ -> Previous.PRUNED);
+      return part(event, indexes, (_, _) -> Previous.PRUNED);
     }
   }
 
-  private @Nullable Previous previous(ReadView view, Key key) {
-    Entry entry = view.get(key);
-    return entry == null ? null : Previous.of(entry, request.values());
+  private static PreviousReader previousIn(ReadView view) {
+    return (key, withValue) -> {
+      Entry entry = view.get(key);
+      return entry == null ? null : Previous.of(entry, withValue);
+    };
   }
 
-  private Part part(
-      FeedEvent event, List<Integer> indexes, Function<Key, @Nullable Previous> before) {
+  private Part part(FeedEvent event, List<Integer> indexes, PreviousReader before) {
     Boolean expired = KeyExpiry.LABEL.equals(event.label()) ? true : null;
     List<Change> changes = new ArrayList<>();
+    List<Change> renewals = new ArrayList<>(0);
     long bytes = 0;
     long previousBytes = 0;
-    while (changes.size() < indexes.size() && bytes + previousBytes < LINE_BYTES) {
-      int index = indexes.get(changes.size());
-      Key key = event.key(index);
-      Previous previous = before.apply(key);
-      changes.add(change(key, event.value(index), previous, expired));
-      bytes += Entry.heapBytes(key, request.values() ? event.value(index) : null);
+    for (int i = 0; i < indexes.size() && bytes + previousBytes < LINE_BYTES; i++) {
+      Key key = event.key(indexes.get(i));
+      Value value = event.value(indexes.get(i));
+      boolean isRenewal = value != null && value.isRenewal();
+      Previous previous = before.read(key, request.values() && !isRenewal);
+      (isRenewal ? renewals : changes).add(change(key, value, previous, expired));
+      bytes += Entry.heapBytes(key, request.values() ? value : null);
       previousBytes += previous == null ? 0 : previous.heapBytes();
     }
-    return new Part(changes, previousBytes);
+    return new Part(changes, renewals, previousBytes);
   }
 
   private static WatchJson.Commit commit(
       FeedEvent event,
       List<KeyRange> deleted,
-      List<Change> changes,
-      @Nullable Integer part,
+      Part part,
+      @Nullable Integer number,
       @Nullable Boolean last) {
     List<String> origins = event.origins().stream().map(StoreId::text).toList();
     return new WatchJson.Commit(
@@ -201,8 +212,9 @@ final class WatchEncoder {
         event.label(),
         origins.isEmpty() ? null : origins,
         deleted.isEmpty() ? null : deleted.stream().map(BoundsJson::of).toList(),
-        changes,
-        part,
+        part.changes(),
+        part.renewals().isEmpty() ? null : part.renewals(),
+        number,
         last);
   }
 
@@ -210,6 +222,9 @@ final class WatchEncoder {
       Key key, @Nullable Value value, @Nullable Previous previous, @Nullable Boolean expired) {
     if (value == null) {
       return new Change(Bytes.of(key), null, null, null, true, expired, previous);
+    }
+    if (value.isRenewal()) {
+      return new Change(Bytes.of(key), null, null, Expires.shown(value), null, null, previous);
     }
     return request.values()
         ? new Change(

@@ -57,6 +57,11 @@ sealed interface WatchJson {
       @Schema(description = "The changes in the range, in the order of keys.") List<Change> changes,
       @Schema(
               description =
+                  "The keys with a value above 1 KiB of which only the expiry changed, without"
+                      + " their values; omitted if there are none.")
+          @Nullable List<Change> renewals,
+      @Schema(
+              description =
                   "The number of this part, from 1, if the commit is too large for one line;"
                       + " otherwise omitted.",
               example = "1")
@@ -74,11 +79,12 @@ sealed interface WatchJson {
     }
   }
 
-  @Schema(name = "WatchedChange", description = "A key that was put or deleted.")
+  @Schema(name = "WatchedChange", description = "A key that was put, deleted or renewed.")
   record Change(
       @Schema(description = "The key.", example = "users/42") Bytes key,
       @Schema(
-              description = "The new value; omitted for a delete, and with `values=false`.",
+              description =
+                  "The new value; omitted for a delete or a renewal, and with `values=false`.",
               example = "Ada")
           @Nullable Bytes value,
       @Schema(

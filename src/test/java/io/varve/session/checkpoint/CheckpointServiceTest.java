@@ -255,7 +255,7 @@ final class CheckpointServiceTest {
     CheckpointManifest readable = create(CheckpointOrigin.SCHEDULED);
     fixture.put("k", "more");
     CheckpointManifest newer = create(CheckpointOrigin.SCHEDULED);
-    ForeignCheckpoints.convert(pathOf(newer), 4);
+    ForeignCheckpoints.convert(pathOf(newer), 5);
 
     assertThat(service.retain(1)).isZero();
 

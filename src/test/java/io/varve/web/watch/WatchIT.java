@@ -116,6 +116,26 @@ final class WatchIT {
   }
 
   @Test
+  void watch_sendsRenewalsWithoutTheirValues() {
+    String large = "x".repeat(1 << 20);
+    long before = api.put("/v1/kv/renewed", large).revision();
+    String touch = "{\"success\":[{\"touch\":{\"key\":\"renewed\",\"expiresAt\":\"%s\"}}]}";
+    try (var watch = WatchedLines.current(port, "key=renewed&previous=true")) {
+      for (int month = 1; month <= 12; month++) {
+        String until = "2090-%02d-01T00:00:00Z".formatted(month);
+        long revision = api.txn(touch.formatted(until)).revision();
+        JsonNode commit = watch.event();
+        assertThat(commit.toString()).hasSizeLessThan(300);
+        assertThat(commit.get("changes")).isEmpty();
+        assertThat(commit.at("/renewals/0/expiresAt").asString()).isEqualTo(until);
+        assertThat(commit.at("/renewals/0/previous/revision").asLong()).isEqualTo(before);
+        before = revision;
+      }
+    }
+    assertThat(api.get("/v1/kv/renewed").body()).isEqualTo(large);
+  }
+
+  @Test
   void watch_tellsOfDeletedRanges_asFarAsItGoes() {
     api.put("/v1/kv/cut/a", "1");
     api.put("/v1/kv/cut/b", "1");

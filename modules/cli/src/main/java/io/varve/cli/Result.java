@@ -6,6 +6,7 @@ import io.varve.client.VarveValue;
 import io.varve.client.VarveVersion;
 import io.varve.client.WatchEvent;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -114,6 +115,13 @@ record Result(JsonNode json, String text) {
       ObjectNode entry = withValue(keyed(change.key()), change.written());
       changes.add(change.deleted() ? entry.put(DELETED, true) : entry);
       lines.add(start + Notation.writeLine(change.key().bytes()) + '\t' + shown(change.written()));
+    }
+    for (WatchEvent.Renewal renewal : commit.renewals()) {
+      ObjectNode entry = keyed(renewal.key());
+      Instant until = renewal.expiresAt();
+      json.withArray("renewals")
+          .add(until == null ? entry : entry.put("expiresAt", until.toString()));
+      lines.add(start + Notation.writeLine(renewal.key().bytes()) + "\t(renewed)");
     }
     return new Result(json, String.join("\n", lines));
   }

@@ -105,9 +105,13 @@ final class Json {
   }
 
   private static VarveValue value(JsonNode object) {
-    String expiresAt = textOrNull(object, "expiresAt");
     return VarveValue.wrap(bytes(object.required("value")), textOrNull(object, "contentType"))
-        .expiringAt(expiresAt == null ? null : Instant.parse(expiresAt));
+        .expiringAt(expiresAt(object));
+  }
+
+  private static @Nullable Instant expiresAt(JsonNode object) {
+    String time = textOrNull(object, "expiresAt");
+    return time == null ? null : Instant.parse(time);
   }
 
   static VarveEntry entry(JsonNode entry, String storeId) {
@@ -251,6 +255,15 @@ final class Json {
         previous == null ? null : previous(previous));
   }
 
+  /** The renewals in a commit of a watch, or in a part of one. */
+  static List<WatchEvent.Renewal> renewals(JsonNode commit) {
+    return list(commit.path("renewals"), Json::renewal);
+  }
+
+  private static WatchEvent.Renewal renewal(JsonNode renewal) {
+    return new WatchEvent.Renewal(key(renewal), expiresAt(renewal), change(renewal).previous());
+  }
+
   private static WatchEvent.Previous previous(JsonNode previous) {
     return isTrue(previous, "pruned")
         ? new WatchEvent.Previous(0, null)
@@ -273,6 +286,7 @@ final class Json {
       JsonNode commit,
       List<WatchEvent.DeletedRange> deletedRanges,
       List<WatchEvent.Change> changes,
+      List<WatchEvent.Renewal> renewals,
       String storeId) {
     return new WatchEvent.Commit(
         storeId,
@@ -282,7 +296,8 @@ final class Json {
         textOrNull(commit, "label"),
         list(commit.path("origins"), JsonNode::asString),
         deletedRanges,
-        changes);
+        changes,
+        renewals);
   }
 
   static CommitOutcome.Committed committed(JsonNode answer) {

@@ -217,6 +217,13 @@ public final class Mirror implements AutoCloseable {
               .value()
               .map(value -> new VarveEntry(key, value, commit.revision(), commit.storeId())));
     }
+    for (WatchEvent.Renewal renewal : commit.renewals()) {
+      VarveKey key = renewal.key();
+      get(key)
+          .map(before -> before.value().expiringAt(renewal.expiresAt()))
+          .map(value -> new VarveEntry(key, value, commit.revision(), commit.storeId()))
+          .ifPresent(entry -> changes.put(key, Optional.of(entry)));
+    }
     return changes;
   }
 

@@ -29,6 +29,7 @@ final class WatchConnection implements AutoCloseable {
   private final List<WatchEvent.DeletedRange> deletedRanges = new ArrayList<>();
 
   private final List<WatchEvent.Change> changes = new ArrayList<>();
+  private final List<WatchEvent.Renewal> renewals = new ArrayList<>();
 
   private long changedBytes;
 
@@ -137,6 +138,7 @@ final class WatchConnection implements AutoCloseable {
   private WatchEvent.@Nullable Commit commit(JsonNode line) {
     List<WatchEvent.Change> part = Json.changes(line);
     changes.addAll(part);
+    renewals.addAll(Json.renewals(line));
     deletedRanges.addAll(Json.deletedRanges(line));
     if (line.has("part")) {
       changedBytes += part.stream().mapToLong(WatchEvent.Change::bytes).sum();
@@ -147,9 +149,10 @@ final class WatchConnection implements AutoCloseable {
         return null;
       }
     }
-    WatchEvent.Commit commit = Json.commit(line, deletedRanges, changes, storeId);
+    WatchEvent.Commit commit = Json.commit(line, deletedRanges, changes, renewals, storeId);
     deletedRanges.clear();
     changes.clear();
+    renewals.clear();
     changedBytes = 0;
     return commit;
   }

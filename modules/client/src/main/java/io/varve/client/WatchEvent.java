@@ -32,7 +32,8 @@ public sealed interface WatchEvent {
    * @param origins the stores that it was mirrored from, the first one first; empty if it was made
    *     in this one
    * @param deletedRanges the ranges whose keys it deleted, except for those in {@code changes}
-   * @param changes one for each key
+   * @param changes one for each key that was put or deleted
+   * @param renewals one for each key with a value above 1 KiB of which only the expiry changed
    */
   record Commit(
       String storeId,
@@ -42,12 +43,14 @@ public sealed interface WatchEvent {
       @Nullable String label,
       List<String> origins,
       List<DeletedRange> deletedRanges,
-      List<Change> changes)
+      List<Change> changes,
+      List<Renewal> renewals)
       implements ResumePoint {
     public Commit {
       origins = List.copyOf(origins);
       deletedRanges = List.copyOf(deletedRanges);
       changes = List.copyOf(changes);
+      renewals = List.copyOf(renewals);
     }
   }
 
@@ -104,6 +107,15 @@ public sealed interface WatchEvent {
           + (before == null ? 0 : before.length());
     }
   }
+
+  /**
+   * A new version of a key that has the value of the version before, and another expiry.
+   *
+   * @param key the key
+   * @param expiresAt when the key expires now; null if it does not
+   * @param previous the version before, without its value; null if the watch did not ask for it
+   */
+  record Renewal(VarveKey key, @Nullable Instant expiresAt, @Nullable Previous previous) {}
 
   /**
    * The version of a key that a change replaced.
