@@ -157,6 +157,7 @@ final class FeatureModelIT {
       }
       case RESTORE_MIRROR -> {
         var _ = restoreAfterAWrite(mirror);
+        awaitLastWrite("a restored mirror of a quiet store");
       }
       case MOVE_TO_EMPTY_STORE -> moveToEmptyStore();
     }
@@ -180,10 +181,16 @@ final class FeatureModelIT {
   private long restoreAfterAWrite(Api restored) {
     String id = call(restored, "/v1/admin/checkpoints", "").json().get("id").asString();
     writes().put("k/b/1");
-    awaitMirror("the mirror", () -> Views.scan(mirror, "").equals(model.newest()));
+    awaitLastWrite("the mirror before a restore");
     String store = "{\"storeId\":\"%s\"}".formatted(restored.get("/v1/status").storeId());
     var _ = call(restored, "/v1/admin/checkpoints/" + id + "/restore", store);
     return restored.get("/v1/count").revision();
+  }
+
+  /** Looks only at the bytes, so that a lost attribute does not hide a stale mirror. */
+  private void awaitLastWrite(String what) {
+    awaitMirror(
+        what, () -> mirror.get("/v1/kv/k/b/1").body().equals(api.get("/v1/kv/k/b/1").body()));
   }
 
   /** The mirror must keep its keys until it is told to accept the state {@code next}. */
