@@ -61,6 +61,11 @@ public final class PruneJob implements Job<PruneResult> {
     }
   }
 
+  /** Bytes that a compaction may free: of pruned versions, and of removed outcomes and expiries. */
+  long removedBytes() {
+    return stats.work().bytes() + store.get().removedMetaBytes();
+  }
+
   /** All prunes since the start; a dry run does not count. */
   public JobTotals<PruneResult> stats() {
     return stats;

@@ -31,7 +31,7 @@ public final class RoomMaker implements Consumer<WriteWatchStats> {
   private final JobRunner<Long> compact;
   private final AtomicBoolean underWay = new AtomicBoolean();
 
-  /** Bytes that all prunes had removed when the last compaction was started here. */
+  /** Bytes that had been removed when the last compaction was started here. */
   private long compactedAtBytes;
 
   /**
@@ -78,18 +78,19 @@ public final class RoomMaker implements Consumer<WriteWatchStats> {
     }
   }
 
-  /** Compacts if much was pruned, and the disk has room for a second copy of the store. */
+  /** Compacts if much was removed, and the disk has room for a second copy of the store. */
   private void compactIfWorthwhile(WriteWatchStats seen) {
-    long pruned = pruneJob.stats().work().bytes();
-    long storeBytes = seen.reading().storeBytes();
-    boolean isWorthwhile = pruned - compactedAtBytes > storeBytes / WORTH_COMPACTING;
-    if (isWorthwhile && seen.reading().freeBytes() > storeBytes) {
-      try {
+    try {
+      long removed = pruneJob.removedBytes();
+      compactedAtBytes = Math.min(compactedAtBytes, removed); // a reopened store counts anew
+      long storeBytes = seen.reading().storeBytes();
+      boolean isWorthwhile = removed - compactedAtBytes > storeBytes / WORTH_COMPACTING;
+      if (isWorthwhile && seen.reading().freeBytes() > storeBytes) {
         compact.start(compactions);
-        compactedAtBytes = pruned;
-      } catch (StoreException e) {
-        log.info("{} It will be tried again while the alarm lasts.", e.getMessage());
+        compactedAtBytes = removed;
       }
+    } catch (StoreException e) {
+      log.info("{} It will be tried again while the alarm lasts.", e.getMessage());
     }
   }
 }

@@ -103,6 +103,23 @@ public final class VersionValueCodec {
     return Value.EMPTY;
   }
 
+  /** The expiry of a row, or {@link Value#NEVER}; copies no value. Throws as {@link #decode}. */
+  public static long expiresAtMs(byte[] row) {
+    try {
+      ByteBuffer fields = ByteBuffer.wrap(row);
+      int flags = fields.get();
+      if ((flags & EXPIRY) == 0) {
+        return Value.NEVER;
+      }
+      if ((flags & CONTENT_TYPE) != 0) {
+        var _ = Varints.getBytes(fields);
+      }
+      return fields.getLong();
+    } catch (BufferUnderflowException e) {
+      throw StoreErrors.corrupted("a version is cut short.", e);
+    }
+  }
+
   private static void requireKnown(int flags) {
     if ((flags & ~(CONTENT_TYPE | EXPIRY)) != 0 && (flags & ~EXPIRY) != RENEWAL) {
       throw StoreErrors.corrupted("a version has unknown flags " + flags + ".", null);

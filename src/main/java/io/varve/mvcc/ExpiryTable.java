@@ -8,6 +8,7 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
+import io.varve.overlay.FrozenGenerations;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
@@ -21,22 +22,34 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
  * Lists the versions that expire, in the order in which they do. Thread-safe.
  *
- * <p>Rows in {@code meta}, without a value: {@code expiry/ | ms since 1970, 8 | revision, 8 | key}.
+ * <p>Rows in {@code meta}:
+ *
+ * <pre>
+ * expiry/ ms since 1970, 8 | revision, 8 | key    | nothing |
+ * expiry-swept                                    | the row at which {@link #sweep} continues;
+ *                                                   nothing once it has ended |
+ * </pre>
  */
 final class ExpiryTable {
   /*
    * An expiry is a part of its version, and this table only serves to find those that are due. An
    * entry is in the heap from the time its commit is ordered until a flush writes its row, in the
    * synced batch that comes before the flushed revision moves. A start replays what was not
-   * flushed. An entry stays when the key is written again, or when a crash takes the commit back.
-   * So before a key is expired, it must be checked that it still has the version of that revision.
+   * flushed. A row stays when the key is written again, until it is due or prune removes its
+   * version: looking up the replaced version would cost each flush a read for every key. So before
+   * a key is expired, it must be checked that it still has the version of that revision.
    */
   private static final byte[] PREFIX = StoreMeta.ascii("expiry/");
+  private static final byte[] SWEPT_KEY = StoreMeta.ascii("expiry-swept");
+
+  /** Rows that one batch removes, and that one step of the sweep checks. */
+  private static final int STEP_ROWS = 2_000;
 
   private static final Comparator<Expiry> FIRST =
       Comparator.comparingLong(Expiry::atMs)
@@ -48,6 +61,8 @@ final class ExpiryTable {
 
   /** Expiries that have no row yet. Added under the commit lock, removed by the flush. */
   private final NavigableSet<Expiry> recent = new ConcurrentSkipListSet<>(FIRST);
+
+  private final AtomicLong removedBytes = new AtomicLong();
 
   ExpiryTable(StorageService storage, InstantSource clock) {
     this.storage = storage;
@@ -69,11 +84,16 @@ final class ExpiryTable {
     }
   }
 
-  /** Adds rows for the expiries written up to {@code revision}, and returns these. */
-  List<Expiry> addFlushed(StorageBatch rows, long revision) {
+  /** Returns the expiries of a flush, and adds a row for each that it does not supersede. */
+  List<Expiry> addFlushed(StorageBatch rows, FrozenGenerations frozen) {
+    long revision = frozen.lastRevision();
     List<Expiry> flushed =
         recent.stream().filter(expiry -> expiry.revision().value() <= revision).toList();
-    flushed.forEach(expiry -> rows.put(ColumnFamily.META, row(expiry), new byte[0]));
+    for (Expiry expiry : flushed) {
+      if (frozen.isNewest(expiry.key(), expiry.revision().value())) {
+        rows.put(ColumnFamily.META, row(expiry), new byte[0]);
+      }
+    }
     return flushed;
   }
 
@@ -115,9 +135,77 @@ final class ExpiryTable {
     StorageBatch rows = new StorageBatch();
     for (Expiry expiry : done) {
       if (!recent.remove(expiry)) {
-        rows.delete(ColumnFamily.META, row(expiry));
+        delete(rows, row(expiry));
       }
     }
+    write(rows);
+  }
+
+  /** Removes the rows of flushed versions that prune is about to remove, if they have any. */
+  void removePruned(List<Expiry> pruned) {
+    StorageBatch rows = new StorageBatch();
+    for (Expiry expiry : pruned) {
+      byte[] row = row(expiry);
+      // A needless tombstone would slow down every search for the rows that are due.
+      if (storage.get(ColumnFamily.META, row) != null) {
+        delete(rows, row);
+      }
+      if (rows.mutations().size() == STEP_ROWS) {
+        write(rows);
+        rows = new StorageBatch();
+      }
+    }
+    write(rows);
+  }
+
+  /**
+   * Removes the rows whose versions Varve 0.2.0 has pruned, once in the life of a store. Returns
+   * false if the time ran out; the next call continues, also after a restart.
+   */
+  boolean sweep(PruneRun run) {
+    byte[] stored = storage.get(ColumnFamily.META, SWEPT_KEY);
+    byte[] next = stored == null ? PREFIX : stored;
+    while (next.length > 0) {
+      StorageBatch rows = new StorageBatch();
+      next = sweepStep(next, run.flushed(), rows);
+      write(rows.put(ColumnFamily.META, SWEPT_KEY, next));
+      if (next.length > 0 && !run.mayGoOn()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the first row that is left to be checked, or no bytes if there is none. */
+  private byte[] sweepStep(byte[] from, long flushed, StorageBatch removals) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META);
+        StorageIterator versions = storage.iterate(ColumnFamily.VERSIONS)) {
+      rows.seek(from);
+      for (int i = 0; i < STEP_ROWS && StoreMeta.hasPrefix(rows, PREFIX); i++) {
+        Expiry expiry = expiry(rows.key());
+        byte[] version = VersionedKeyCodec.encode(expiry.key(), expiry.revision().value());
+        versions.seek(version);
+        boolean exists = versions.valid() && Arrays.equals(versions.key(), version);
+        if (!exists && expiry.revision().value() <= flushed) {
+          delete(removals, rows.key());
+        }
+        rows.next();
+      }
+      return StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : new byte[0];
+    }
+  }
+
+  /** Bytes of the rows that were removed since the store was opened. */
+  long removedBytes() {
+    return removedBytes.get();
+  }
+
+  private void delete(StorageBatch rows, byte[] row) {
+    rows.delete(ColumnFamily.META, row);
+    removedBytes.addAndGet(row.length);
+  }
+
+  private void write(StorageBatch rows) {
     if (!rows.isEmpty()) {
       storage.write(rows);
     }

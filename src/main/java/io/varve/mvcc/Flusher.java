@@ -49,7 +49,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
     new TimeIndex(parts.storage).addFlushed(rows, frozen.oldestFirst());
     List<LogRecord> changes = stateChanges(frozen);
     changes.forEach(change -> StoreMeta.putState(rows, change));
-    List<Expiry> expiring = parts.expiries.addFlushed(rows, frozen.lastRevision());
+    List<Expiry> expiring = parts.expiries.addFlushed(rows, frozen);
     parts.outcomes.flush(rows, frozen);
     parts.expiries.noteFlushed(expiring);
 

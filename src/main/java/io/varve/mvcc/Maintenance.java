@@ -28,6 +28,7 @@ final class Maintenance {
   private final Flusher flusher;
   private final VersionPruner pruner;
   private final OneTimePrune oneTime;
+  private final TimeIndexSweep timeSweep;
 
   /** Written by the maintenance thread, read by all. */
   private volatile long flushed;
@@ -56,9 +57,11 @@ final class Maintenance {
     this.flushed = VersionedKeyCodec.flushed(parts.storage);
     RetentionFloor floor = new RetentionFloor(meta, snapshots);
     this.flusher = new Flusher(parts, floor, this::cutoff);
-    PruneStep step = new PruneStep(parts.storage, floor, key -> overlay.view().hasVersion(key));
+    PruneStep step =
+        new PruneStep(parts.storage, floor, parts.expiries, key -> overlay.view().hasVersion(key));
     this.pruner = new VersionPruner(parts.storage, log, step);
     this.oneTime = new OneTimePrune(parts, pruner);
+    this.timeSweep = new TimeIndexSweep(parts.storage);
     // What was skipped is behind us once no scan is left to be done.
     this.skippedTo =
         meta.fullPrune() == null ? 0 : Math.max(log.bounds().base(), pruner.scannedTo());
@@ -124,7 +127,7 @@ final class Maintenance {
       complete = prune(request, giveWay, tally);
       complete &= oneTime.resume(request.budget(), giveWay, tally);
       complete &= trimLog(request.log());
-      parts.times.thin(snapshots);
+      complete &= pruneSideTables(run(settings.retention(), request, giveWay));
     }
     overlay.trim(snapshots.oldestReader());
     return new PruneResult(
@@ -137,6 +140,12 @@ final class Maintenance {
         complete,
         request.dryRun(),
         Duration.ofNanos(System.nanoTime() - started));
+  }
+
+  /** Removes the rows of {@code meta} that have outlived their versions. */
+  private boolean pruneSideTables(PruneRun run) {
+    parts.times.thin(snapshots);
+    return parts.expiries.sweep(run) && timeSweep.resume(run);
   }
 
   private boolean prune(PruneRequest request, Runnable giveWay, VersionPruner.Tally tally) {

@@ -293,17 +293,24 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Rewrites the flushed versions to free the space of pruned ones. Blocks. Throws SHUTTING_DOWN if
+   * Rewrites all sorted files to free the space of removed rows. Blocks. Throws SHUTTING_DOWN if
    * the store closes meanwhile.
    */
   public void compact() {
     parts.gate.requireLive();
     try {
-      parts.storage.compact(ColumnFamily.VERSIONS);
+      for (ColumnFamily family : ColumnFamily.values()) {
+        parts.storage.compact(family);
+      }
     } catch (StoreException e) {
       parts.gate.requireNotClosed();
       throw e;
     }
+  }
+
+  /** Bytes of the outcomes and expiries that were removed since the store was opened. */
+  public long removedMetaBytes() {
+    return parts.outcomes.expiredBytes() + parts.expiries.removedBytes();
   }
 
   /** How many keys have flushed versions, deleted ones included. Reads a few thousand rows. */

@@ -66,6 +66,7 @@ public final class OutcomeTable {
   private final Map<OutcomeId, KeptOutcome> recent = new ConcurrentHashMap<>();
 
   private final AtomicLong recentBytes = new AtomicLong();
+  private final AtomicLong expiredBytes = new AtomicLong();
 
   /**
    * Held while rows are written, since they are counted. Lock order: maintenance, then this one.
@@ -179,6 +180,11 @@ public final class OutcomeTable {
     return total.bytes() + recentBytes.get();
   }
 
+  /** Bytes of the rows that have expired since the store was opened. */
+  long expiredBytes() {
+    return expiredBytes.get();
+  }
+
   /** Writes {@code rows} and the outcomes of the generations, in one synced batch. */
   void flush(StorageBatch rows, FrozenGenerations frozen) {
     Collection<KeptOutcome> flushed = newestOf(frozen);
@@ -263,6 +269,7 @@ public final class OutcomeTable {
       }
       if (removed > 0) {
         write(rows, before, next);
+        expiredBytes.addAndGet(before.bytes() - next.bytes());
       }
       return removed;
     } finally {

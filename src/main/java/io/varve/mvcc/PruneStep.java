@@ -1,7 +1,10 @@
 package io.varve.mvcc;
 
 import io.varve.log.VersionValueCodec;
+import io.varve.model.Expiry;
 import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.Value;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.StorageIterator;
@@ -21,10 +24,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param storage the engine
  * @param floor the floor to raise before anything is removed
+ * @param expiries the table whose rows go with their versions
  * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
  *     one is not its newest
  */
-record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> hasUnflushed) {
+record PruneStep(
+    StorageService storage,
+    RetentionFloor floor,
+    ExpiryTable expiries,
+    Predicate<Key> hasUnflushed) {
   /** Bytes of values after which the cursor over the versions is opened again. */
   static final long MAX_CURSOR_BYTES = 1 << 20;
 
@@ -51,7 +59,7 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
 
   /** A version: its key in the engine, and the bytes of that and of its value. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Row(byte[] key, long bytes, long renewedRevision) {}
+  private record Row(byte[] key, long expiresAtMs, long bytes, long renewedRevision) {}
 
   /** The versions of a key, newest first; {@code buried} if the newest is a tombstone. */
   private record Chain(Key key, List<Row> rows, boolean buried) {
@@ -85,6 +93,7 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
 
   private Outcome remove(int keys, List<Chain> chains, VersionFate fate, Rule rule) {
     Set<Key> deferred = new TreeSet<>();
+    List<Expiry> expiring = new ArrayList<>();
     long versions = 0;
     long bytes = 0;
     try (SortedIngest removals = storage.ingest(ColumnFamily.VERSIONS)) {
@@ -99,19 +108,29 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
         }
         for (int i = 0; i < verdict.drops().length; i++) {
           if (verdict.drops()[i]) {
+            Row row = chain.rows().get(i);
             versions++;
-            bytes += chain.rows().get(i).bytes();
+            bytes += row.bytes();
             if (!rule.dryRun()) {
-              removals.delete(chain.rows().get(i).key());
+              removals.delete(row.key());
+              addExpiry(expiring, chain.key(), row);
             }
           }
         }
       }
       if (versions > 0 && !rule.dryRun()) {
+        expiries.removePruned(expiring); // first: after a crash, only the versions lead to them
         removals.commit();
       }
     }
     return new Outcome(keys, versions, bytes, deferred);
+  }
+
+  private static void addExpiry(List<Expiry> expiring, Key key, Row row) {
+    if (row.expiresAtMs() != Value.NEVER) {
+      Revision revision = new Revision(VersionedKeyCodec.revision(row.key()));
+      expiring.add(new Expiry(row.expiresAtMs(), revision, key));
+    }
   }
 
   /** Reads the versions of the keys of which something may go, sorted by key. */
@@ -147,7 +166,11 @@ record PruneStep(StorageService storage, RetentionFloor floor, Predicate<Key> ha
         tombstone = VersionValueCodec.decode(value) == null;
       }
       found.add(
-          new Row(row, (long) row.length + value.length, VersionValueCodec.renewedRevision(value)));
+          new Row(
+              row,
+              VersionValueCodec.expiresAtMs(value),
+              (long) row.length + value.length,
+              VersionValueCodec.renewedRevision(value)));
     }
     return new Chain(key, found, tombstone && !hasLater && !hasUnflushed.test(key));
   }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * time-thinned                            | second of the last row that was thinned, 8 bytes
  * </pre>
  *
+ * <p>{@link TimeIndexSweep} removes thinned rows once their versions are pruned.
+ *
  * <p>Thread-safe: it keeps no state of its own. One thread at a time may write.
  */
 record TimeIndex(StorageService storage) {
@@ -216,24 +218,25 @@ record TimeIndex(StorageService storage) {
     }
   }
 
-  private long thinnedTo() {
+  /** The second of the last row that {@link #thin} has reached; 0 if there is none. */
+  long thinnedTo() {
     byte[] row = storage.get(ColumnFamily.META, THINNED_KEY);
     return row == null ? 0 : StoreMeta.fields("time-thinned", row, Long.BYTES).getLong();
   }
 
-  private static byte[] key(long second) {
+  static byte[] key(long second) {
     return StoreMeta.numbered(PREFIX, second);
   }
 
-  private static boolean isOnRow(StorageIterator rows) {
+  static boolean isOnRow(StorageIterator rows) {
     return StoreMeta.hasPrefix(rows, PREFIX);
   }
 
-  private static long second(StorageIterator rows) {
+  static long second(StorageIterator rows) {
     return StoreMeta.numberAfter(PREFIX, rows.key());
   }
 
-  private static long lastRevision(StorageIterator rows) {
+  static long lastRevision(StorageIterator rows) {
     return StoreMeta.fields("time", rows.value(Long.BYTES), Long.BYTES).getLong();
   }
 

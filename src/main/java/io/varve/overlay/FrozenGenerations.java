@@ -126,6 +126,12 @@ public final class FrozenGenerations {
     return view.firstRangeDelete(key, above, below);
   }
 
+  /** Whether no later commit here writes or deletes {@code key}, which {@code revision} wrote. */
+  public boolean isNewest(Key key, long revision) {
+    VersionNode newest = view.find(key, lastRevision());
+    return newest != null && newest.revision() == revision;
+  }
+
   /** The ranges that were deleted, whether they had keys or not. */
   public KeyRanges deletedRanges() {
     if (!view.hasDeletedRanges()) {

@@ -1,6 +1,7 @@
 package io.varve.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.admission.WriteAdmission.Ruling;
 import io.varve.admission.WriteRules.Alarm;
@@ -9,12 +10,15 @@ import io.varve.admission.WriteRules.Verdict;
 import io.varve.admission.WriteWatchStats;
 import io.varve.log.DiskLogDirectory;
 import io.varve.model.Key;
+import io.varve.model.OutcomeId;
+import io.varve.model.OutcomeRecord;
 import io.varve.model.Retention;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.StoreLogs;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.StoreTransactionManager;
@@ -152,6 +156,19 @@ final class RoomMakerTest {
     maker.accept(seen(50_000, 10_000));
     runBegun();
     assertThat(compacted).as("nothing was pruned since").isEqualTo(1);
+  }
+
+  @Test
+  void compacts_onceManyOutcomesHaveExpired() {
+    var outcome = OutcomeRecord.of(OutcomeId.of("a", "b"), Duration.ofMillis(1), new byte[5_000]);
+    StoreCommits.keep(store, outcome);
+    store.flush();
+    await().until(() -> store.expireOutcomes() == 1);
+
+    maker.accept(seen(50_000, 10_000));
+    runBegun();
+
+    assertThat(compacted).isOne();
   }
 
   @Test

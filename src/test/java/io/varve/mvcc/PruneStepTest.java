@@ -21,7 +21,10 @@ final class PruneStepTest {
   private final CountedStorage storage = new CountedStorage(InMemoryStorageService.create());
   private final PruneStep step =
       new PruneStep(
-          storage, new RetentionFloor(new StoreMeta(storage), new SnapshotRegistry()), _ -> false);
+          storage,
+          new RetentionFloor(new StoreMeta(storage), new SnapshotRegistry()),
+          new ExpiryTable(storage, new ManualClock(0)),
+          _ -> false);
 
   /** An open cursor keeps the files that compactions replace, which can fill a small disk. */
   @Test

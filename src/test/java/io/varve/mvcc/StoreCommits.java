@@ -36,6 +36,11 @@ public final class StoreCommits {
     return visible(order(store, null, null, List.of(), changes));
   }
 
+  /** Commits an outcome without writes, and waits until readers see it; its revision. */
+  public static long keep(MvccStore store, OutcomeRecord outcome) {
+    return visible(order(store, null, null, List.of(outcome)));
+  }
+
   /** Gives a commit its place in the order, and does not wait until readers see it. */
   public static CommitTicket order(MvccStore store, Write... writes) {
     return order(store, null, null, List.of(), writes);

@@ -1,0 +1,198 @@
+package io.varve.mvcc;
+
+import static io.varve.log.TestCommits.delete;
+import static io.varve.log.TestCommits.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.log.MemoryLogs;
+import io.varve.log.Write;
+import io.varve.model.Durability;
+import io.varve.model.ErrorCode;
+import io.varve.model.Expiry;
+import io.varve.model.HistoryEntry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.OutcomeId;
+import io.varve.model.OutcomeRecord;
+import io.varve.model.Retention;
+import io.varve.model.StoreFailure;
+import io.varve.model.StoreId;
+import io.varve.model.SyncPosition;
+import io.varve.model.Value;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The tables in {@code meta} must be bounded by what the store retains. */
+final class SideTablesTest extends CrashFixture {
+  private static final long START_MS = 1_700_000_000_000L;
+  private static final Duration MONTH = Duration.ofDays(30);
+  private static final Duration BUDGET = Duration.ofMinutes(1);
+
+  private final ManualClock clock = new ManualClock(START_MS);
+  private final MemoryLogs logs = new MemoryLogs(1);
+  private final Random random = new Random(1);
+
+  @Override
+  StorageLives newLives() {
+    return new RocksDbLives(directory);
+  }
+
+  @BeforeEach
+  void open() {
+    MvccSettings settings = MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs);
+    var _ =
+        openOver(
+            lives.open(),
+            engine -> MvccStore.open(engine, settings, clock, StoreId.of(1), MvccListener.NONE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void expiringKeys_deletedPrunedAndCompacted_leaveNothing(boolean asRange) {
+    List<String> keys = IntStream.range(0, 5_000).mapToObj(_ -> longKey()).toList();
+    StoreCommits.commit(store(), keys.stream().map(this::expiring).toArray(Write[]::new));
+    store().flush();
+    if (asRange) {
+      StoreCommits.deleteRange(store(), KeyRange.ALL);
+    } else {
+      StoreCommits.commit(store(), keys.stream().map(key -> delete(key)).toArray(Write[]::new));
+    }
+
+    flushAndPrune();
+    store().compact();
+
+    assertThat(storage().stats().liveSstBytes() + storage().stats().memtableBytes())
+        .isLessThan(100_000);
+    assertThat(rows("expiry/")).isZero();
+  }
+
+  private String longKey() {
+    byte[] bytes = new byte[500];
+    random.nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  @Test
+  void flush_writesAnExpiryOnlyForTheNewestVersion() {
+    StoreCommits.commit(store(), expiring("a"), expiring("b"), expiring("c"), expiring("d"));
+    long renewed = StoreCommits.commit(store(), expiring("a"), put("b", "permanent"), delete("c"));
+    StoreCommits.deleteRange(store(), KeyRange.prefix(Key.of("d")));
+
+    store().flush();
+
+    assertThat(dueInAMonth()).extracting(due -> due.revision().value()).containsExactly(renewed);
+  }
+
+  @Test
+  void prune_keepsTheExpiryOfTheNewestVersion() {
+    flushAndPrune();
+    StoreCommits.commit(store(), expiring("a"));
+    store().flush();
+    long renewed = StoreCommits.commit(store(), expiring("a"));
+
+    flushAndPrune();
+
+    assertThat(dueInAMonth()).extracting(due -> due.revision().value()).containsExactly(renewed);
+  }
+
+  @Test
+  void prune_sweepsExpiriesOfAnOlderProgram_acrossARestart() {
+    long revision = StoreCommits.commit(store(), expiring("live"));
+    store().flush();
+    StorageBatch left = new StorageBatch();
+    for (int i = 0; i < 5_000; i++) {
+      ByteBuffer row = ByteBuffer.allocate(27).put(StoreMeta.ascii("expiry/"));
+      row.putLong(START_MS + MONTH.toMillis()).putLong(revision).putInt(i);
+      left.put(ColumnFamily.META, row.array(), new byte[0]);
+    }
+    storage().write(left);
+
+    assertThat(store().prune(PruneRequest.scheduled(Duration.ZERO)).complete()).isFalse();
+    assertThat(rows("expiry/")).isBetween(2, 5_000);
+    store().close();
+    open();
+    assertThat(store().prune(PruneRequest.scheduled(BUDGET)).complete()).isTrue();
+
+    assertThat(dueInAMonth()).extracting(Expiry::key).containsExactly(Key.of("live"));
+  }
+
+  @Test
+  void prune_removesTheSecondsThatHaveNoVersion() {
+    for (int round = 0; round < 2; round++) {
+      for (int second = 0; second < 700; second++) {
+        clock.advance(Duration.ofSeconds(1));
+        StoreCommits.commit(store(), put(second == 300 ? "kept" + round : "lease", "v"));
+      }
+      flushAndPrune();
+    }
+
+    assertThat(rows("time/")).as("the first, two with a version, and the last two").isEqualTo(5);
+    try (Snapshot now = store().snapshot()) {
+      assertThat(now.history(Key.of("kept0"), 9))
+          .extracting(HistoryEntry::time)
+          .containsExactly(atSecond(301));
+      assertThat(now.history(Key.of("kept1"), 9))
+          .extracting(HistoryEntry::time)
+          .containsExactly(atSecond(1_001));
+    }
+    for (int second : new int[] {1, 2, 301, 302, 1_398, 1_399}) {
+      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(atSecond(second)));
+    }
+    store().snapshotAt(atSecond(1_400)).close();
+  }
+
+  @Test
+  void stateOfAMirror_takesOneRowHoweverOftenItIsFlushed() {
+    OutcomeId id = SyncPosition.idOf("mirror");
+    for (int i = 0; i < 3; i++) {
+      clock.advance(Duration.ofSeconds(1));
+      StoreCommits.keep(store(), OutcomeRecord.of(id, SyncPosition.FOR_EVER, new byte[i]));
+      store().flush();
+    }
+
+    assertThat(List.of(rows("outcome/"), rows("outcome-end/"))).containsOnly(1);
+  }
+
+  private static Instant atSecond(int second) {
+    return Instant.ofEpochMilli(START_MS).plusSeconds(second);
+  }
+
+  private Write expiring(String key) {
+    Value value = Value.wrap(new byte[1], "text/plain");
+    return new Write(Key.of(key), value.expiringAt(clock.millis() + MONTH.toMillis()));
+  }
+
+  private void flushAndPrune() {
+    store().flush();
+    PruneRequest request = new PruneRequest(new Retention(1, Duration.ZERO), false, BUDGET);
+    assertThat(store().prune(request).complete()).isTrue();
+  }
+
+  private List<Expiry> dueInAMonth() {
+    clock.advance(MONTH);
+    return store().expired(10, _ -> true);
+  }
+
+  private int rows(String table) {
+    byte[] prefix = StoreMeta.ascii(table);
+    int count = 0;
+    try (StorageIterator rows = storage().iterate(ColumnFamily.META)) {
+      for (rows.seek(prefix); StoreMeta.hasPrefix(rows, prefix); rows.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+}
