@@ -89,6 +89,7 @@ const REASONS = {
   READ_WRITE: 'the other one wrote what this one had read',
   RANGE: 'the other one wrote a key in a range that this one had read',
   TOO_OLD: 'this one is too old to be checked',
+  EXPIRED: 'this key expired before the commit',
 };
 
 /** Shows for each conflict what this transaction had read, and what came between. */
@@ -98,7 +99,8 @@ function conflictView(conflict) {
       <strong><bdi>${conflict.key === undefined ? 'All keys' : toLine(ofJson(conflict.key))}</bdi></strong>: ${REASONS[conflict.kind]}
       <ol class="line">
         <li>This transaction read revision ${conflict.snapshotRevision}</li>
-        <li class="other">${conflict.label ?? conflict.transactionId ?? 'Another transaction'} committed revision ${conflict.conflictRevision}</li>
+        <li class="other">${conflict.kind === 'EXPIRED' ? 'The key expired'
+          : `${conflict.label ?? conflict.transactionId ?? 'Another transaction'} committed revision ${conflict.conflictRevision}`}</li>
         <li>This transaction was refused</li>
       </ol>
     </li>`;

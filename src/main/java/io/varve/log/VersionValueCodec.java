@@ -120,6 +120,15 @@ public final class VersionValueCodec {
     }
   }
 
+  /** Bytes of a row that include its expiry, however long its content type is. */
+  public static final int EXPIRY_HEAD_BYTES =
+      1 + sizeOf("x".repeat(Value.MAX_CONTENT_TYPE_LENGTH)) + Long.BYTES;
+
+  /** Whether the row that begins with {@code head} has an expiry. */
+  public static boolean hasExpiry(byte[] head) {
+    return head.length > 0 && (head[0] & EXPIRY) != 0;
+  }
+
   private static void requireKnown(int flags) {
     if ((flags & ~(CONTENT_TYPE | EXPIRY)) != 0 && (flags & ~EXPIRY) != RENEWAL) {
       throw StoreErrors.corrupted("a version has unknown flags " + flags + ".", null);

@@ -111,9 +111,19 @@ public final class Value {
     return new Value(bytes, contentType, expiresAtMs, renewedRevision);
   }
 
-  /** When the store deletes the key, in milliseconds since 1970, or {@link #NEVER}. */
+  /** When the key expires, in milliseconds since 1970, or {@link #NEVER}. */
   public long expiresAtMs() {
     return expiresAtMs;
+  }
+
+  /** Whether this value has expired at {@code timeMs}. None has at {@link #NEVER}. */
+  public boolean isExpiredAt(long timeMs) {
+    return expiresAtMs != NEVER && expiresAtMs <= timeMs;
+  }
+
+  /** Returns an empty value with the expiry of this one. */
+  public Value expiryOnly() {
+    return expiresAtMs == NEVER ? EMPTY : EMPTY.expiringAt(expiresAtMs);
   }
 
   /** Number of bytes, 0 or more. */

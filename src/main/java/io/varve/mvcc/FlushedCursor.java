@@ -175,9 +175,15 @@ final class FlushedCursor {
   private void take(byte[] taken) {
     key = VersionedKeyCodec.key(taken);
     revision = VersionedKeyCodec.revision(taken);
-    value =
-        keysOnly
-            ? VersionValueCodec.decodeHead(rows.value(VersionValueCodec.HEAD_BYTES))
-            : VersionValueCodec.decode(rows.value());
+    value = keysOnly ? expiryOnly() : VersionValueCodec.decode(rows.value());
+  }
+
+  private @Nullable Value expiryOnly() {
+    byte[] head = rows.value(VersionValueCodec.HEAD_BYTES);
+    if (!VersionValueCodec.hasExpiry(head)) {
+      return VersionValueCodec.decodeHead(head);
+    }
+    Value cut = VersionValueCodec.decode(rows.value(VersionValueCodec.EXPIRY_HEAD_BYTES));
+    return cut == null ? null : cut.expiryOnly();
   }
 }

@@ -88,10 +88,10 @@ public final class MvccStore implements AutoCloseable {
 
   /**
    * As {@link Snapshot#renew}, after all ordered commits, visible or not. The caller must be the
-   * only writer of {@code key}.
+   * only writer of {@code key}. An expired key is renewed too.
    */
   public @Nullable Value renewNewest(Key key, long expiresAtMs) {
-    return parts.snapshots.renew(key, Revision.MAX_VALUE, expiresAtMs);
+    return parts.snapshots.renew(key, Revision.MAX_VALUE, ExpiryFilter.NONE, expiresAtMs);
   }
 
   /**
@@ -153,6 +153,11 @@ public final class MvccStore implements AutoCloseable {
 
   StoreParts parts() {
     return parts;
+  }
+
+  /** The clock that dates commits and decides what has expired. */
+  public InstantSource clock() {
+    return parts.clock;
   }
 
   public StoreId storeId() {

@@ -1,7 +1,9 @@
 package io.varve.mvcc;
 
+import io.varve.model.Change;
 import io.varve.model.ChangePage;
 import io.varve.model.Entry;
+import io.varve.model.Expiry;
 import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
@@ -12,20 +14,55 @@ import io.varve.model.ScanPage;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A view of the store at one revision. Its versions stay readable until it is closed, so it must be
  * closed. Thread-safe.
+ *
+ * <p>It shows what is stored, expired or not, unless it has a read time: see {@link #asOf}.
  */
 public final class Snapshot implements AutoCloseable {
   private final SnapshotRegistry.Lease lease;
   private final Snapshots snapshots;
+  private final ExpiryFilter filter;
 
   Snapshot(SnapshotRegistry.Lease lease, Snapshots snapshots) {
+    this(lease, snapshots, ExpiryFilter.NONE);
+  }
+
+  private Snapshot(SnapshotRegistry.Lease lease, Snapshots snapshots, ExpiryFilter filter) {
     this.lease = lease;
     this.snapshots = snapshots;
+    this.filter = filter;
+  }
+
+  /**
+   * Returns this snapshot without the keys that have expired at {@code timeMs}; with all keys for
+   * {@link Value#NEVER}. Closing either snapshot closes both.
+   */
+  public Snapshot asOf(long timeMs) {
+    return new Snapshot(lease, snapshots, new ExpiryFilter(timeMs, ExpiryFilter.NONE.listener()));
+  }
+
+  /**
+   * Returns this snapshot with a listener, which receives the expiry of each key that is read or
+   * counted, unless there is no read time. Closing either snapshot closes both.
+   */
+  public Snapshot reportingExpiries(Consumer<Expiry> listener) {
+    return new Snapshot(lease, snapshots, new ExpiryFilter(filter.timeMs(), listener));
+  }
+
+  /** The time at which expiries are judged, in ms since 1970, or {@link Value#NEVER}. */
+  public long readTimeMs() {
+    return filter.timeMs();
+  }
+
+  /** When its revision was committed, in ms since 1970; to the second for an old one. */
+  public long commitTimeMs() {
+    return read(() -> snapshots.times().timeOf(lease.revision())).toEpochMilli();
   }
 
   public Revision revision() {
@@ -34,7 +71,7 @@ public final class Snapshot implements AutoCloseable {
 
   /** The entry of {@code key}, or null if there is none. */
   public @Nullable Entry get(Key key) {
-    return read(() -> snapshots.reader().get(key, lease.revision()));
+    return filter.read(read(() -> snapshots.reader().get(key, lease.revision())));
   }
 
   /**
@@ -43,7 +80,7 @@ public final class Snapshot implements AutoCloseable {
    * commit must conflict with every write of the key after this snapshot.
    */
   public @Nullable Value renew(Key key, long expiresAtMs) {
-    return read(() -> snapshots.renew(key, lease.revision(), expiresAtMs));
+    return read(() -> snapshots.renew(key, lease.revision(), filter, expiresAtMs));
   }
 
   /** Returns {@code written} as a read sees it: resolved, if it came from {@link #renew}. */
@@ -53,14 +90,15 @@ public final class Snapshot implements AutoCloseable {
 
   /** The first entries of {@code range}, in the order of {@code options}. */
   public ScanPage scan(KeyRange range, ScanOptions options) {
-    return read(() -> snapshots.scan().page(range, options, lease.revision()));
+    return read(() -> snapshots.scan().with(filter).page(range, options, lease.revision()));
   }
 
   /** Counts the first {@code limit} keys of {@code range}. */
   public KeyCount count(KeyRange range, long limit) {
-    return read(() -> snapshots.scan().count(range, limit, lease.revision()));
+    return read(() -> snapshots.scan().with(filter).count(range, limit, lease.revision()));
   }
 
+  /** Whether a key of {@code range} is stored, expired or not. */
   public boolean hasKeys(KeyRange range) {
     return read(() -> snapshots.scan().hasKeys(range, lease.revision()));
   }
@@ -70,7 +108,8 @@ public final class Snapshot implements AutoCloseable {
    * REVISION_PRUNED, REVISION_LOST and REVISION_IN_FUTURE as a read at {@code since} does.
    *
    * <p>A tombstone stays while a version under it is readable, so no key that existed at {@code
-   * since} is missed. A key that was both created and deleted later may be, once it is pruned.
+   * since} is missed. A key that was both created and deleted later may be, once it is pruned. A
+   * put that has expired is shown as a delete.
    */
   public ChangePage changes(KeyRange range, Revision since, ScanOptions options) {
     snapshots.requireReached(since);
@@ -81,7 +120,14 @@ public final class Snapshot implements AutoCloseable {
           read(() -> snapshots.scan().changes(range, since.value(), options, lease.revision()));
     }
     snapshots.registry().requireReadable(since);
-    return changes;
+    return new ChangePage(changes.changes().stream().map(this::shown).toList(), changes.rest());
+  }
+
+  private Change shown(Change change) {
+    Value value = change.value();
+    return value != null && filter.hides(value)
+        ? new Change(change.key(), null, change.revision())
+        : change;
   }
 
   /**

@@ -39,8 +39,8 @@ record Snapshots(
   }
 
   /** Implements {@link Snapshot#renew}. */
-  @Nullable Value renew(Key key, long snapshot, long expiresAtMs) {
-    Entry stored = reader.stored(key, snapshot);
+  @Nullable Value renew(Key key, long snapshot, ExpiryFilter filter, long expiresAtMs) {
+    Entry stored = filter.read(reader.stored(key, snapshot));
     if (stored == null) {
       return null;
     }

@@ -24,7 +24,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads ranges: merges the unflushed generations with the flushed versions. Thread-safe. */
-record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage) {
+record VersionScan(
+    Overlay overlay, DeletedRuns deleted, StorageService storage, ExpiryFilter filter) {
   /*
    * A scan goes in steps. Each takes a fresh overlay view and then a fresh iterator, in this order,
    * so that a version which is flushed in between is met once and never missed; and it holds
@@ -39,9 +40,18 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
   /** One key at a time, without its value. */
   private static final ScanOptions KEYS = new ScanOptions(1, Long.MAX_VALUE, false, true);
 
+  VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage) {
+    this(overlay, deleted, storage, ExpiryFilter.NONE);
+  }
+
+  /** Returns a scan whose pages and counts leave out what {@code other} hides. */
+  VersionScan with(ExpiryFilter other) {
+    return new VersionScan(overlay, deleted, storage, other);
+  }
+
   /** The next page of {@code range} at {@code snapshot}, which the caller has registered. */
   ScanPage page(KeyRange range, ScanOptions options, long snapshot) {
-    Page page = new Page(options, renewals(), stretch(range, options, snapshot));
+    Page page = new Page(options, renewals(), stretch(range, options, snapshot), filter);
     var _ = scan(page.stretch.first(range), options, snapshot, page);
     // The rest does not begin at the next live key: a transaction has read all that is before it.
     return new ScanPage(
@@ -51,7 +61,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
 
   /** Counts the first {@code limit} keys of {@code range}. */
   KeyCount count(KeyRange range, long limit, long snapshot) {
-    Count count = new Count(limit, stretch(range, KEYS, snapshot));
+    Count count = new Count(limit, stretch(range, KEYS, snapshot), filter);
     KeyRange rest = scan(count.stretch.first(range), KEYS, snapshot, count);
     return new KeyCount(count.keys, rest);
   }
@@ -107,7 +117,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
    * expected} ones.
    */
   boolean look(KeyRange range, long snapshot, int maxLive, long expected) {
-    Count count = new Count(maxLive, stretch(range, KEYS, snapshot));
+    Count count = new Count(maxLive, stretch(range, KEYS, snapshot), filter);
     KeyRange rest = count.stretch.first(range);
     for (long steps = 2 + 2 * expected / STEP_KEYS;
         steps > 0 && rest != null && !rest.isEmpty() && !count.isFull();
@@ -196,7 +206,7 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
   }
 
   private static Value shown(Key key, Value version, ScanOptions options, Renewals renewals) {
-    return options.keysOnly() ? Value.EMPTY : renewals.resolve(key, version);
+    return options.keysOnly() ? version.expiryOnly() : renewals.resolve(key, version);
   }
 
   /** Processes the keys that a scan meets, in its order. */
@@ -245,9 +255,11 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
   /** Takes live keys, and steps over runs of deleted ones. */
   private abstract static class LiveKeys implements Pass {
     final DeadStretch stretch;
+    final ExpiryFilter filter;
 
-    LiveKeys(DeadStretch stretch) {
+    LiveKeys(DeadStretch stretch, ExpiryFilter filter) {
       this.stretch = stretch;
+      this.filter = filter;
     }
 
     abstract void add(Key key, long revision, Value value);
@@ -257,8 +269,11 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
       if (value == null) {
         return stretch.dead(key, range);
       }
-      add(key, revision, value);
-      stretch.live(key);
+      if (!filter.hides(value)) {
+        filter.noteRead(key, revision, value);
+        add(key, revision, value);
+      }
+      stretch.live(key); // even if hidden: other snapshots share the runs of deleted keys
       return null;
     }
 
@@ -281,8 +296,8 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
     private long bytes;
     private boolean hasMore;
 
-    Page(ScanOptions options, Renewals renewals, DeadStretch stretch) {
-      super(stretch);
+    Page(ScanOptions options, Renewals renewals, DeadStretch stretch, ExpiryFilter filter) {
+      super(stretch, filter);
       this.renewals = renewals;
       this.options = options;
     }
@@ -294,7 +309,8 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
 
     @Override
     public @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range) {
-      if (value == null || (entries.size() < options.limit() && bytes < options.maxBytes())) {
+      boolean hasRoom = entries.size() < options.limit() && bytes < options.maxBytes();
+      if (hasRoom || value == null || filter.hides(value)) {
         return super.take(key, revision, value, range);
       }
       hasMore = true;
@@ -314,8 +330,8 @@ record VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage)
     private final long limit;
     private long keys;
 
-    Count(long limit, DeadStretch stretch) {
-      super(stretch);
+    Count(long limit, DeadStretch stretch, ExpiryFilter filter) {
+      super(stretch, filter);
       this.limit = limit;
     }
 

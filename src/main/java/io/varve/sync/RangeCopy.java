@@ -82,7 +82,7 @@ final class RangeCopy {
     while (here.isEmpty() && rest != null) {
       KeyRange from = rest;
       ScanOptions options = new ScanOptions(PAGE_ENTRIES, MAX_BYTES, false, false);
-      ScanPage page = store.read(ReadPoint.LATEST, view -> view.scan(from, options));
+      ScanPage page = store.read(ReadPoint.STORED, view -> view.scan(from, options));
       here.addAll(page.entries());
       rest = page.rest();
     }

@@ -6,6 +6,7 @@ import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.log.WriteSet;
 import io.varve.model.Durability;
+import io.varve.model.Expiry;
 import io.varve.model.KeyRange;
 import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
@@ -45,6 +46,7 @@ final class Committer implements AutoCloseable {
   private final TransactionListener listener;
   private final LargeCommits large;
   private final MirroredRanges mirrored;
+  private final ReadClock readClock;
   private final FrequentConflicts frequentConflicts;
   private final ScheduledExecutorService timer = timer("varve-log-sync");
   private final ScheduledExecutorService watch = timer("varve-commit-watch");
@@ -67,7 +69,12 @@ final class Committer implements AutoCloseable {
     this.listener = new GuardedListener(listener);
     this.large = new LargeCommits(settings.stallTimeout());
     this.mirrored = new MirroredRanges(store);
+    this.readClock = new ReadClock(store.clock(), settings.commitTimeout());
     this.frequentConflicts = new FrequentConflicts(nanoTime);
+  }
+
+  ReadClock readClock() {
+    return readClock;
   }
 
   FrequentConflicts frequentConflicts() {
@@ -168,6 +175,9 @@ final class Committer implements AutoCloseable {
     /** Null unless the commit generates keys. */
     private @Nullable GeneratedKeys generated;
 
+    /** Set under the commit lock if the commit depends on a key that expires. */
+    private volatile ReadClock.@Nullable Limit readTimeLimit;
+
     /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
     private long loggedNanos;
 
@@ -211,7 +221,19 @@ final class Committer implements AutoCloseable {
       requireNotClosing();
       mirrored.requireFree(writes, owner);
       check();
-      return conflicts.isEmpty() && isCurrent.getAsBoolean();
+      return conflicts.isEmpty() && precedesExpiries() && isCurrent.getAsBoolean();
+    }
+
+    private boolean precedesExpiries() {
+      Expiry first = buffer == null ? null : buffer.firstExpiry();
+      if (first == null) {
+        return true;
+      }
+      readTimeLimit = readClock.keepBefore(first.atMs(), commits.lastOrdered());
+      if (readTimeLimit == null) {
+        conflicts = List.of(Conflict.with(first, snapshot));
+      }
+      return conflicts.isEmpty();
     }
 
     @Override
@@ -224,13 +246,21 @@ final class Committer implements AutoCloseable {
       if (phases.isTimed()) {
         loggedNanos = nanoTime.getAsLong();
       }
-      if (isLarge) {
-        large.leave();
-      }
+      leave();
     }
 
     void leaveUnlessOrdered(@Nullable CommitTicket ticket) {
-      if (isLarge && ticket == null) {
+      if (ticket == null) {
+        leave();
+      }
+    }
+
+    private void leave() {
+      ReadClock.Limit limit = readTimeLimit;
+      if (limit != null) {
+        readClock.release(limit);
+      }
+      if (isLarge) {
         large.leave();
       }
     }

@@ -1,5 +1,6 @@
 package io.varve.txn;
 
+import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the key on which both conflict, or null if the transaction was too old to check
  * @param snapshotRevision the revision that this transaction read
  * @param conflictRevision the revision of the other transaction; for {@code TOO_OLD} the oldest
- *     snapshot that can still be checked
+ *     snapshot that can still be checked; for {@code EXPIRED} the revision that wrote the key
  * @param transactionId the id of the other transaction, or null
  * @param label the label of the other transaction, or null
  */
@@ -29,6 +30,12 @@ public record Conflict(
     return TransactionErrors.endedByConflict(conflicts.getFirst().describe(), conflicts);
   }
 
+  /** Returns the conflict of a transaction that read {@code snapshot} with an expiry. */
+  static Conflict with(Expiry expiry, long snapshot) {
+    return new Conflict(
+        expiry.key(), ConflictKind.EXPIRED, new Revision(snapshot), expiry.revision(), null, null);
+  }
+
   /** Describes the conflict to the user in a sentence. */
   public String describe() {
     if (kind == ConflictKind.TOO_OLD) {
@@ -37,6 +44,9 @@ public record Conflict(
           + "; conflicts are remembered from revision "
           + conflictRevision
           + " on. Run it again.";
+    }
+    if (kind == ConflictKind.EXPIRED) {
+      return "Key " + key + " expired after this transaction began. Run it again.";
     }
     String subject =
         kind == ConflictKind.RANGE ? "Key " + key + " in a scanned range" : "Key " + key;

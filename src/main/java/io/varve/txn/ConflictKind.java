@@ -11,5 +11,7 @@ public enum ConflictKind {
   /**
    * This transaction is older than the commits that the store remembers, so it cannot be checked.
    */
-  TOO_OLD
+  TOO_OLD,
+  /** A key that this transaction had read expired before the commit. */
+  EXPIRED
 }

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Deletes expired keys in ordinary transactions, so every reader, watcher and follower sees the
- * same state without checking a clock. Used by one thread at a time.
+ * Deletes expired keys in ordinary transactions, so that watchers, mirrors and other nodes learn of
+ * it. Until then, {@link ReadClock} hides them from readers. Used by one thread at a time.
  */
 public final class KeyExpiry {
   /** The label of its commits. Clients cannot use labels that begin with {@code varve.}. */
@@ -103,7 +103,7 @@ public final class KeyExpiry {
       return NOTHING_DUE;
     }
     Executed<Step> executed =
-        transactions.execute(
+        transactions.executeOnStored(
             TransactionOptions.DEFAULTS.labelled(LABEL), view -> delete(due, view));
     Step done = executed.result();
     if (done.handled.isEmpty()) {
@@ -133,7 +133,7 @@ public final class KeyExpiry {
     for (int step = 0; step < MAX_STEPS; step++) {
       List<Expiry> due = store.expired(STEP_KEYS, inMirroredRange());
       if (due.isEmpty()
-          || transactions.read(ReadPoint.LATEST, view -> forgetReplaced(due, view))
+          || transactions.read(ReadPoint.STORED, view -> forgetReplaced(due, view))
               < STEP_KEYS / 2) {
         return;
       }

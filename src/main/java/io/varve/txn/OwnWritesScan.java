@@ -78,7 +78,7 @@ final class OwnWritesScan {
       keys += stored.keys();
       for (Write own : buffer.writtenIn(covered).values()) {
         boolean was = !part.isDeleted && snapshot.get(own.key()) != null;
-        boolean is = own.value() != null;
+        boolean is = own.value() != null && !own.value().isExpiredAt(snapshot.readTimeMs());
         keys += is == was ? 0 : is ? 1 : -1;
       }
       if (stored.rest() != null || keys >= limit) {
@@ -115,7 +115,7 @@ final class OwnWritesScan {
     }
     for (Map.Entry<Key, Write> own : buffer.writtenIn(covered).entrySet()) {
       Value value = own.getValue().value();
-      if (value == null) {
+      if (value == null || value.isExpiredAt(snapshot.readTimeMs())) {
         merged.remove(own.getKey());
       } else {
         Value shown = options.keysOnly() ? Value.EMPTY : snapshot.resolve(own.getKey(), value);

@@ -1,6 +1,7 @@
 package io.varve.txn;
 
 import io.varve.model.Revision;
+import io.varve.model.Value;
 import java.time.Instant;
 
 /** The state of the store that a read asks for. */
@@ -8,12 +9,23 @@ public sealed interface ReadPoint {
   /** The newest visible state. */
   ReadPoint LATEST = new Latest();
 
-  /** The newest visible state. */
+  /** The newest visible state, with the expired keys that are not deleted yet. */
+  ReadPoint STORED = new Stored();
+
+  /** The newest visible state, without the keys that have expired. */
   record Latest() implements ReadPoint {}
 
-  /** The state at a revision. */
-  record AtRevision(Revision revision) implements ReadPoint {}
+  /** The newest visible state, with the expired keys that are not deleted yet. */
+  record Stored() implements ReadPoint {}
 
-  /** The state after the last commit at or before a time, to the millisecond. */
+  /** The state at a revision, without the keys that have expired at {@code readTimeMs}. */
+  record AtRevision(Revision revision, long readTimeMs) implements ReadPoint {
+    /** Names all that is stored at {@code revision}, expired or not. */
+    public AtRevision(Revision revision) {
+      this(revision, Value.NEVER);
+    }
+  }
+
+  /** The state after the last commit at or before a time, without the keys expired by then. */
   record AtTime(Instant time) implements ReadPoint {}
 }

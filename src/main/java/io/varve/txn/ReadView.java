@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 public interface ReadView {
   Revision readRevision();
 
+  /** Returns the point at which another read finds the same state, own writes excluded. */
+  default ReadPoint.AtRevision readPoint() {
+    return new ReadPoint.AtRevision(readRevision());
+  }
+
   /**
    * Returns the entry of {@code key}, or null. An own write has {@link Revision#ZERO}, since its
    * revision is not known before the commit. Throws {@code KEY_TOO_LARGE}.

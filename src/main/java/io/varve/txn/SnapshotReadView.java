@@ -18,6 +18,11 @@ record SnapshotReadView(Snapshot snapshot, TransactionLimits limits) implements 
   }
 
   @Override
+  public ReadPoint.AtRevision readPoint() {
+    return new ReadPoint.AtRevision(snapshot.revision(), snapshot.readTimeMs());
+  }
+
+  @Override
   public @Nullable Entry get(Key key) {
     limits.check(key);
     return snapshot.get(key);

@@ -121,10 +121,23 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
 
   private Snapshot snapshot(ReadPoint point) {
     return switch (point) {
-      case ReadPoint.Latest _ -> store.snapshot();
-      case ReadPoint.AtRevision at -> store.snapshotAt(at.revision());
-      case ReadPoint.AtTime at -> store.snapshotAt(at.time());
+      case ReadPoint.Latest _ -> committer.readClock().present(store::snapshot);
+      case ReadPoint.Stored _ -> store.snapshot();
+      case ReadPoint.AtRevision at -> store.snapshotAt(at.revision()).asOf(at.readTimeMs());
+      case ReadPoint.AtTime at -> store.snapshotAt(at.time()).asOf(at.time().toEpochMilli());
     };
+  }
+
+  /**
+   * Returns the state at {@code revision} without the expired keys that no later commit can have
+   * renewed. Throws as a read at that revision does.
+   */
+  public ReadPoint.AtRevision withoutExpired(Revision revision) {
+    try (Snapshot then = store.snapshotAt(revision);
+        Snapshot now = snapshot(ReadPoint.LATEST)) {
+      long timeMs = now.revision().equals(revision) ? Long.MAX_VALUE : then.commitTimeMs();
+      return new ReadPoint.AtRevision(revision, Math.min(timeMs, now.readTimeMs()));
+    }
   }
 
   @Override
@@ -142,8 +155,21 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       TransactionOptions options,
       Function<WriteView, T> work,
       Function<Executed<T>, List<OutcomeRecord>> outcomes) {
+    return execute(
+        options, () -> committer.readClock().present(store::snapshotOfOrdered), work, outcomes);
+  }
+
+  /**
+   * Runs a closure on {@code ordered}: all ordered commits, visible or not, since it will be
+   * ordered after them. So writers of a contended key need not wait for each other's syncs.
+   */
+  private <T> Executed<T> execute(
+      TransactionOptions options,
+      Supplier<Snapshot> ordered,
+      Function<WriteView, T> work,
+      Function<Executed<T>, List<OutcomeRecord>> outcomes) {
     for (int attempt = 1; ; attempt++) {
-      try (Transaction transaction = beginOnOrdered(options)) {
+      try (Transaction transaction = begin(running, options, ordered, _ -> {})) {
         T result = apply(() -> work.apply(transaction), transaction);
         boolean writes = transaction.hasWrites();
         Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
@@ -166,12 +192,9 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     }
   }
 
-  /**
-   * Begins the transaction of a closure. It reads all ordered commits, visible or not, since it
-   * will be ordered after them. So writers of a contended key need not wait for each other's syncs.
-   */
-  private Transaction beginOnOrdered(TransactionOptions options) {
-    return begin(running, options, store::snapshotOfOrdered, _ -> {});
+  /** Runs {@code work} like {@link #execute}, but shows it expired keys too. */
+  <T> Executed<T> executeOnStored(TransactionOptions options, Function<WriteView, T> work) {
+    return execute(options, store::snapshotOfOrdered, work, _ -> List.of());
   }
 
   private <T> T apply(Supplier<T> work, Transaction transaction) {

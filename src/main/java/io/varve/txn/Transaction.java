@@ -62,8 +62,8 @@ public final class Transaction implements WriteView, AutoCloseable {
       Consumer<Transaction> onEnd) {
     this.options = options;
     this.limits = limits;
-    this.snapshot = snapshot;
     this.buffer = new TransactionBuffer(limits, options.isolation() == Isolation.SERIALIZABLE);
+    this.snapshot = snapshot.reportingExpiries(buffer::dependOn);
     this.committer = committer;
     this.nanoTime = nanoTime;
     this.startNanos = nanoTime.getAsLong();
@@ -85,15 +85,19 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   @Override
+  public ReadPoint.AtRevision readPoint() {
+    return new ReadPoint.AtRevision(snapshot.revision(), snapshot.readTimeMs());
+  }
+
+  @Override
   public @Nullable Entry get(Key key) {
     limits.check(key);
     requireActive();
     buffer.countOperation();
     Write own = buffer.written(key);
     if (own != null) {
-      return own.value() == null
-          ? null
-          : new Entry(key, snapshot.resolve(key, own.value()), Revision.ZERO);
+      Value value = visible(own);
+      return value == null ? null : new Entry(key, snapshot.resolve(key, value), Revision.ZERO);
     }
     if (buffer.deletedKeys().contains(key)) {
       return null;
@@ -102,6 +106,12 @@ public final class Transaction implements WriteView, AutoCloseable {
     Entry entry = snapshot.get(key);
     requireActive(); // had it expired meanwhile, the snapshot would not hold any more
     return entry;
+  }
+
+  /** Returns the value of an own write, or null if it is a delete or has expired. */
+  private @Nullable Value visible(Write own) {
+    Value value = own.value();
+    return value == null || value.isExpiredAt(snapshot.readTimeMs()) ? null : value;
   }
 
   @Override
@@ -179,7 +189,8 @@ public final class Transaction implements WriteView, AutoCloseable {
   private @Nullable Value renewed(Key key, long expiresAtMs) {
     Write own = buffer.written(key);
     if (own != null) {
-      return own.value() == null ? null : own.value().expiringAt(expiresAtMs);
+      Value value = visible(own);
+      return value == null ? null : value.expiringAt(expiresAtMs);
     }
     if (buffer.deletedKeys().contains(key)) {
       return null;
@@ -259,6 +270,9 @@ public final class Transaction implements WriteView, AutoCloseable {
     WriteSet writes = effectiveWrites();
     long read = snapshot.revision().value();
     if (!writes.isEmpty()) {
+      if (options.isolation() == Isolation.SNAPSHOT && buffer.firstExpiry() != null) {
+        dependOnWrittenKeysOnly();
+      }
       phases = isTimed ? PhaseTimes.start(nanoTime) : PhaseTimes.NONE;
       return committer.commit(buffer, writes, snapshot, options, outcomes, phases);
     }
@@ -274,10 +288,19 @@ public final class Transaction implements WriteView, AutoCloseable {
     return new CommitResult.Committed(snapshot.revision(), false);
   }
 
+  /** An expiry counts as a write, so under SNAPSHOT it conflicts only with a write of its key. */
+  private void dependOnWrittenKeysOnly() {
+    buffer.forgetExpiries();
+    for (Key key : buffer.keysWritten()) {
+      var _ = snapshot.get(key); // reports the expiry
+    }
+  }
+
   /**
    * Returns the writes that change something. A delete of a key that is missing in the snapshot
    * creates no version: if the transaction commits, no other has written the key since. The same
-   * holds for ranges.
+   * holds for ranges. An expired key is deleted, so that no node with a slower clock still shows
+   * it.
    */
   private WriteSet effectiveWrites() {
     WriteSet known = effective;
@@ -286,10 +309,11 @@ public final class Transaction implements WriteView, AutoCloseable {
       List<KeyRange> ranges = new ArrayList<>(deleted.ranges());
       ranges.removeIf(range -> !snapshot.hasKeys(range));
       List<Write> writes = buffer.writes();
+      Snapshot stored = snapshot.asOf(Value.NEVER);
       writes.removeIf(
           write ->
               write.value() == null
-                  && (deleted.contains(write.key()) || snapshot.get(write.key()) == null));
+                  && (deleted.contains(write.key()) || stored.get(write.key()) == null));
       writes.addAll(buffer.appends());
       known = new WriteSet(ranges, writes, Set.copyOf(buffer.pendingKeys()));
       effective = known;

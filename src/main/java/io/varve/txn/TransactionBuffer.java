@@ -1,6 +1,7 @@
 package io.varve.txn;
 
 import io.varve.log.Write;
+import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -47,6 +48,9 @@ final class TransactionBuffer {
 
   /** Puts whose keys the commit generates, under their pending keys. Reads do not see them. */
   private final List<Write> appends = new ArrayList<>();
+
+  /** The earliest expiry of a key that was read, or null. */
+  private @Nullable Expiry firstExpiry;
 
   private int operations;
   private long bytes;
@@ -224,6 +228,22 @@ final class TransactionBuffer {
       rangesRead.add(range);
       readBytes += bytes(range);
     }
+  }
+
+  /** Notes that a key was read which has yet to expire. */
+  void dependOn(Expiry expiry) {
+    if (firstExpiry == null || expiry.atMs() < firstExpiry.atMs()) {
+      firstExpiry = expiry;
+    }
+  }
+
+  /** The expiry that the commit must precede, or null. */
+  @Nullable Expiry firstExpiry() {
+    return firstExpiry;
+  }
+
+  void forgetExpiries() {
+    firstExpiry = null;
   }
 
   /** Begins a step, whose writes {@link #undo()} can undo. Steps do not nest. */

@@ -131,7 +131,7 @@ final class FollowerTest {
   }
 
   private static @Nullable Entry entry(StoreSessions sessions) {
-    return sessions.transactions().read(ReadPoint.LATEST, view -> view.get(Key.of("a/1")));
+    return sessions.transactions().read(ReadPoint.STORED, view -> view.get(Key.of("a/1")));
   }
 
   private HttpServer startSource() throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.Durability;
+import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -125,7 +126,9 @@ final class MirrorsTest {
 
     assertThat(new KeyExpiry(fixture.store, fixture.manager).expireOverdue()).isEqualTo(2);
     assertThat(fixture.get("beside/2")).isNull();
-    assertThat(fixture.get("bank/a")).isEqualTo("v");
+    assertThat(fixture.get("bank/a")).isNull();
+    Entry stored = fixture.manager.read(ReadPoint.STORED, view -> view.get(Key.of("bank/a")));
+    assertThat(stored).isNotNull();
   }
 
   /** More than one run of the expiry looks at, as when the source has been down for a while. */

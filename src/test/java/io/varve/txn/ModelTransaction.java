@@ -39,7 +39,10 @@ final class ModelTransaction {
   private final TreeSet<Key> keysRead = new TreeSet<>();
   private final List<KeyRange> rangesRead = new ArrayList<>();
 
-  ModelTransaction(Isolation isolation, long snapshot, long deadlineNanos) {
+  private final long readTimeMs;
+
+  ModelTransaction(Isolation isolation, long snapshot, long readTimeMs, long deadlineNanos) {
+    this.readTimeMs = readTimeMs;
     this.isolation = isolation;
     this.snapshot = snapshot;
     this.deadlineNanos = deadlineNanos;
@@ -52,9 +55,28 @@ final class ModelTransaction {
     }
     if (own == null) {
       keysRead.add(key);
-      return model.get(key, snapshot);
+      return unexpired(model.get(key, snapshot), readTimeMs);
     }
-    return own.isEmpty() ? null : new Entry(key, own.get(), Revision.ZERO);
+    return own.isEmpty() ? null : unexpired(new Entry(key, own.get(), Revision.ZERO), readTimeMs);
+  }
+
+  static @Nullable Entry unexpired(@Nullable Entry entry, long timeMs) {
+    long expiry = entry == null ? Value.NEVER : entry.value().expiresAtMs();
+    return expiry == Value.NEVER || expiry > timeMs ? entry : null;
+  }
+
+  /** Whether a key that it has read, and that conflicts, has expired since it began. */
+  boolean missedAnExpiry(ModelStore model, long nowMs) {
+    return model.scan(KeyRange.ALL, snapshot).stream()
+        .map(Entry::key)
+        .filter(keysRead::contains)
+        .filter(key -> isolation == Isolation.SERIALIZABLE || writes.containsKey(key))
+        .anyMatch(key -> hasExpiredSinceBegin(model, key, nowMs));
+  }
+
+  boolean hasExpiredSinceBegin(ModelStore model, Key key, long nowMs) {
+    Entry entry = unexpired(model.get(key, snapshot), readTimeMs);
+    return entry != null && unexpired(entry, nowMs) == null;
   }
 
   /** Everything it sees in a range, in the order of a scan. */
@@ -73,6 +95,7 @@ final class ModelTransaction {
             }
           }
         });
+    seen.values().removeIf(entry -> unexpired(entry, readTimeMs) == null);
     return List.copyOf((reverse ? seen.descendingMap() : seen).values());
   }
 
@@ -209,7 +232,7 @@ final class ModelTransaction {
           case WRITE_WRITE -> writes.containsKey(key) || deletedKeys().contains(key);
           case READ_WRITE -> keysRead.contains(key);
           case RANGE -> rangesRead.stream().anyMatch(range -> range.contains(key));
-          case TOO_OLD -> false;
+          case TOO_OLD, EXPIRED -> false;
         };
     return written && touched;
   }

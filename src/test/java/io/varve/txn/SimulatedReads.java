@@ -14,6 +14,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
+import io.varve.model.Value;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,25 +48,31 @@ final class SimulatedReads {
                             ReadPoint.LATEST,
                             view -> {
                               assertThat(view.readRevision().value()).isEqualTo(revision);
-                              lookAround(view, revision);
+                              lookAround(view, revision, sim.clock.millis());
                               return "";
                             }))
             .get();
   }
 
-  private void lookAround(ReadView view, long revision) {
+  private void lookAround(ReadView view, long revision, long timeMs) {
     for (int i = random.nextInt(6); i >= 0; i--) {
       Key key = sim.someKey();
       assertThat(view.get(key))
           .as("get %s at %d", key, revision)
-          .isEqualTo(model.get(key, revision));
+          .isEqualTo(ModelTransaction.unexpired(model.get(key, revision), timeMs));
     }
-    scanInPages(view, sim.someRange(), random.nextBoolean(), revision);
+    scanInPages(view, sim.someRange(), random.nextBoolean(), revision, timeMs);
     KeyRange range = sim.someRange();
     assertThat(view.count(range, Long.MAX_VALUE))
         .as("keys of %s at %d", range, revision)
-        .isEqualTo(new KeyCount(model.scan(range, revision).size(), null));
+        .isEqualTo(new KeyCount(unexpired(range, revision, timeMs).size(), null));
     lookForChanges(view, range, revision);
+  }
+
+  private List<Entry> unexpired(KeyRange range, long revision, long timeMs) {
+    return model.scan(range, revision).stream()
+        .filter(entry -> ModelTransaction.unexpired(entry, timeMs) != null)
+        .toList();
   }
 
   private void lookForChanges(ReadView view, KeyRange range, long revision) {
@@ -131,13 +138,19 @@ final class SimulatedReads {
                   && model.valueAt(change.key(), since).isEmpty()
                   && !found.contains(change));
     }
+    expected.replaceAll(
+        change ->
+            change.value() != null && change.value().isExpiredAt(sim.clock.millis())
+                ? new Change(change.key(), null, change.revision())
+                : change);
     assertThat(found).isEqualTo(options.reverse() ? expected.reversed() : expected);
     sim.count("changes since a revision");
   }
 
   /** Scans a range page by page and compares every page. */
-  private void scanInPages(ReadView view, KeyRange range, boolean reverse, long revision) {
-    List<Entry> expected = new ArrayList<>(model.scan(range, revision));
+  private void scanInPages(
+      ReadView view, KeyRange range, boolean reverse, long revision, long timeMs) {
+    List<Entry> expected = unexpired(range, revision, timeMs);
     if (reverse) {
       expected = expected.reversed();
     }
@@ -179,7 +192,7 @@ final class SimulatedReads {
                     .read(
                         point,
                         view -> {
-                          lookAround(view, revision);
+                          lookAround(view, revision, Value.NEVER);
                           return "";
                         }));
     assertThat(outcome.code()).as("read at %d", revision).isEqualTo(refusal);
@@ -206,7 +219,7 @@ final class SimulatedReads {
                           long revision = view.readRevision().value();
                           assertThat(revision).as("revision at %d", timeMs).isEqualTo(exact);
                           assertThat(sim.refusal(revision)).isNull();
-                          lookAround(view, revision);
+                          lookAround(view, revision, timeMs);
                           return revision;
                         }));
     boolean isLost = model.isTimeLost(timeMs, exact);
@@ -287,8 +300,8 @@ final class SimulatedReads {
                                     .as("get %s at %d", key, revision)
                                     .isEqualTo(model.get(key, revision));
                               }
-                              scanInPages(view, KeyRange.ALL, false, revision);
-                              scanInPages(view, KeyRange.ALL, true, revision);
+                              scanInPages(view, KeyRange.ALL, false, revision, Value.NEVER);
+                              scanInPages(view, KeyRange.ALL, true, revision, Value.NEVER);
                               return "";
                             }))
             .get();

@@ -76,7 +76,9 @@ final class SimulatedTransactions {
       Transaction real = outcome.get();
       assertThat(real.readRevision().value()).isEqualTo(revision);
       long deadline = sim.clock.nanoTime() + TIMEOUT.toNanos();
-      sim.open.add(new Simulation.Open(real, new ModelTransaction(isolation, revision, deadline)));
+      long timeMs = past ? Value.NEVER : sim.clock.millis();
+      sim.open.add(
+          new Simulation.Open(real, new ModelTransaction(isolation, revision, timeMs, deadline)));
     } else {
       sim.count(refusal.name());
     }
@@ -348,6 +350,7 @@ final class SimulatedTransactions {
         assertThat(conflicts).as("a commit that had to be refused").isFalse();
         assertThat(tooOld).as("a commit that could not be checked").isFalse();
         if (changes) {
+          assertThat(twin.missedAnExpiry(model, sim.clock.millis())).as("a late commit").isFalse();
           sim.committed(committed.revision().value());
           sim.count("committed " + twin.isolation);
         } else {
@@ -361,6 +364,9 @@ final class SimulatedTransactions {
         if (tooOld) {
           assertThat(conflicted.conflicts().getFirst().kind()).isEqualTo(ConflictKind.TOO_OLD);
           sim.count("TOO_OLD");
+        } else if (conflicted.conflicts().getFirst().kind() == ConflictKind.EXPIRED) {
+          Key key = Objects.requireNonNull(conflicted.conflicts().getFirst().key());
+          assertThat(twin.hasExpiredSinceBegin(model, key, sim.clock.millis())).isTrue();
         } else {
           assertThat(conflicts).as("refused for no reason: %s", conflicted).isTrue();
           assertThat(conflicted.conflicts())
@@ -472,7 +478,8 @@ final class SimulatedTransactions {
   void execute(List<OutcomeRecord> outcomes, boolean outcomesFail) {
     boolean stalled = isStalled();
     Isolation isolation = random.nextBoolean() ? Isolation.SERIALIZABLE : Isolation.SNAPSHOT;
-    ModelTransaction twin = new ModelTransaction(isolation, model.visible(), Long.MAX_VALUE);
+    ModelTransaction twin =
+        new ModelTransaction(isolation, model.visible(), sim.clock.millis(), Long.MAX_VALUE);
     boolean givesUp = random.nextInt(10) == 0;
     boolean onlyReads = !outcomes.isEmpty() && random.nextInt(3) == 0;
     try {

@@ -13,9 +13,15 @@ import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
 import io.varve.web.http.Expires;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +43,9 @@ final class ExpiryIT {
   }
 
   private void awaitGone(String key) {
-    await().until(() -> api.get("/v1/kv/" + key).status() == 404);
+    await()
+        .until(
+            () -> api.get("/v1/history?key=" + key).json().at("/versions/0/deleted").asBoolean());
   }
 
   private Optional<String> expiryOf(String key) {
@@ -86,6 +94,61 @@ final class ExpiryIT {
     assertThat(results.get(4).toString()).isEqualTo("{\"touch\":{\"touched\":false}}");
     assertThat(api.get("/v1/kv/expiry/n").body()).isEqualTo("2");
     assertThat(expiryOf("expiry/n")).isEmpty();
+  }
+
+  /** The keys are written anew for each call, so that the expiry job is rarely first. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "/v1/entries?prefix=P",
+        "/v1/entries?prefix=P&keysOnly=true&reverse=true",
+        "/v1/entries?prefix=P&limit=1",
+        "/v1/entries?prefix=P&limit=1&changedSince=0"
+      })
+  void pages_showNoExpiredValue(String path) {
+    writeLiveAndExpiredKeys("expiry/pages/");
+    String first = path.replace("=P", "=expiry/pages/");
+    List<String> keys = new ArrayList<>();
+    for (String next = first; next != null; ) {
+      var page = api.get(next).json();
+      page.get("entries")
+          .valueStream()
+          .filter(entry -> !entry.has("deleted"))
+          .forEach(entry -> keys.add(entry.get("key").asString()));
+      next =
+          page.has("nextPageToken")
+              ? first + "&pageToken=" + page.get("nextPageToken").asString()
+              : null;
+    }
+    assertThat(keys).containsExactlyInAnyOrder("expiry/pages/1", "expiry/pages/3");
+  }
+
+  private void writeLiveAndExpiredKeys(String prefix) {
+    for (int i = 1; i <= 4; i++) {
+      api.put("/v1/kv/" + prefix + i, "7", Expires.HEADER, i % 2 == 0 ? OVER : FAR);
+    }
+  }
+
+  @Test
+  void expiredKey_isAbsentForConditionalRequests() {
+    String path = "/v1/kv/expiry/conditional";
+    String tag = api.put(path, "v", Expires.HEADER, OVER).header("ETag");
+    assertThat(api.get(path).status()).isEqualTo(404);
+    assertThat(api.put(path, "w", "If-Match", tag).status()).isEqualTo(412);
+    assertThat(api.put(path, "w", "If-None-Match", "*").status()).isEqualTo(201);
+  }
+
+  @Test
+  void watchSnapshot_leavesOutExpiredKeys() {
+    writeLiveAndExpiredKeys("expiry/watched/");
+    URI watch =
+        URI.create("http://127.0.0.1:" + port + "/v1/watch?prefix=expiry/watched/&snapshot=true");
+    var request = HttpRequest.newBuilder(watch).header("Accept", "application/x-ndjson").build();
+    try (HttpClient http = HttpClient.newHttpClient();
+        Stream<String> lines = http.sendAsync(request, BodyHandlers.ofLines()).join().body()) {
+      assertThat(lines.filter(line -> line.contains("snapshotEnd")).findFirst().orElseThrow())
+          .contains("\"entries\":2");
+    }
   }
 
   /** What is loaded from elsewhere may have expired on the way. */

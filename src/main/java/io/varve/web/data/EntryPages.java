@@ -21,9 +21,7 @@ import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -60,7 +58,7 @@ public final class EntryPages {
   /** Checks a time that is sent with a page token: it must still name the state of the scan. */
   private void requireState(ReadPoint.AtTime time, ScanRequest scan) {
     Revision then = sessions.transactions().read(time, ReadView::readRevision);
-    if (!scan.point().equals(new ReadPoint.AtRevision(then))) {
+    if (!(scan.point() instanceof ReadPoint.AtRevision at && at.revision().equals(then))) {
       throw ScanRequest.ofAnotherScan();
     }
   }
@@ -70,12 +68,8 @@ public final class EntryPages {
    * too late, the message says what to do.
    */
   <T> T read(ScanRequest scan, Function<ReadView, T> work) {
-    return inTime(scan, () -> sessions.transactions().read(scan.point(), work));
-  }
-
-  private static <T> T inTime(ScanRequest scan, Supplier<T> reading) {
     try {
-      return reading.get();
+      return sessions.transactions().read(scan.point(), work);
     } catch (StoreException e) {
       if (e.code() == ErrorCode.REVISION_PRUNED && scan.goesOn()) {
         throw StoreErrors.pageTooLate(e);
@@ -120,7 +114,7 @@ public final class EntryPages {
     share.resize(page.heapBytes());
     List<EntryJson> entries =
         page.entries().stream().map(entry -> EntryJson.of(entry, 0, scan.keysOnly())).toList();
-    return answer(request, view.readRevision(), scan, limit, scope, page.rest(), entries);
+    return answer(request, view.readPoint(), scan, limit, scope, page.rest(), entries);
   }
 
   /** Reads a page of the keys that were put or deleted after {@code since}. */
@@ -130,8 +124,14 @@ public final class EntryPages {
     share.add(limits.pageBytes());
     ScanOptions options =
         new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly());
-    BiFunction<Revision, ChangePage, EntriesAnswer> answer =
-        (read, page) -> {
+    return read(
+        scan,
+        view -> {
+          ReadPoint.AtRevision read = view.readPoint();
+          ChangePage page =
+              sessions
+                  .transactions()
+                  .changes(read, scan.rest(), since, options, (_, found) -> found);
           share.resize(
               page.changes().stream()
                   .mapToLong(one -> Entry.heapBytes(one.key(), one.value()))
@@ -139,15 +139,12 @@ public final class EntryPages {
           List<EntryJson> entries =
               page.changes().stream().map(one -> EntryJson.of(one, scan.keysOnly())).toList();
           return answer(request, read, scan, limit, scope, page.rest(), entries);
-        };
-    return inTime(
-        scan,
-        () -> sessions.transactions().changes(scan.point(), scan.rest(), since, options, answer));
+        });
   }
 
   private EntriesAnswer answer(
       HttpServletRequest request,
-      Revision read,
+      ReadPoint.AtRevision read,
       ScanRequest scan,
       int limit,
       String scope,
@@ -159,15 +156,16 @@ public final class EntryPages {
             : tokens.encode(
                 new PageToken(
                     sessions.storeId(),
-                    read,
+                    read.revision(),
                     scope,
                     scan.reverse(),
                     scan.whole(),
                     rest,
                     scan.keysOnly(),
-                    limit),
+                    limit,
+                    read.readTimeMs()),
                 Caller.of(request).principal().id());
-    return new EntriesAnswer(read.value(), entries, next);
+    return new EntriesAnswer(read.revision().value(), entries, next);
   }
 
   @Schema(description = "A page of a range.")

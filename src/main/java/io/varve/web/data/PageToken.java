@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param rest what is left of it
  * @param keysOnly whether the values are left out
  * @param limit the entries of a page, or 0 for the default
+ * @param readTimeMs the time at which all pages judge expiries, or 0 to show expired keys
  */
 record PageToken(
     StoreId storeId,
@@ -26,7 +27,8 @@ record PageToken(
     KeyRange whole,
     KeyRange rest,
     boolean keysOnly,
-    int limit) {
+    int limit,
+    long readTimeMs) {
   /** The scope of what is read outside of transactions. */
   static final String NO_TRANSACTION = "";
 

@@ -30,15 +30,15 @@ public final class PageTokens {
    * The text is base64url of the token and its HMAC-SHA256:
    *
    *   | format, 1 byte | direction, 1 | store id, 8 | revision, 8 | scope | whole range | rest |
-   *   | keys only, 1 | limit, 4 | HMAC, 32 |
+   *   | keys only, 1 | limit, 4 | read time, 8 | HMAC, 32 |
    *
    * The HMAC also covers the id of the caller, so that no caller can continue the scan of another.
    * The scope is its length in 2 bytes and its characters.
    * A range is its two ends, each with its length, -1 for none. The ends that the rest shares with
    * the whole are there twice; that is simpler than to leave them out.
    *
-   * Version 0.2.0 neither writes nor reads "keys only" and the limit. The format is still the same,
-   * so that the nodes of a cluster take each other's tokens during an upgrade.
+   * Version 0.2.0 neither writes nor reads the fields from "keys only" on. The format is still the
+   * same, so that the nodes of a cluster take each other's tokens during an upgrade.
    */
   private static final String ALGORITHM = "HmacSHA256";
   private static final int MAC_BYTES = 32;
@@ -65,6 +65,7 @@ public final class PageTokens {
       write(out, token.rest());
       out.writeBoolean(token.keysOnly());
       out.writeInt(token.limit());
+      out.writeLong(token.readTimeMs());
       out.write(mac(owner, bytes.toByteArray()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -96,7 +97,9 @@ public final class PageTokens {
       boolean hasOptions = in.available() > 0;
       boolean keysOnly = hasOptions && in.readBoolean();
       int limit = hasOptions ? in.readInt() : 0;
-      return new PageToken(storeId, revision, scope, reverse, whole, rest, keysOnly, limit);
+      long readTimeMs = hasOptions ? in.readLong() : 0;
+      return new PageToken(
+          storeId, revision, scope, reverse, whole, rest, keysOnly, limit, readTimeMs);
     } catch (IOException e) {
       throw new UncheckedIOException("a token with our signature is ours", e);
     }

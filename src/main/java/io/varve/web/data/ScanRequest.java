@@ -70,7 +70,7 @@ public record ScanRequest(
     if (!sameScan) {
       throw ofAnotherScan();
     }
-    ReadPoint point = new ReadPoint.AtRevision(token.revision());
+    ReadPoint point = new ReadPoint.AtRevision(token.revision(), token.readTimeMs());
     boolean keysOnly = query.has("keysOnly") ? query.flag("keysOnly") : token.keysOnly();
     return new ScanRequest(point, token.whole(), token.rest(), token.reverse(), keysOnly);
   }

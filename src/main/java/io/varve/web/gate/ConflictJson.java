@@ -15,16 +15,17 @@ record ConflictJson(
             description =
                 "`WRITE_WRITE`: another transaction wrote the same key. `READ_WRITE`: it wrote a"
                     + " key that this one had read. `RANGE`: it wrote a key in a range that this"
-                    + " one had scanned. `TOO_OLD`: this one is too old to be checked.",
+                    + " one had scanned. `TOO_OLD`: this one is too old to be checked. `EXPIRED`: a"
+                    + " key that this one had read expired before the commit.",
             example = "READ_WRITE",
-            allowableValues = {"WRITE_WRITE", "READ_WRITE", "RANGE", "TOO_OLD"})
+            allowableValues = {"WRITE_WRITE", "READ_WRITE", "RANGE", "TOO_OLD", "EXPIRED"})
         String kind,
     @Schema(description = "The revision that this transaction read.", example = "905")
         long snapshotRevision,
     @Schema(
             description =
                 "The revision of the other transaction; for `TOO_OLD`, the oldest revision that can"
-                    + " be checked.",
+                    + " be checked; for `EXPIRED`, the revision that wrote the key.",
             example = "913")
         long conflictRevision,
     @Schema(

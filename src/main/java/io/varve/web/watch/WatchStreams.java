@@ -170,7 +170,11 @@ final class WatchStreams {
 
     /** Sends the entries. Returns null once all are sent, otherwise why the stream ends. */
     private @Nullable Reason sendSnapshot(Watcher watcher, Revision revision) {
-      var state = new ReadPoint.AtRevision(revision);
+      // A mirror copies expired keys too: this store may be a mirror that has yet to renew them.
+      ReadPoint state =
+          asked.follower() == null
+              ? session.transactions().withoutExpired(revision)
+              : new ReadPoint.AtRevision(revision);
       Reason early =
           admission.stream(
               () -> session.transactions().read(state, view -> sendEntries(watcher, view)));

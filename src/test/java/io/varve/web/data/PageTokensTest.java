@@ -25,7 +25,8 @@ final class PageTokensTest {
           RANGE,
           new KeyRange(null, Key.of("m")),
           true,
-          7);
+          7,
+          1_700_000_000_000L);
 
   private final PageTokens tokens = new PageTokens(() -> new byte[32]);
 
@@ -51,6 +52,7 @@ final class PageTokensTest {
                 KeyRange.ALL,
                 new KeyRange(Key.of("m"), null),
                 false,
+                0,
                 0));
   }
 

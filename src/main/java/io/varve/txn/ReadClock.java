@@ -1,0 +1,88 @@
+package io.varve.txn;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.mvcc.Snapshot;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives snapshots of the present their read time, which hides expired keys. Thread-safe. */
+final class ReadClock {
+  /*
+   * A renewal may be ordered just before its key expires, and become visible just after. A reader
+   * in between must not find the key absent, or it would come back. So a commit that depends on an
+   * expiring key sets a limit: snapshots that lack the commit get a read time before that expiry.
+   *
+   * A commit publishes its limit and then reads the clock; a reader reads the clock, then the
+   * limits, and then opens its snapshot. So if a reader is past the expiry and finds no limit, the
+   * commit is either refused or in the snapshot.
+   */
+
+  /** The latest read time of the snapshots up to {@code revision}. */
+  record Limit(long timeMs, long revision, long number) {}
+
+  private final InstantSource clock;
+  private final long maxDelayMs;
+
+  @GuardedBy("this")
+  private final NavigableSet<Limit> limits =
+      new TreeSet<>(Comparator.comparingLong(Limit::timeMs).thenComparingLong(Limit::number));
+
+  @GuardedBy("this")
+  private long limitsMade;
+
+  /** The time of the first limit. Written under the lock, read without it. */
+  private volatile long earliestMs = Long.MAX_VALUE;
+
+  /** A limit delays expiries by at most {@code maxDelay}, even if the log hangs. */
+  ReadClock(InstantSource clock, Duration maxDelay) {
+    this.clock = clock;
+    this.maxDelayMs = maxDelay.toMillis();
+  }
+
+  /** Opens a snapshot of the newest state, and returns it without the keys that have expired. */
+  Snapshot present(Supplier<Snapshot> newest) {
+    long timeMs = clock.millis();
+    List<Limit> passed = timeMs > earliestMs ? passedAt(timeMs) : List.of();
+    Snapshot snapshot = newest.get();
+    for (Limit limit : passed) {
+      if (snapshot.revision().value() <= limit.revision()) {
+        return snapshot.asOf(limit.timeMs());
+      }
+    }
+    return snapshot.asOf(timeMs);
+  }
+
+  private synchronized List<Limit> passedAt(long nowMs) {
+    return limits.stream()
+        .takeWhile(limit -> limit.timeMs() < nowMs)
+        .filter(limit -> nowMs - limit.timeMs() <= maxDelayMs)
+        .toList();
+  }
+
+  /**
+   * Keeps the read time of snapshots up to {@code revision} before {@code expiryMs}, until {@link
+   * #release}. Returns null if that time has come.
+   */
+  synchronized @Nullable Limit keepBefore(long expiryMs, long revision) {
+    Limit limit = new Limit(expiryMs - 1, revision, limitsMade++);
+    limits.add(limit);
+    earliestMs = limits.first().timeMs();
+    if (clock.millis() < expiryMs) {
+      return limit;
+    }
+    release(limit);
+    return null;
+  }
+
+  /** Removes a limit. Idempotent. */
+  synchronized void release(Limit limit) {
+    limits.remove(limit);
+    earliestMs = limits.isEmpty() ? Long.MAX_VALUE : limits.first().timeMs();
+  }
+}
