@@ -11,4 +11,9 @@ import java.time.Duration;
 public record LogRetention(Duration keepAge, long keepBytes) {
   /** Keeps no more than is needed. */
   public static final LogRetention NOTHING = new LogRetention(Duration.ZERO, 0);
+
+  /** Returns a retention that is bounded by the same bytes, and not by age. */
+  public LogRetention atAnyAge() {
+    return new LogRetention(Duration.ofMillis(Long.MAX_VALUE), keepBytes);
+  }
 }

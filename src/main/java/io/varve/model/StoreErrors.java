@@ -58,7 +58,9 @@ public final class StoreErrors {
   public static StoreException revisionPruned(Revision requested, Revision oldest) {
     return error(
         ErrorCode.REVISION_PRUNED,
-        "Revision " + requested + " is pruned; the oldest that can be read is " + oldest + ".",
+        ("Revision %s is pruned; the oldest that can be read is %s, unless it is held. A history"
+                + " may still list older versions of a key.")
+            .formatted(requested, oldest),
         context("requested", requested.value(), "oldestRevision", oldest.value()));
   }
 
@@ -79,7 +81,8 @@ public final class StoreErrors {
   public static StoreException commitTrimmed(Revision requested, Revision oldest) {
     return error(
         ErrorCode.REVISION_PRUNED,
-        "The log record of revision %s was trimmed; the oldest available revision is %s."
+        ("The log record of revision %s was trimmed; the oldest available revision is %s. Reads and"
+                + " changedSince do not need the log, and may still work.")
             .formatted(requested, oldest),
         context("requested", requested.value(), "oldestRevision", oldest.value()));
   }

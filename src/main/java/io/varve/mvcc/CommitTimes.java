@@ -33,6 +33,11 @@ record CommitTimes(Overlay overlay, Visibility visibility, TimeIndex index) {
     return index.lastRevisionAt(timeMs);
   }
 
+  /** Whether {@link #thin} has passed {@code time}: all revisions of its second are pruned. */
+  boolean isThinned(Instant time) {
+    return time.getEpochSecond() <= index.thinnedTo();
+  }
+
   /**
    * Removes some of the milliseconds that no read by time needs any more: those of revisions below
    * the floor and below every revision in use.

@@ -332,6 +332,14 @@ public final class Holds {
     ended.forEach(this::forget);
   }
 
+  /** The lowest held revision at or above {@code from}; {@link Long#MAX_VALUE} if there is none. */
+  long lowestFrom(long from) {
+    return entries.values().stream()
+        .mapToLong(entry -> entry.lease.revision())
+        .filter(revision -> revision >= from)
+        .reduce(Long.MAX_VALUE, Math::min);
+  }
+
   /** The number of holds that are not released yet, expired ones included. */
   int count() {
     return entries.size();

@@ -4,16 +4,17 @@ package io.varve.mvcc;
 public enum LogTrim {
   /**
    * Files beyond the age or size in the settings. Those that prune has not looked at go only if
-   * they are worth a scan of all keys.
+   * they are worth a scan of all keys. Those that a hold needs go only beyond the size.
    */
   BY_SETTINGS,
 
-  /** All files that are done with: flushed, and looked at by prune. */
+  /** All files that are done with: flushed, looked at by prune, and needed by no hold. */
   DONE_WITH,
 
   /**
-   * All files that are done with. Flushed ones that prune has not looked at go too if they are
-   * worth a scan of all keys, which then finds the versions that their records would have named.
+   * All files that are done with, whatever holds need. Flushed ones that prune has not looked at go
+   * too if they are worth a scan of all keys, which then finds the versions that their records
+   * would have named.
    */
   FLUSHED
 }

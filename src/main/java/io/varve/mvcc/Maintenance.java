@@ -206,9 +206,12 @@ final class Maintenance {
   /** Trims the log. Returns whether prune has looked at all that was removed. */
   private boolean trimLog(LogTrim trim) {
     long done = Math.min(flushed, pruner.position());
+    // A hold keeps the log from the record of its revision on, up to the size in the settings.
+    long belowHolds = Math.min(done, parts.holds.lowestFrom(log.bounds().base()) - 1);
     switch (trim) {
       case BY_SETTINGS -> {
-        log.trimBelow(Math.min(done, parts.pins.lowest()), settings.log());
+        log.trimBelow(Math.min(belowHolds, parts.pins.lowest()), settings.log());
+        log.trimBelow(Math.min(done, parts.pins.lowest()), settings.log().atAnyAge());
         long upTo = Math.min(flushed, parts.pins.lowest());
         // A store that is written faster than prune can follow would keep all of its log.
         if (isWorthAScan(log.trimmableBytes(upTo) - settings.log().keepBytes())) {
@@ -217,7 +220,7 @@ final class Maintenance {
           return false;
         }
       }
-      case DONE_WITH -> log.trimBelow(done, LogRetention.NOTHING);
+      case DONE_WITH -> log.trimBelow(belowHolds, LogRetention.NOTHING);
       case FLUSHED -> {
         log.trimBelow(done, LogRetention.NOTHING);
         if (isWorthAScan(log.trimmableBytes(flushed))) {

@@ -13,17 +13,28 @@ final class SnapshotRegistry {
    * either the reader is refused, or its revision is respected. The floor is volatile and the set
    * concurrent, so the four steps have one order.
    *
-   * Below the floor a revision can still be read if another confirmed reader holds exactly that
-   * revision, since its versions were kept for that one. Only confirmed readers count: two that
-   * were both about to be refused must not vouch for each other.
+   * Below the floor a revision can still be read if another confirmed reader holds that
+   * revision, or an earlier one with the same keys, since its versions were kept for that one. Only
+   * confirmed readers count: two that were both about to be refused must not vouch for each other.
    */
   private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
+  private final SameKeys sameKeys;
   private volatile long floor;
 
   /**
    * When {@link #oldestReaderAgeNanos} was last called: near enough as the start of a later lease.
    */
   private volatile long lastLookNanos = System.nanoTime();
+
+  /** Compares the states at two revisions. */
+  interface SameKeys {
+    /** Whether it is known that no key has changed from {@code earlier} to {@code later}. */
+    boolean at(long earlier, long later);
+  }
+
+  SnapshotRegistry(SameKeys sameKeys) {
+    this.sameKeys = sameKeys;
+  }
 
   /** One reader's hold on a revision. Thread-safe; releasing twice is harmless. */
   final class Lease implements AutoCloseable {
@@ -58,10 +69,11 @@ final class SnapshotRegistry {
   Lease register(long revision) {
     Lease lease = new Lease(revision);
     leases.add(lease);
-    long now = floor;
-    if (isPruned(revision, now)) {
+    try {
+      requireReadable(new Revision(revision));
+    } catch (RuntimeException | Error e) {
       lease.close();
-      throw StoreErrors.revisionPruned(new Revision(revision), new Revision(now));
+      throw e;
     }
     lease.confirmed = true;
     return lease;
@@ -95,12 +107,13 @@ final class SnapshotRegistry {
   }
 
   private boolean isHeld(long revision) {
+    long nearest = -1;
     for (Lease lease : leases) {
-      if (lease.revision == revision && lease.confirmed) {
-        return true;
+      if (lease.revision <= revision && lease.confirmed) {
+        nearest = Math.max(nearest, lease.revision);
       }
     }
-    return false;
+    return nearest == revision || (nearest >= 0 && sameKeys.at(nearest, revision));
   }
 
   /** The smallest revision at which every read is exact. */

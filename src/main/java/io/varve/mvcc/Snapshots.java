@@ -97,6 +97,11 @@ record Snapshots(
     long revision = times.lastRevisionAt(time.toEpochMilli());
     lost.require(time, revision, times::timeOf);
     requireReached(time);
+    long floor = registry.floor();
+    if (revision != 0 && revision < floor && times.isThinned(time)) {
+      // The revision may be an earlier one than that of the time, and may be held.
+      throw StoreErrors.revisionPruned(new Revision(revision), new Revision(floor));
+    }
     return reading(registry.register(revision));
   }
 

@@ -21,7 +21,6 @@ final class StoreParts {
   final WriteGate gate = new WriteGate();
   final FirstDamage damage = new FirstDamage();
   final Visibility visibility = new Visibility();
-  final SnapshotRegistry registry = new SnapshotRegistry();
 
   final StorageService storage;
   final ReadOnlyStorage readOnlyStorage;
@@ -33,6 +32,7 @@ final class StoreParts {
   final MvccSettings settings;
   final InstantSource clock;
 
+  final SnapshotRegistry registry;
   final Overlay overlay;
   final DeletedSpans deleted;
   final RevisionSource revisions;
@@ -70,6 +70,7 @@ final class StoreParts {
     this.syncedFile = syncedFile;
     this.settings = settings;
     this.clock = clock;
+    this.registry = new SnapshotRegistry(new KeyChanges(log.log())::noneBetween);
     // Room for what was flushed while the oldest transaction ran, as much as may wait for a flush.
     this.overlay = new Overlay(commitLock, settings.overlay().maxBytes());
     DeletedRuns runs = new DeletedRuns(overlay);

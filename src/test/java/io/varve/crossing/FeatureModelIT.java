@@ -124,7 +124,7 @@ final class FeatureModelIT {
     Views views = new Views(port, model, softly);
     List<Long> revisions = List.copyOf(model.states.keySet());
     random.ints(4, 0, revisions.size()).forEach(i -> views.compareAt(revisions.get(i)));
-    model.holds.values().forEach(views::compareAt);
+    model.holds.values().forEach(views::compareHeld);
     views.compareAt(revisions.getLast());
     views.compareFuture();
     RandomWrites.KEYS.forEach(views::compareHistory);
@@ -153,6 +153,7 @@ final class FeatureModelIT {
       case RESTORE -> {
         StoreModel saved = model.copy();
         saved.keptFrom = restoreAfterAWrite(api);
+        saved.loggedFrom = saved.keptFrom;
         resyncBlockedMirror(saved);
       }
       case RESTORE_MIRROR -> {

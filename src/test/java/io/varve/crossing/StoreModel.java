@@ -35,6 +35,9 @@ final class StoreModel {
   /** Nothing at or after this revision may be pruned, and its commits are in the log. */
   long keptFrom;
 
+  /** The revision at which the log began. */
+  long loggedFrom;
+
   StoreModel(long revision, SortedMap<String, Value> entries) {
     states.put(revision, new State(entries, Set.of()));
     keptFrom = revision;

@@ -54,6 +54,18 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
     }
   }
 
+  /** The record of a hold has the held keys, and the commits after it can be watched. */
+  void compareHeld(long revision) {
+    compareAt(revision);
+    if (revision >= model.loggedFrom) {
+      softly.assertThat(scan(api(), "revision=" + (revision + 1))).isEqualTo(model.at(revision));
+      String query = "prefix=k/&previous=true&progress=PT1S&after=" + revision;
+      try (var watch = WatchedLines.open(port, query)) {
+        softly.assertThat(watch.event().findValues("pruned")).as("after a hold").isEmpty();
+      }
+    }
+  }
+
   private static void apply(JsonNode change, SortedMap<String, Value> entries) {
     if (change.has("deleted")) {
       entries.remove(change.get("key").asString());

@@ -35,7 +35,7 @@ final class DeletedSpansTest {
       new DeletedSpans(
           runs,
           new VersionScan(overlay, runs, InMemoryStorageService.create()),
-          new SnapshotRegistry(),
+          new SnapshotRegistry((_, _) -> false),
           visibility,
           LOOK_AFTER);
   private long revision;

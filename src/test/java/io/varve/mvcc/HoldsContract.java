@@ -129,12 +129,18 @@ abstract class HoldsContract extends CrashFixture {
     }
   }
 
-  /** The held revision, the newest one, and none in between. */
+  /** The held revision, that of its hold, the newest one, and none in between. */
   private void checkOnlyHeld(long revision) {
+    checkOnlyHeld(revision, revision + 1);
+  }
+
+  private void checkOnlyHeld(long revision, long lastUnchanged) {
     model.checkAt(store(), revision);
     model.checkNewest(store());
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(revision - 1)));
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(revision + 1)));
+    model.checkAt(store(), lastUnchanged);
+    StoreFailure.expect(
+        ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(lastUnchanged + 1)));
   }
 
   /** What a start replays it may have to flush, and a flush leaves out what nobody needs. */
@@ -169,7 +175,7 @@ abstract class HoldsContract extends CrashFixture {
     assertThat(store().status().revisions().flushed().value()).isBetween(4L, 20L);
     assertThat(store().status().revisions().prunedTo().value()).isGreaterThan(3);
     assertThat(store().status().snapshots().open()).isEqualTo(1);
-    checkOnlyHeld(3);
+    checkOnlyHeld(3, 3);
   }
 
   @Test

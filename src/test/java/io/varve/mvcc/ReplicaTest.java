@@ -150,6 +150,24 @@ final class ReplicaTest {
     }
   }
 
+  @Test
+  void hold_keepsStateAndLog_onAFollower() {
+    long held = StoreCommits.commit(leader, put("1"));
+    leader.holds().add("00000000000000aa", null, Duration.ofHours(1), null);
+    long pruned = StoreCommits.commit(leader, put(MvccStoreContract.filling("2")));
+    StoreCommits.commit(leader, put(MvccStoreContract.filling("3")));
+    now = now.plusSeconds(100);
+    leader.replica().raiseFloor(Long.MAX_VALUE);
+    follow();
+
+    follower.flush();
+    follower.prune(new PruneRequest(new Retention(1, Duration.ZERO), false, Duration.ofMinutes(1)));
+
+    assertThat(read(follower, held + 1)).isEqualTo(Value.of("1"));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> read(follower, pruned));
+    assertThat(follower.durableCommits().base()).isLessThan(held);
+  }
+
   /** This store still has the revision, and another may have dropped it. */
   @Test
   void holdBelowTheFloor_isRefused() {

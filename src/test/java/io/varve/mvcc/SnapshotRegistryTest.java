@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests for {@link SnapshotRegistry} and {@link RetentionFloor}. */
 @Timeout(60)
 final class SnapshotRegistryTest {
-  private final SnapshotRegistry registry = new SnapshotRegistry();
+  private final SnapshotRegistry registry = new SnapshotRegistry((_, _) -> false);
 
   @Test
   void register_beforeTheFloorIsRaised() {

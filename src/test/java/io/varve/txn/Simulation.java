@@ -249,8 +249,19 @@ final class Simulation {
     if (revision > model.visible()) {
       return ErrorCode.REVISION_IN_FUTURE;
     }
-    boolean gone = revision < prunedTo && revision != 0 && !held().contains(revision);
+    boolean gone = revision < prunedTo && revision != 0 && !isHeld(revision);
     return gone ? ErrorCode.REVISION_PRUNED : null;
+  }
+
+  /** Whether it is held, or the log shows that it has the same keys as a held one. */
+  private boolean isHeld(long revision) {
+    Long held = held().floor(revision);
+    return held != null
+        && (held == revision
+            || (held >= store.store().durableCommits().base()
+                && model.commitsAbove(held).stream()
+                    .takeWhile(commit -> commit.revision() <= revision)
+                    .allMatch(commit -> commit.writes().isEmpty())));
   }
 
   Key someKey() {

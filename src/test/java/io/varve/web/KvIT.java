@@ -242,7 +242,11 @@ final class KvIT {
                 410,
                 "REVISION_PRUNED",
                 "Revision is pruned",
-                "Revision " + first + " is pruned; the oldest that can be read is " + second + ".",
+                "Revision "
+                    + first
+                    + " is pruned; the oldest that can be read is "
+                    + second
+                    + ", unless it is held. A history may still list older versions of a key.",
                 "/v1/kv/pruned")
             .with("\"requested\":" + first + ",\"oldestRevision\":" + second));
     assertThat(api.get("/v1/kv/pruned").body()).isEqualTo("2");

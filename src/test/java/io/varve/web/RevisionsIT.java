@@ -112,7 +112,7 @@ final class RevisionsIT {
                     + first
                     + " was trimmed; the oldest available revision is "
                     + second
-                    + ".",
+                    + ". Reads and changedSince do not need the log, and may still work.",
                 "/v1/revisions/" + first)
             .with("\"requested\":" + first + ",\"oldestRevision\":" + second));
   }

@@ -74,7 +74,7 @@ final class HistoryController {
       summary = "Read the versions of a key",
       description =
           "Returns the retained versions, newest first. The list is empty if the key never"
-              + " existed.")
+              + " existed, or was deleted and pruned.")
   @Parameter(name = "key", required = true, description = "The key.", example = "users/42")
   @Parameter(
       name = "limit",

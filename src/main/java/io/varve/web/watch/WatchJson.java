@@ -119,8 +119,7 @@ sealed interface WatchJson {
       @Schema(description = "The revision that wrote the version.", example = "812")
           @Nullable Long revision,
       @Schema(
-              description =
-                  "True if the version was pruned, so its value is unknown; otherwise omitted.",
+              description = "True if the state before the commit was pruned; otherwise omitted.",
               example = "true")
           @Nullable Boolean pruned) {
     static final Previous PRUNED = new Previous(null, null, null, null, true);
