@@ -32,7 +32,8 @@ import org.springframework.validation.annotation.Validated;
  * @param maxOperations most reads and writes of a transaction
  * @param maxBytes most bytes of keys and values that a transaction writes
  * @param maxAttempts how often the server tries a request that conflicts
- * @param stallTimeout how long a commit waits for room when unflushed data is at its bound
+ * @param stallTimeout how long a commit waits for room when unflushed data is at its bound, or for
+ *     a request with priority
  * @param commitTimeout how long a commit waits for its log record before its outcome counts as
  *     unknown
  * @param slowThreshold a transaction that was open for longer is logged with the time of each

@@ -54,7 +54,17 @@ public record KeyRanges(List<KeyRange> ranges) {
 
   /** Whether a key of {@code asked} is in the set. */
   public boolean touch(KeyRange asked) {
-    return ranges.stream().anyMatch(range -> begins(range, asked) && begins(asked, range));
+    int low = 0;
+    int high = ranges.size();
+    while (low < high) { // finds the first range that ends after the start of the asked one
+      int middle = (low + high) >>> 1;
+      if (begins(asked, ranges.get(middle))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low < ranges.size() && begins(ranges.get(low), asked);
   }
 
   /** Whether {@code range} begins before the end of {@code other}. */

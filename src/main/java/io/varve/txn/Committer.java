@@ -17,6 +17,7 @@ import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
 import io.varve.overlay.PreparedWrites;
+import io.varve.txn.Reservations.Reservation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -33,6 +34,7 @@ final class Committer implements AutoCloseable {
    *   wait until writes are admitted, and for the turn of a large commit (see LargeCommits)
    *   check against everything ordered so far          (no lock)
    *   CommitPipeline: lock; check against what came since; order; hand to the log; unlock
+   *     if its keys are reserved: unlock, wait, and lock again (see Reservations)
    *   wait until it is visible
    */
   private static final long NOTE_SYNCED_MS = 1000;
@@ -47,6 +49,7 @@ final class Committer implements AutoCloseable {
   private final LargeCommits large;
   private final MirroredRanges mirrored;
   private final ReadClock readClock;
+  private final Reservations reservations;
   private final FrequentConflicts frequentConflicts;
   private final ScheduledExecutorService timer = timer("varve-log-sync");
   private final ScheduledExecutorService watch = timer("varve-commit-watch");
@@ -70,7 +73,12 @@ final class Committer implements AutoCloseable {
     this.large = new LargeCommits(settings.stallTimeout());
     this.mirrored = new MirroredRanges(store);
     this.readClock = new ReadClock(store.clock(), settings.commitTimeout());
+    this.reservations = new Reservations(readClock, settings.stallTimeout());
     this.frequentConflicts = new FrequentConflicts(nanoTime);
+  }
+
+  Reservations reservations() {
+    return reservations;
   }
 
   ReadClock readClock() {
@@ -110,7 +118,8 @@ final class Committer implements AutoCloseable {
   /**
    * Commits {@code changes}: the writes of {@code buffer} that change something, at least one.
    * {@code snapshot} is the state that the transaction read. The outcomes are kept if and only if
-   * it commits. Fills in {@code phases}.
+   * it commits. Fills in {@code phases}, and releases {@code reservation} once the commit is
+   * ordered.
    */
   CommitResult commit(
       TransactionBuffer buffer,
@@ -118,7 +127,8 @@ final class Committer implements AutoCloseable {
       Snapshot snapshot,
       TransactionOptions options,
       List<OutcomeRecord> outcomes,
-      PhaseTimes phases) {
+      PhaseTimes phases,
+      @Nullable Reservation reservation) {
     admission.requireUnreserved(changes);
     awaitRoom(changes);
     GeneratedKeys generated =
@@ -128,6 +138,7 @@ final class Committer implements AutoCloseable {
     long read = snapshot.revision().value();
     Attempt attempt = new Attempt(buffer, changes, read, phases, enterIfLarge(changes));
     attempt.generated = generated;
+    attempt.reservation = reservation;
     phases.end(CommitPhase.ADMIT);
     CommitTicket ticket = null;
     try {
@@ -142,6 +153,9 @@ final class Committer implements AutoCloseable {
     }
     if (ticket == null) {
       return new CommitResult.Conflicted(attempt.conflicts);
+    }
+    if (reservation != null) {
+      reservation.close();
     }
     phases.end(CommitPhase.APPLY);
     Revision revision = finish(ticket);
@@ -158,7 +172,21 @@ final class Committer implements AutoCloseable {
     private final WriteSet writes;
     private final long snapshot;
     private final PhaseTimes phases;
-    private final boolean isLarge;
+
+    /**
+     * Whether it holds the turn of large commits. Once it is ordered, only {@link #settled} uses
+     * this.
+     */
+    private boolean hasTurn;
+
+    /** The priority of its transaction, or null. */
+    private @Nullable Reservation reservation;
+
+    /** The reservation for which the last check refused it, or null. */
+    private @Nullable Reservation blocker;
+
+    /** How long it has waited for reservations. */
+    private long waitedNanos;
 
     /** All commits up to this revision were checked for conflicts. */
     private long checked;
@@ -187,12 +215,12 @@ final class Committer implements AutoCloseable {
         WriteSet writes,
         long snapshot,
         PhaseTimes phases,
-        boolean isLarge) {
+        boolean hasTurn) {
       this.buffer = buffer;
       this.writes = writes;
       this.snapshot = snapshot;
       this.phases = phases;
-      this.isLarge = isLarge;
+      this.hasTurn = hasTurn;
       this.checked = snapshot;
     }
 
@@ -221,7 +249,30 @@ final class Committer implements AutoCloseable {
       requireNotClosing();
       mirrored.requireFree(writes, owner);
       check();
-      return conflicts.isEmpty() && precedesExpiries() && isCurrent.getAsBoolean();
+      if (!conflicts.isEmpty()) {
+        return false;
+      }
+      blocker = nanosToWait() > 0 ? reservations.blocking(writes, reservation) : null;
+      return blocker == null && precedesExpiries() && isCurrent.getAsBoolean();
+    }
+
+    private long nanosToWait() {
+      return settings.stallTimeout().toNanos() - waitedNanos;
+    }
+
+    /** Waits for the reservation that kept it from being ordered; returns false if none did. */
+    boolean awaitBlocker() throws InterruptedException {
+      Reservation other = blocker;
+      if (other == null) {
+        return false;
+      }
+      blocker = null;
+      leave(); // the other transaction may need the turn
+      long startNanos = System.nanoTime();
+      other.await(nanosToWait());
+      waitedNanos += System.nanoTime() - startNanos;
+      hasTurn = enterIfLarge(writes);
+      return true;
     }
 
     private boolean precedesExpiries() {
@@ -260,7 +311,8 @@ final class Committer implements AutoCloseable {
       if (limit != null) {
         readClock.release(limit);
       }
-      if (isLarge) {
+      if (hasTurn) {
+        hasTurn = false;
         large.leave();
       }
     }
@@ -379,7 +431,13 @@ final class Committer implements AutoCloseable {
   private @Nullable CommitTicket order(
       @Nullable String id, @Nullable String label, PreparedWrites writes, Attempt attempt) {
     return interruptibly(
-        () -> commits.commit(id, label, writes, attempt, settings.commitTimeout()));
+        () -> {
+          CommitTicket ticket;
+          do {
+            ticket = commits.commit(id, label, writes, attempt, settings.commitTimeout());
+          } while (ticket == null && attempt.awaitBlocker());
+          return ticket;
+        });
   }
 
   interface Interruptible<T extends @Nullable Object> {

@@ -18,13 +18,18 @@ final class ReadClock {
    * in between must not find the key absent, or it would come back. So a commit that depends on an
    * expiring key sets a limit: snapshots that lack the commit get a read time before that expiry.
    *
-   * A commit publishes its limit and then reads the clock; a reader reads the clock, then the
+   * A commit announces its limit and then reads the clock; a reader reads the clock, then the
    * limits, and then opens its snapshot. So if a reader is past the expiry and finds no limit, the
    * commit is either refused or in the snapshot.
    */
 
-  /** The latest read time of the snapshots up to {@code revision}. */
-  record Limit(long timeMs, long revision, long number) {}
+  /**
+   * The latest read time of the snapshots up to {@code revision}, until the clock passes {@code
+   * lapseMs}.
+   */
+  record Limit(long timeMs, long revision, long lapseMs, long number) {}
+
+  private static final long ALL_REVISIONS = Long.MAX_VALUE;
 
   private final InstantSource clock;
   private final long maxDelayMs;
@@ -61,28 +66,58 @@ final class ReadClock {
   private synchronized List<Limit> passedAt(long nowMs) {
     return limits.stream()
         .takeWhile(limit -> limit.timeMs() < nowMs)
-        .filter(limit -> nowMs - limit.timeMs() <= maxDelayMs)
+        .filter(limit -> nowMs <= limit.lapseMs())
         .toList();
   }
 
   /**
    * Keeps the read time of snapshots up to {@code revision} before {@code expiryMs}, until {@link
-   * #release}. Returns null if that time has come.
+   * #release}. Returns null if that time has come, unless a {@link #stop} has kept all readers
+   * before it.
    */
   synchronized @Nullable Limit keepBefore(long expiryMs, long revision) {
-    Limit limit = new Limit(expiryMs - 1, revision, limitsMade++);
-    limits.add(limit);
-    earliestMs = limits.first().timeMs();
-    if (clock.millis() < expiryMs) {
-      return limit;
+    long nowMs = readExclusively();
+    if (nowMs >= expiryMs && !isStoppedBefore(expiryMs, nowMs)) {
+      publish();
+      return null;
     }
-    release(limit);
-    return null;
+    return add(expiryMs - 1, revision, maxDelayMs);
+  }
+
+  /** The limits of other commits do not count: a stream of commits could prolong them forever. */
+  private boolean isStoppedBefore(long expiryMs, long nowMs) {
+    return passedAt(nowMs).stream()
+        .anyMatch(limit -> limit.revision() == ALL_REVISIONS && limit.timeMs() < expiryMs);
+  }
+
+  /** Stops the read time of all snapshots until {@link #release}, for at most {@code longest}. */
+  synchronized Limit stop(Duration longest) {
+    return add(readExclusively(), ALL_REVISIONS, longest.toMillis());
+  }
+
+  /** Reads the clock. Readers that find a later time take the lock, until {@link #publish}. */
+  @GuardedBy("this")
+  private long readExclusively() {
+    earliestMs = Long.MIN_VALUE;
+    return clock.millis();
+  }
+
+  @GuardedBy("this")
+  private Limit add(long timeMs, long revision, long delayMs) {
+    Limit limit = new Limit(timeMs, revision, timeMs + delayMs, limitsMade++);
+    limits.add(limit);
+    publish();
+    return limit;
   }
 
   /** Removes a limit. Idempotent. */
   synchronized void release(Limit limit) {
     limits.remove(limit);
+    publish();
+  }
+
+  @GuardedBy("this")
+  private void publish() {
     earliestMs = limits.isEmpty() ? Long.MAX_VALUE : limits.first().timeMs();
   }
 }

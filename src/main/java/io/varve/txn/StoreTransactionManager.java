@@ -12,6 +12,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
+import io.varve.txn.Reservations.Reservation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs the transactions of one open store, and ends with it. Thread-safe. */
 public final class StoreTransactionManager implements MvccTransactionManager, AutoCloseable {
   private static final long FIRST_PAUSE_NANOS = 50_000;
-  private static final long LONGEST_PAUSE_NANOS = 20_000_000;
+
+  /** Attempts after which a closure reserves its keys; see {@link Reservations}. */
+  private static final int ATTEMPTS_WITHOUT_PRIORITY = 3;
 
   private final MvccStore store;
   private final TransactionSettings settings;
@@ -168,27 +171,61 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       Supplier<Snapshot> ordered,
       Function<WriteView, T> work,
       Function<Executed<T>, List<OutcomeRecord>> outcomes) {
-    for (int attempt = 1; ; attempt++) {
-      try (Transaction transaction = begin(running, options, ordered, _ -> {})) {
-        T result = apply(() -> work.apply(transaction), transaction);
-        boolean writes = transaction.hasWrites();
-        Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
-        List<OutcomeRecord> kept = apply(() -> outcomes.apply(ahead), transaction);
-        switch (transaction.commit(kept)) {
-          case CommitResult.Committed committed -> {
-            if (!committed.wrote()) {
-              awaitVisible(committed.revision());
+    Reservation reservation = null;
+    try {
+      for (int attempt = 1; ; attempt++) {
+        try (Transaction transaction = begin(running, options, ordered, _ -> {})) {
+          transaction.commitWith(reservation);
+          T result = apply(() -> work.apply(transaction), transaction);
+          boolean writes = transaction.hasWrites();
+          Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
+          switch (transaction.commit(apply(() -> outcomes.apply(ahead), transaction))) {
+            case CommitResult.Committed committed -> {
+              release(reservation);
+              return executed(ahead, committed);
             }
-            return new Executed<>(
-                result,
-                committed.revision(),
-                committed.wrote(),
-                attempt,
-                committed.generatedKeys());
+            case CommitResult.Conflicted(List<Conflict> conflicts) -> {
+              requireAnotherAttempt(attempt, conflicts);
+              if (attempt < ATTEMPTS_WITHOUT_PRIORITY) {
+                pause(attempt);
+              } else {
+                reservation = reservation == null ? committer.reservations().create() : reservation;
+                reserve(reservation, transaction, conflicts);
+              }
+            }
           }
-          case CommitResult.Conflicted conflicted -> pauseOrThrow(attempt, conflicted);
         }
       }
+    } finally {
+      release(reservation);
+    }
+  }
+
+  private <T> Executed<T> executed(Executed<T> ahead, CommitResult.Committed committed) {
+    if (!committed.wrote()) {
+      awaitVisible(committed.revision());
+    }
+    return new Executed<>(
+        ahead.result(),
+        committed.revision(),
+        committed.wrote(),
+        ahead.attempts(),
+        committed.generatedKeys());
+  }
+
+  private static void reserve(
+      Reservation reservation, Transaction failed, List<Conflict> conflicts) {
+    boolean missedAnExpiry = conflicts.getFirst().kind() == ConflictKind.EXPIRED;
+    Committer.interruptibly(
+        () -> {
+          reservation.prepareAttempt(failed.footprint(), missedAnExpiry);
+          return true;
+        });
+  }
+
+  private static void release(@Nullable Reservation reservation) {
+    if (reservation != null) {
+      reservation.close();
     }
   }
 
@@ -213,16 +250,17 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     }
   }
 
-  private void pauseOrThrow(int attempt, CommitResult.Conflicted conflicted) {
-    List<Conflict> conflicts = conflicted.conflicts();
+  private void requireAnotherAttempt(int attempt, List<Conflict> conflicts) {
     if (attempt >= settings.maxAttempts()) {
       Map<String, Object> context = new LinkedHashMap<>();
       context.put("conflicts", conflicts);
       context.put("attempts", attempt);
       throw TransactionErrors.conflict(conflicts.getFirst().describe(), context);
     }
-    long bound = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(attempt, 10));
-    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(bound));
+  }
+
+  private static void pause(int attempt) {
+    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << attempt));
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
 import io.varve.mvcc.Snapshot;
+import io.varve.txn.Reservations.Reservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -49,6 +50,9 @@ public final class Transaction implements WriteView, AutoCloseable {
   private PhaseTimes phases = PhaseTimes.NONE;
 
   private List<Conflict> conflicts = List.of();
+
+  /** The priority of a closure that has conflicted too often, or null. */
+  private @Nullable Reservation reservation;
 
   /** The result of {@link #effectiveWrites()} since the last write, or null. */
   private @Nullable WriteSet effective;
@@ -137,7 +141,7 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   private ScanPage read(KeyRange range, ScanOptions page) {
     ScanPage found = new OwnWritesScan(snapshot, buffer).page(range, page);
-    buffer.read(OwnWritesScan.covered(range, found.rest(), page.reverse()));
+    buffer.read(range, found.rest(), page.reverse());
     requireActive();
     return found;
   }
@@ -147,7 +151,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     requireActive();
     buffer.countOperation();
     KeyCount found = new OwnWritesScan(snapshot, buffer).count(range, limit);
-    buffer.read(OwnWritesScan.covered(range, found.rest(), false));
+    buffer.read(range, found.rest(), false);
     requireActive();
     return found;
   }
@@ -274,7 +278,7 @@ public final class Transaction implements WriteView, AutoCloseable {
         dependOnWrittenKeysOnly();
       }
       phases = isTimed ? PhaseTimes.start(nanoTime) : PhaseTimes.NONE;
-      return committer.commit(buffer, writes, snapshot, options, outcomes, phases);
+      return committer.commit(buffer, writes, snapshot, options, outcomes, phases, reservation);
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
       List<Conflict> found = committer.conflicts(buffer, read);
@@ -333,6 +337,16 @@ public final class Transaction implements WriteView, AutoCloseable {
     buffer.keysWritten().forEach(key -> action.accept(KeyRange.single(key)));
     buffer.pendingKeys().forEach(key -> action.accept(KeyRange.single(key)));
     buffer.deletedKeys().ranges().forEach(action);
+  }
+
+  /** Lets its commit pass younger reservations; it releases {@code own} once it is ordered. */
+  void commitWith(@Nullable Reservation own) {
+    reservation = own;
+  }
+
+  /** See {@link TransactionBuffer#footprint}. */
+  List<KeyRange> footprint() {
+    return buffer.footprint();
   }
 
   /** The keys that its commit is to generate, in their pending form. */

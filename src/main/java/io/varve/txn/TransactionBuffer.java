@@ -49,6 +49,9 @@ final class TransactionBuffer {
   /** Puts whose keys the commit generates, under their pending keys. Reads do not see them. */
   private final List<Write> appends = new ArrayList<>();
 
+  /** Spans all ranges of which only a part was read, or null. */
+  private @Nullable KeyRange partlyRead;
+
   /** The earliest expiry of a key that was read, or null. */
   private @Nullable Expiry firstExpiry;
 
@@ -228,6 +231,33 @@ final class TransactionBuffer {
       rangesRead.add(range);
       readBytes += bytes(range);
     }
+  }
+
+  /**
+   * Notes a read of {@code range} that stopped before {@code rest}, or at the end if that is null.
+   */
+  void read(KeyRange range, @Nullable KeyRange rest, boolean reverse) {
+    read(OwnWritesScan.covered(range, rest, reverse));
+    if (tracksReads && rest != null) {
+      List<KeyRange> both =
+          KeyRanges.of(partlyRead == null ? List.of(range) : List.of(partlyRead, range)).ranges();
+      partlyRead = new KeyRange(both.getFirst().start(), both.getLast().end());
+    }
+  }
+
+  /**
+   * Returns the keys on which another attempt may conflict. That includes all of a range of which a
+   * part was read, since the part moves as keys are deleted.
+   */
+  List<KeyRange> footprint() {
+    List<KeyRange> used = new ArrayList<>(rangesRead);
+    used.addAll(deletedRanges);
+    keysRead.forEach(key -> used.add(KeyRange.single(key)));
+    writes.keySet().forEach(key -> used.add(KeyRange.single(key)));
+    if (partlyRead != null) {
+      used.add(partlyRead);
+    }
+    return used;
   }
 
   /** Notes that a key was read which has yet to expire. */

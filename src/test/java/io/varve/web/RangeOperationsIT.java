@@ -14,6 +14,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -198,6 +200,39 @@ final class RangeOperationsIT {
     Answer nothing = api.delete("/v1/entries?start=gone/a&end=gone/z&countAll=true");
     assertThat(nothing.revision()).as("nothing was written").isEqualTo(revision);
     assertThat(nothing.json().get("keys").intValue()).isZero();
+  }
+
+  @Test
+  void deleteRange_besideEightWriters_getsThrough() throws Exception {
+    AtomicBoolean done = new AtomicBoolean();
+    AtomicInteger written = new AtomicInteger();
+    List<Future<?>> writers = new ArrayList<>();
+    long deleted = 0;
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 8; i++) {
+        writers.add(threads.submit(() -> writeUntil(done, written)));
+      }
+      try {
+        for (int round = 0; round < 10; round++) {
+          Answer response = api.delete("/v1/entries?prefix=busy/&countAll=true");
+          assertThat(response.status()).as(response.body()).isEqualTo(200);
+          deleted += response.json().get("keys").asLong();
+        }
+      } finally {
+        done.set(true);
+      }
+    }
+    for (Future<?> writer : writers) {
+      var _ = writer.get();
+    }
+    long left = api.get("/v1/count?prefix=busy/").json().get("keys").asLong();
+    assertThat(deleted + left).isEqualTo(written.get());
+  }
+
+  private void writeUntil(AtomicBoolean done, AtomicInteger written) {
+    while (!done.get()) {
+      assertThat(api.put("/v1/kv/busy/" + written.incrementAndGet(), "v").status()).isEqualTo(201);
+    }
   }
 
   /** A client whose variable is empty must not empty the store. */
