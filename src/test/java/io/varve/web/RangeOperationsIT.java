@@ -235,6 +235,28 @@ final class RangeOperationsIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "{'start':'a','end':null} | end",
+        "{'start':null,'end':'z'} | start",
+        "{'prefix':null,'start':'a'} | prefix"
+      })
+  void nullBound_ofACallThatDeletes_isRefused(String bounds, String field) {
+    put("kept");
+    String range = bounds.replace('\'', '"');
+    assertThat(api.post("/v1/pop", range).json().path("field").asString("")).isEqualTo(field);
+    for (String operation : List.of("deleteRange", "pop")) {
+      Answer refused = api.txn("{\"success\":[{\"%s\":%s}]}".formatted(operation, range));
+      assertThat(refused.status()).isEqualTo(400);
+      assertThat(refused.json().get("field").asString())
+          .isEqualTo("success[0]." + operation + "." + field);
+    }
+    assertThat(api.get("/v1/kv/kept").status()).isEqualTo(200);
+  }
+
   /** A client whose variable is empty must not empty the store. */
   @ParameterizedTest
   @ValueSource(

@@ -8,14 +8,21 @@ import io.varve.web.http.Bytes;
 import io.varve.web.http.QueryParameters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 @Schema(name = "DeleteRange", description = "A delete of all keys in a range.")
 record DeleteRangeJson(
     @Schema(description = "Only keys that begin with this prefix.", example = "sessions/")
+        @JsonDeserialize(using = BoundReader.class)
         @Nullable Bytes prefix,
     @Schema(description = "The first key of the range, inclusive.", example = "sessions/10")
+        @JsonDeserialize(using = BoundReader.class)
         @Nullable Bytes start,
     @Schema(description = "The end of the range, exclusive.", example = "sessions/20")
+        @JsonDeserialize(using = BoundReader.class)
         @Nullable Bytes end,
     @Schema(
             description = "`true` deletes every key. Use it in place of the other bounds.",
@@ -57,6 +64,26 @@ record DeleteRangeJson(
     if (isEmpty) {
       throw StoreErrors.malformed(
           field, "This is empty. Leave it out for a range without this bound.");
+    }
+  }
+
+  /** Reads a bound, and refuses null for the same reason as an empty one. */
+  static final class BoundReader extends ValueDeserializer<Bytes> {
+    private final Bytes.Reader bytes = new Bytes.Reader();
+
+    @Override
+    public Bytes deserialize(JsonParser json, DeserializationContext context) {
+      return bytes.deserialize(json, context);
+    }
+
+    @Override
+    public Object getNullValue(DeserializationContext context) {
+      throw StoreErrors.malformed("", "This is null. Leave it out for a range without this bound.");
+    }
+
+    @Override
+    public @Nullable Object getAbsentValue(DeserializationContext context) {
+      return null;
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** A transaction in one request, as clients write it. Fields that are left out are null. */
 @Schema(description = "A transaction in one request: conditions, and two lists of operations.")
@@ -374,10 +375,13 @@ public record TxnRequest(
       description = "A pop: it reads the first entries of a range and deletes them.")
   record PopJson(
       @Schema(description = "Only keys that begin with this prefix.", example = "jobs/")
+          @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
           @Nullable Bytes prefix,
       @Schema(description = "The first key of the range, inclusive.", example = "jobs/10")
+          @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
           @Nullable Bytes start,
       @Schema(description = "The end of the range, exclusive.", example = "jobs/20")
+          @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
           @Nullable Bytes end,
       @Schema(
               description = "`true` pops from all keys. Use it in place of the other bounds.",
