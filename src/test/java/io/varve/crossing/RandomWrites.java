@@ -134,7 +134,12 @@ record RandomWrites(Api api, StoreModel model, Random random, SoftAssertions sof
   /** The store chooses the times and the revision of the delete, so the history tells them. */
   private void expire() {
     String key = pick(KEYS);
-    JsonNode response = run("{'put':{'key':'%s','value':'brief','ttl':'PT0.05S'}}".formatted(key));
+    String expiry = pick(List.of("'ttl':'PT0.05S'", "'expiresAt':'2020-01-01T00:00:00Z'"));
+    JsonNode response = run("{'put':{'key':'%s','value':'brief',%s}}".formatted(key, expiry));
+    if (!expiry.contains("ttl")) {
+      JsonNode touch = run("{'touch':{'key':'%s','ttl':'PT1H'}}".formatted(key));
+      assertThat(touch.at("/results/0/touch/touched").asBoolean()).as("revived").isFalse();
+    }
     JsonNode versions =
         await()
             .atMost(ServerProcess.PATIENCE)

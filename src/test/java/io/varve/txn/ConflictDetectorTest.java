@@ -362,7 +362,8 @@ final class ConflictDetectorTest {
             "Key a in a scanned range was written at revision 2, after this transaction's"
                 + " snapshot 1.",
             "The transaction read revision 1; conflicts are remembered from revision 2 on. Run it"
-                + " again.");
+                + " again.",
+            "Key a expired after this transaction began. Run it again.");
   }
 
   private static List<Conflict> conflicts(Transaction transaction) {

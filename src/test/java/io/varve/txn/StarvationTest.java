@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +71,7 @@ final class StarvationTest {
   }
 
   private Key newKey() {
-    return Key.of("r/%04d".formatted(next.incrementAndGet()));
+    return Key.of("r/" + (1_000 + next.incrementAndGet()));
   }
 
   /** Runs {@code rival} until it has committed, or waits for a reservation. */
@@ -175,7 +176,7 @@ final class StarvationTest {
     Consumer<WriteView> increment =
         view -> {
           long before = DecimalValue.of(view.get(counter));
-          Thread.yield();
+          LockSupport.parkNanos(1); // lets the others in
           view.put(counter, Value.of(Long.toString(before + 1)));
         };
     for (int i = 0; i < 32; i++) {

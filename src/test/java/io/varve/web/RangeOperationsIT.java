@@ -3,10 +3,12 @@ package io.varve.web;
 import static io.varve.web.Api.assertJson;
 import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.model.Revision;
 import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -207,17 +209,23 @@ final class RangeOperationsIT {
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger written = new AtomicInteger();
     List<Future<?>> writers = new ArrayList<>();
-    long deleted = 0;
+    long deleted;
+    String loaded =
+        IntStream.range(0, 20_000)
+            .mapToObj(i -> "{\"put\":{\"key\":\"busy/old" + i + "\",\"value\":\"\"}}\n")
+            .collect(Collectors.joining());
+    byte[] lines = loaded.getBytes(StandardCharsets.UTF_8);
+    assertThat(api.send("POST", "/v1/bulk", lines, "Content-Type", "application/x-ndjson").status())
+        .isEqualTo(200);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < 8; i++) {
         writers.add(threads.submit(() -> writeUntil(done, written)));
       }
       try {
-        for (int round = 0; round < 10; round++) {
-          Answer response = api.delete("/v1/entries?prefix=busy/&countAll=true");
-          assertThat(response.status()).as(response.body()).isEqualTo(200);
-          deleted += response.json().get("keys").asLong();
-        }
+        await().until(() -> written.get() > 50);
+        Answer response = api.delete("/v1/entries?prefix=busy/&countAll=true");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        deleted = response.json().get("keys").asLong();
       } finally {
         done.set(true);
       }
@@ -226,7 +234,7 @@ final class RangeOperationsIT {
       var _ = writer.get();
     }
     long left = api.get("/v1/count?prefix=busy/").json().get("keys").asLong();
-    assertThat(deleted + left).isEqualTo(written.get());
+    assertThat(deleted + left).isEqualTo(20_000 + written.get());
   }
 
   private void writeUntil(AtomicBoolean done, AtomicInteger written) {
