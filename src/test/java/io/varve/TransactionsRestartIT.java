@@ -17,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** What becomes of transactions, and of the answers kept under idempotency keys, in a restart. */
 @Tag("system")
 final class TransactionsRestartIT {
+  private static final String APPEND =
+      "{\"success\":[{\"put\":{\"key\":{\"prefix\":\"log/\",\"revision\":true},\"value\":\"v\"}}]}";
+
   private static final String JSON = "application/json";
 
   @TempDir private Path temp;
@@ -95,6 +98,7 @@ final class TransactionsRestartIT {
     assertReusedKeyIsRefused();
     assertThat(api.get("/v1/kv/kept").body()).isEqualTo("v");
     assertThat(api.get("/v1/kv/w/n").body()).isEqualTo("5");
+    assertThat(api.get("/v1/count?prefix=log/").json().get("keys").asInt()).isEqualTo(3);
   }
 
   private void assertGone(String transaction) {
@@ -146,6 +150,9 @@ final class TransactionsRestartIT {
                 "{\"operations\":[{\"put\":{\"key\":\"w/b\",\"value\":\"1\"}},"
                     + "{\"delete\":{\"key\":\"w/c\"}}]}",
                 "k-batch"),
+        () -> keyed("/v1/txn", APPEND, "k-append"),
+        () -> api.put("/v1/kv/log/5000000000000000-000000", "v", "Idempotency-Key", "k-import"),
+        () -> keyed("/v1/txn", APPEND, "k-append-after-import"),
         () -> api.send("POST", transaction + "/commit", "", "Idempotency-Key", "k-commit"));
   }
 

@@ -3,6 +3,7 @@ package io.varve.model;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,11 @@ public final class RevisionKey {
   public static Key pending(Key prefix, int number) {
     Invariant.check(number >= 0 && number <= MAX_NUMBER, "keys of a commit are counted");
     return of(prefix, PENDING, number);
+  }
+
+  /** Returns the pending key with the prefix of {@code key} and this number. */
+  public static Key renumber(Key key, int number) {
+    return pending(Objects.requireNonNull(prefixOf(key)), number);
   }
 
   /** Returns the key of {@code prefix} with this revision and number. */

@@ -51,6 +51,7 @@ final class Committer implements AutoCloseable {
   private final ReadClock readClock;
   private final Reservations reservations;
   private final FrequentConflicts frequentConflicts;
+  private final HighestKeyCache highestKeys = new HighestKeyCache();
   private final ScheduledExecutorService timer = timer("varve-log-sync");
   private final ScheduledExecutorService watch = timer("varve-commit-watch");
 
@@ -132,9 +133,10 @@ final class Committer implements AutoCloseable {
     admission.requireUnreserved(changes);
     awaitRoom(changes);
     GeneratedKeys generated =
-        buffer.appends().isEmpty()
+        changes.appended().isEmpty()
             ? null
-            : new GeneratedKeys(buffer.pendingKeys(), changes, snapshot, options.id() != null);
+            : new GeneratedKeys(
+                buffer.pendingKeys(), changes, snapshot, highestKeys, options.id() != null);
     long read = snapshot.revision().value();
     Attempt attempt = new Attempt(buffer, changes, read, phases, enterIfLarge(changes));
     attempt.generated = generated;
@@ -289,7 +291,10 @@ final class Committer implements AutoCloseable {
 
     @Override
     public PreparedWrites complete(PreparedWrites prepared, long revision) {
-      return generated == null ? prepared : generated.complete(prepared, revision);
+      PreparedWrites complete =
+          generated == null ? prepared : generated.complete(prepared, revision);
+      highestKeys.note(complete.writes());
+      return complete;
     }
 
     @Override

@@ -12,12 +12,14 @@ import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
+import io.varve.model.StoreErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
 import io.varve.overlay.PreparedWrites;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +45,10 @@ public final class GeneratedKeys {
 
   private final List<Key> pending;
   private final boolean isAlwaysKept;
+  private final HighestKeyCache cache;
+
+  /** The prefixes whose lookup was slow. */
+  private final Set<Key> toCache = new HashSet<>();
 
   /** For each prefix, a key that the next generated one must exceed. */
   private final Map<Key, Key> highest = new HashMap<>();
@@ -55,10 +61,16 @@ public final class GeneratedKeys {
    * @param changes the writes of the commit, which end with those of the {@code pending} keys
    * @param isAlwaysKept whether the outcomes of the commit do not name the prefixes
    */
-  GeneratedKeys(List<Key> pending, WriteSet changes, Snapshot snapshot, boolean isAlwaysKept) {
+  GeneratedKeys(
+      List<Key> pending,
+      WriteSet changes,
+      Snapshot snapshot,
+      HighestKeyCache cache,
+      boolean isAlwaysKept) {
+    this.cache = cache;
     this.pending = pending;
     this.isAlwaysKept = isAlwaysKept;
-    pending.forEach(key -> highest.computeIfAbsent(prefix(key), of -> highestIn(snapshot, of)));
+    pending.forEach(key -> highest.computeIfAbsent(prefix(key), of -> lookUp(of, snapshot)));
     note(changes.writes().subList(0, changes.writes().size() - pending.size()));
   }
 
@@ -66,9 +78,18 @@ public final class GeneratedKeys {
     return Objects.requireNonNull(RevisionKey.prefixOf(key));
   }
 
-  /** Deleted keys count too: a consumer may have stopped at one. */
-  private static Key highestIn(Snapshot snapshot, Key prefix) {
-    Key floor = RevisionKey.of(prefix, snapshot.revision().value(), RevisionKey.MAX_NUMBER);
+  private Key lookUp(Key prefix, Snapshot snapshot) {
+    Key cached = cache.get(prefix);
+    return cached != null ? cached : highestIn(snapshot, prefix, () -> toCache.add(prefix));
+  }
+
+  /**
+   * Deleted keys count too: a consumer may have stopped at one.
+   *
+   * @param onOtherKeys called if keys of another form have to be stepped over
+   */
+  private static Key highestIn(Snapshot snapshot, Key prefix, Runnable onOtherKeys) {
+    Key floor = floor(snapshot, prefix);
     Key top = RevisionKey.pending(prefix, RevisionKey.MAX_NUMBER);
     KeyRange rest = new KeyRange(floor.successor(), top.successor());
     for (ScanOptions options = LAST; rest != null; options = LAST_PAGE) {
@@ -79,22 +100,49 @@ public final class GeneratedKeys {
         }
       }
       rest = page.rest();
+      if (rest != null) {
+        onOtherKeys.run();
+      }
     }
     return floor;
   }
 
-  /** Takes account of writes that the snapshot does not have. */
-  void note(List<Write> writes) {
-    for (Write write : writes) {
-      Key prefix = RevisionKey.prefixOf(write.key());
-      if (prefix != null) {
-        highest.computeIfPresent(prefix, (_, known) -> max(known, write.key()));
+  /** The highest key that a commit up to the snapshot gets from its revision. */
+  private static Key floor(Snapshot snapshot, Key prefix) {
+    return RevisionKey.of(prefix, snapshot.revision().value(), RevisionKey.MAX_NUMBER);
+  }
+
+  /**
+   * Throws {@code MALFORMED_REQUEST} if only the commit can tell whether {@code range} has the
+   * final form of a pending key. Otherwise it has that form exactly if it has the pending key.
+   */
+  static void requireInsideOrOutside(List<Key> pending, KeyRange range, Snapshot snapshot) {
+    for (Key prefix : pending.stream().map(GeneratedKeys::prefix).distinct().toList()) {
+      if (splits(range, floor(snapshot, prefix))) {
+        Key highest = highestIn(snapshot, prefix, () -> {});
+        if (highest.compareTo(RevisionKey.pending(prefix, 0)) >= 0 || splits(range, highest)) {
+          throw StoreErrors.malformed(
+              "deleteRange",
+              "The range may or may not contain a key that this transaction has yet to generate."
+                  + " Delete the range before the put.");
+        }
       }
     }
   }
 
-  private static Key max(Key one, Key other) {
-    return one.compareTo(other) < 0 ? other : one;
+  /**
+   * Whether the range has some of the keys that may be generated after {@code key}, but not all.
+   */
+  private static boolean splits(KeyRange range, Key key) {
+    Key first = RevisionKey.after(key);
+    Key last = RevisionKey.renumber(key, RevisionKey.MAX_NUMBER);
+    return range.overlaps(new KeyRange(first, last.successor()))
+        && !(range.contains(first) && range.contains(last));
+  }
+
+  /** Takes account of writes that the snapshot does not have. */
+  void note(List<Write> writes) {
+    HighestKeyCache.raise(highest, writes);
   }
 
   /** Returns the commit with its final keys. Must be called under the commit lock, once. */
@@ -114,6 +162,7 @@ public final class GeneratedKeys {
       keys.add(key);
     }
     generated = List.copyOf(keys);
+    toCache.forEach(prefix -> cache.put(prefix, Objects.requireNonNull(highest.get(prefix))));
     List<OutcomeRecord> outcomes = new ArrayList<>(prepared.outcomes());
     if (isKept && !outcomes.isEmpty()) {
       long keepMs = outcomes.stream().mapToLong(OutcomeRecord::keepMs).max().orElseThrow();

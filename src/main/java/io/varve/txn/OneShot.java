@@ -6,6 +6,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
+import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
@@ -69,10 +70,35 @@ public record OneShot(
     }
     Run run = new Run(view, limits);
     List<Outcome> outcomes = new ArrayList<>();
+    boolean hasDeletedRange = false;
     for (Operation operation : holds ? success : failure) {
       outcomes.add(run.apply(operation));
+      if (operation instanceof Operation.DeleteRange delete) {
+        outcomes.replaceAll(outcome -> afterDelete(delete.range(), outcome));
+        hasDeletedRange = true;
+      }
+    }
+    if (hasDeletedRange) {
+      renumberAppended(outcomes);
     }
     return new Result(holds, outcomes);
+  }
+
+  /** An append that was deleted gets no key. */
+  private static Outcome afterDelete(KeyRange deleted, Outcome outcome) {
+    return outcome instanceof Outcome.Appended(Key pending) && deleted.contains(pending)
+        ? new Outcome.Written()
+        : outcome;
+  }
+
+  /** Numbers the appends that are left as the commit does, without a gap. */
+  private static void renumberAppended(List<Outcome> outcomes) {
+    int number = 0;
+    for (int i = 0; i < outcomes.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Appended(Key pending)) {
+        outcomes.set(i, new Outcome.Appended(RevisionKey.renumber(pending, number++)));
+      }
+    }
   }
 
   /** One run: the view, and how much of the result is used up. */

@@ -152,15 +152,20 @@ public final class Transaction implements WriteView, AutoCloseable {
     buffer.countOperation();
     KeyCount found = new OwnWritesScan(snapshot, buffer).count(range, limit);
     buffer.read(range, found.rest(), false);
+    KeyRange covered = OwnWritesScan.covered(range, found.rest(), false);
     requireActive();
-    return found;
+    long appended = buffer.appendsIn(covered).stream().filter(own -> visible(own) != null).count();
+    return new KeyCount(found.keys() + appended, found.rest());
   }
 
   @Override
   public boolean hasChanged(KeyRange range, Revision since) {
     requireActive();
     buffer.countOperation();
-    boolean changed = buffer.touches(range) || snapshot.hasChanged(range, since);
+    boolean changed =
+        buffer.touches(range)
+            || !buffer.appendsIn(range).isEmpty()
+            || snapshot.hasChanged(range, since);
     buffer.read(range);
     requireActive();
     return changed;
@@ -223,6 +228,9 @@ public final class Transaction implements WriteView, AutoCloseable {
   public void deleteRange(KeyRange range) {
     limits.check(range);
     requireWritable();
+    if (!range.isEmpty()) {
+      GeneratedKeys.requireInsideOrOutside(buffer.pendingKeys(), range, snapshot);
+    }
     effective = null;
     buffer.deleteRange(range);
   }

@@ -46,8 +46,8 @@ final class TransactionBuffer {
   /** {@link #deletedRanges} as a set of keys; null after a change. */
   private @Nullable KeyRanges deletedKeys = KeyRanges.NONE;
 
-  /** Puts whose keys the commit generates, under their pending keys. Reads do not see them. */
-  private final List<Write> appends = new ArrayList<>();
+  /** Puts whose keys the commit generates, including those that a range has deleted since. */
+  private final List<Append> appends = new ArrayList<>();
 
   /** Spans all ranges of which only a part was read, or null. */
   private @Nullable KeyRange partlyRead;
@@ -86,6 +86,13 @@ final class TransactionBuffer {
   private record Replaced(@Nullable Key key, @Nullable Write write) {
     static final Replaced RANGE = new Replaced(null, null);
   }
+
+  /**
+   * A put under its pending key.
+   *
+   * @param rangesBefore how many of the deleted ranges came before it
+   */
+  private record Append(Write write, int rangesBefore) {}
 
   TransactionBuffer(TransactionLimits limits, boolean tracksReads) {
     this.limits = limits;
@@ -172,19 +179,41 @@ final class TransactionBuffer {
     limits.checkBytes(bytes + write.bytes());
     countOperation();
     note(new Replaced(null, write));
-    appends.add(write);
+    appends.add(new Append(write, deletedRanges.size()));
     bytes += write.bytes();
     return write.key();
   }
 
-  /** The puts whose keys the commit generates, in order. */
+  /** The puts whose keys the commit generates, in order and numbered without a gap. */
   List<Write> appends() {
-    return appends;
+    if (appends.isEmpty()) {
+      return List.of();
+    }
+    List<Write> left = new ArrayList<>(appendsIn(KeyRange.ALL));
+    if (left.size() < appends.size()) {
+      for (int i = 0; i < left.size(); i++) {
+        left.set(i, new Write(RevisionKey.renumber(left.get(i).key(), i), left.get(i).value()));
+      }
+    }
+    return left;
+  }
+
+  /** The puts whose pending keys are in {@code range}, and that no later range has deleted. */
+  List<Write> appendsIn(KeyRange range) {
+    return appends.stream()
+        .filter(append -> range.contains(append.write().key()) && !isDeleted(append))
+        .map(Append::write)
+        .toList();
+  }
+
+  private boolean isDeleted(Append append) {
+    return deletedRanges.subList(append.rangesBefore(), deletedRanges.size()).stream()
+        .anyMatch(range -> range.contains(append.write().key()));
   }
 
   /** The pending keys of {@link #appends}. */
   List<Key> pendingKeys() {
-    return appends.isEmpty() ? List.of() : appends.stream().map(Write::key).toList();
+    return appends.isEmpty() ? List.of() : appends().stream().map(Write::key).toList();
   }
 
   private void set(Key key, @Nullable Write write) {
@@ -308,7 +337,7 @@ final class TransactionBuffer {
         bytes += bytes(before.write()) - bytes(writes.get(before.key()));
         set(before.key(), before.write());
       } else if (before.write() != null) {
-        bytes -= appends.removeLast().bytes();
+        bytes -= appends.removeLast().write().bytes();
       } else {
         deletedRanges.removeLast();
         deletedKeys = null;

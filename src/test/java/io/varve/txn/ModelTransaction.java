@@ -6,6 +6,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
+import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class ModelTransaction {
   /** Ranges that were deleted; what is written in them came later. */
   private final List<KeyRange> deletedRanges = new ArrayList<>();
 
-  /** Puts whose keys the commit generates, which reads do not see. */
+  /** Puts whose keys the commit generates, which scans do not see. */
   private final List<Write> appends = new ArrayList<>();
 
   private final TreeSet<Key> keysRead = new TreeSet<>();
@@ -153,6 +154,7 @@ final class ModelTransaction {
         .filter(own -> range.contains(own.getKey()))
         .forEach(own -> bytes -= bytesOf(own.getKey(), own.getValue()));
     writes.keySet().removeIf(range::contains);
+    appends.removeIf(own -> range.contains(own.key()));
     if (!range.isEmpty()) {
       deletedRanges.add(range);
     }
@@ -175,7 +177,10 @@ final class ModelTransaction {
 
   /** The writes that its commit makes versions of: not those that delete nothing. */
   List<Write> changes(ModelStore model) {
-    List<Write> changes = new ArrayList<>(appends);
+    List<Write> changes = new ArrayList<>();
+    for (Write own : appends) {
+      changes.add(new Write(RevisionKey.renumber(own.key(), changes.size()), own.value()));
+    }
     writes.forEach(
         (key, value) -> {
           if (value.isPresent() || model.get(key, snapshot) != null) {

@@ -19,6 +19,8 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 /** Generated keys beside keys of the same form that came from elsewhere. */
 @VarveServer
 final class GeneratedKeysIT {
+  private static final String DELETE_RANGE = "{\"deleteRange\":{\"start\":\"%s\",\"end\":\"%s\"}}";
+
   @LocalServerPort private int port;
 
   private Api api = new Api(0);
@@ -111,9 +113,73 @@ final class GeneratedKeysIT {
                 append("generated/f/"),
                 "{\"scan\":" + range + "}",
                 "{\"pop\":" + range + "}",
-                "{\"deleteRange\":" + range + "}"));
+                "{\"count\":" + range + "}"));
 
     assertThat(answer.json().findValuesAsString("key")).hasSize(1).isEqualTo(keys("generated/f/"));
+    assertThat(answer.json().at("/results/3/count/keys").asInt()).isOne();
+  }
+
+  @Test
+  void deleteRange_deletesTheKeysGeneratedBeforeIt() {
+    api.txn(success(put("generated/k/5000000000000000-000000")));
+    String body =
+        success(
+            append("generated/j/"),
+            append("generated/k/"),
+            DELETE_RANGE.formatted("generated/j/", "generated/j0"),
+            append("generated/j/"));
+    String[] headers = {"Content-Type", "application/json", "Idempotency-Key", "generated-4"};
+
+    Answer answer = api.send("POST", "/v1/txn", body, headers);
+
+    assertThat(answer.json().at("/results/0/put").has("key")).isFalse();
+    assertThat(answer.json().at("/results/2/deleteRange/keys").asInt()).isOne();
+    assertThat(keys("generated/j/")).hasSize(1);
+    assertThat(answer.json().findValuesAsString("key"))
+        .containsExactly(keys("generated/k/").getLast(), keys("generated/j/").getFirst());
+    assertThat(api.send("POST", "/v1/txn", body, headers).body()).isEqualTo(answer.body());
+  }
+
+  @Test
+  void deleteRange_inAnInteractiveTransaction_isUndoneByASavepoint() {
+    String delete =
+        "{\"operations\":[" + DELETE_RANGE.formatted("generated/l/", "generated/l0") + "]}";
+    String deleted = begin("generated/l/");
+    api.post(deleted + "/operations", delete);
+    assertThat(api.post(deleted + "/commit", "").json().has("generatedKeys")).isFalse();
+    assertThat(keys("generated/l/")).isEmpty();
+
+    String undone = begin("generated/l/");
+    api.post(undone + "/savepoints", "");
+    api.post(undone + "/operations", delete);
+    api.post(undone + "/savepoints/1/rollback", "");
+    assertThat(api.post(undone + "/commit", "").json().get("generatedKeys")).hasSize(1);
+    assertThat(keys("generated/l/")).hasSize(1);
+  }
+
+  @Test
+  void deleteRange_withABoundAmongTheKeysToCome_isRefused() {
+    String imported = "generated/m/5000000000000000-000000";
+    api.txn(success(put("generated/m/4000000000000000-000000"), put(imported)));
+    String append = append("generated/m/");
+
+    Answer ambiguous =
+        api.txn(success(append, DELETE_RANGE.formatted("generated/m/", "generated/m/6")));
+    Answer older = api.txn(success(append, DELETE_RANGE.formatted("generated/m/", imported)));
+
+    assertThat(ambiguous.status()).isEqualTo(400);
+    assertThat(keys("generated/m/"))
+        .containsExactly(imported, older.json().at("/results/0/put/key").asString());
+  }
+
+  @Test
+  void put_amongKeysOfAnotherForm_followsLaterImports() {
+    api.txn(success(put("generated/n/8a"), put("generated/n/8b"), put("generated/n/8c")));
+    generate("generated/n/");
+    api.put("/v1/kv/generated/n/7000000000000000-000000", "");
+
+    assertThat(generate("generated/n/")).isEqualTo("generated/n/7000000000000000-000001");
+    assertThat(generate("generated/n/")).isEqualTo("generated/n/7000000000000000-000002");
   }
 
   /** Both began before the key from elsewhere was put, and neither conflicts. */

@@ -5,7 +5,6 @@ import io.varve.model.RevisionKey;
 import io.varve.web.http.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.databind.SerializationContext;
@@ -24,8 +23,7 @@ public record AppendedKey(Key pending) {
   public static List<AppendedKey> of(List<Key> keys) {
     List<AppendedKey> placeholders = new ArrayList<>(keys.size());
     for (Key key : keys) {
-      Key prefix = Objects.requireNonNull(RevisionKey.prefixOf(key));
-      placeholders.add(new AppendedKey(RevisionKey.pending(prefix, placeholders.size())));
+      placeholders.add(new AppendedKey(RevisionKey.renumber(key, placeholders.size())));
     }
     return placeholders;
   }
