@@ -412,6 +412,18 @@ final class CommandsIT {
     assertThat(client.count(Scan.prefix("no/"))).isZero();
   }
 
+  @Test
+  void pipedDumpOfKeysAlone_blanksNoValue() {
+    String keys = "{\"key\":\"Ymxhbms=\"},".repeat(30_000);
+    client.put("blank", "kept");
+    Ended ended =
+        shell.runWith(
+            "{\"kvs\":[" + keys + "{\"key\":\"eA==\"}]}", "import", "--from", "etcd", "-");
+    assertThat(ended.err()).contains("--keys-only");
+    assertThat(shell.run("get", "blank").out()).startsWith("kept");
+    assertThat(shell.run("del", "blank").code()).isZero();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"ndjson", "csv"})
   void export_isImportedWithByteOrderMarkAndBlankLines_andCutOnlyWithConsent(String format) {

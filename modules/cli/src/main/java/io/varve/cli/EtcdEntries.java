@@ -2,8 +2,10 @@ package io.varve.cli;
 
 import io.varve.client.VarveOperation;
 import java.io.InputStream;
+import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -23,6 +25,9 @@ final class EtcdEntries implements EntrySource {
 
   /** The fields of the dump besides its entries. They may come before or after them. */
   private final ObjectNode summary = Result.object();
+
+  /** Entries are held back until one has a value, so that a dump of keys alone writes nothing. */
+  private final Queue<VarveOperation.Put> read = new ArrayDeque<>();
 
   private boolean isInEntries;
   private long entries;
@@ -52,18 +57,20 @@ final class EtcdEntries implements EntrySource {
 
   @Override
   public VarveOperation.@Nullable Put next() {
-    while (isInEntries) {
+    while (isInEntries && (read.isEmpty() || !hasValues)) {
       if (JsonInput.skip(parser, JsonToken.END_ARRAY)) {
         isInEntries = readSummary();
       } else {
         var put = entry(JsonInput.object(JsonInput.take(parser), FIELDS));
         if (put != null) {
-          return put;
+          read.add(put);
         }
       }
     }
-    requireComplete();
-    return null;
+    if (!isInEntries) {
+      requireComplete();
+    }
+    return read.poll();
   }
 
   private VarveOperation.@Nullable Put entry(JsonNode kv) {
