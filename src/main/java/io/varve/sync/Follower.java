@@ -120,7 +120,7 @@ public final class Follower implements AutoCloseable {
   /** How often an operator has asked for a copy of the range. */
   private final AtomicInteger copiesAsked = new AtomicInteger();
 
-  /** How many of those are complete. Used by the thread of the follower. */
+  /** How many of those are complete or dropped. Used by the thread of the follower. */
   private int copiesDone;
 
   /** The request for a copy that has met its source. Used by the thread of the follower. */
@@ -165,7 +165,9 @@ public final class Follower implements AutoCloseable {
         state = SyncState.CONNECTING;
         used = sessions.latest();
       }
+      int asked = copiesAsked.get();
       if (sessions.state() == StoreState.FOLLOWING) {
+        dropResync(asked, "this node no longer leads");
         reason = "This node does not lead its cluster; the leader applies the commits.";
         state = SyncState.CONNECTING;
         currentMs = clock.millis(); // the leader reports the lag
@@ -173,16 +175,19 @@ public final class Follower implements AutoCloseable {
       } else if (isPaused || state == SyncState.BLOCKED) {
         LockSupport.parkNanos(this, RETRY.toNanos());
       } else {
-        follow();
+        follow(copiesAsked.get());
       }
     }
   }
 
   /** Follows the source until the stream or the session of this store ends. */
-  private void follow() {
+  private void follow(int asked) {
     try {
-      new Session(sessions.current()).follow();
+      new Session(sessions.current(), asked).follow();
     } catch (VarveException e) {
+      if (copiesBegun != asked) {
+        dropResync(asked, "its source does not answer");
+      }
       if (OTHER_HISTORY.contains(e.code())) {
         rest(SyncErrors.sourceReplaced(settings.name()));
       } else {
@@ -193,6 +198,14 @@ public final class Follower implements AutoCloseable {
     } catch (RuntimeException | Error e) { // such as a lack of memory, which may pass
       log.error("The follower {} has failed, and tries again", settings.name(), e);
       rest("", "It has failed: the log of the service says why.");
+    }
+  }
+
+  /** A resync accepts the source that answers now, not whichever store comes next. */
+  private void dropResync(int asked, String why) {
+    if (copiesDone != asked) {
+      copiesDone = asked;
+      log.warn("The resync of {} is dropped, since {}. Call it again.", settings.name(), why);
     }
   }
 
@@ -219,7 +232,7 @@ public final class Follower implements AutoCloseable {
     private final StoreSession store;
     private final Mirrors mirrors;
     private final StoreId self;
-    private final int asked = copiesAsked.get();
+    private final int asked;
     private final Deque<Supplier<Revision>> pending = new ArrayDeque<>();
 
     /** The stores that the range comes through, the source last. */
@@ -231,7 +244,8 @@ public final class Follower implements AutoCloseable {
     private @Nullable RangeCopy copy;
     private long notedMs = clock.millis();
 
-    Session(StoreSession store) {
+    Session(StoreSession store, int asked) {
+      this.asked = asked;
       this.store = store;
       this.mirrors = store.transactions().mirrors();
       this.self = mirrors.lineageId();

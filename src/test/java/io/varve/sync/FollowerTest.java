@@ -112,6 +112,27 @@ final class FollowerTest {
   }
 
   @Test
+  void resyncWhileTheSourceIsDown_doesNotAcceptTheNextOne() throws Exception {
+    HttpServer source = startSource();
+    try (StoreSessions sessions = open();
+        Follower follower = follow(source, sessions)) {
+      follower.start();
+      HttpExchange first = accept();
+      send(first, ENTRY);
+      send(first, "{\"snapshotEnd\":7,\"entries\":1}");
+      await().atMost(PATIENCE).until(() -> entry(sessions) != null);
+
+      follower.copyAnew();
+      refuse(403, "FORBIDDEN");
+      send(accept(OTHER), EMPTY_SNAPSHOT);
+      await().atMost(PATIENCE).until(() -> follower.state() == SyncState.BLOCKED);
+      assertThat(entry(sessions)).isNotNull();
+    } finally {
+      source.stop(0);
+    }
+  }
+
+  @Test
   void ownStoreThatIsReplaced_isNoticedInAQuietRange() throws Exception {
     HttpServer source = startSource();
     try (StoreSessions sessions = open();
