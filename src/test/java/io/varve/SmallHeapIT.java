@@ -199,6 +199,38 @@ final class SmallHeapIT {
     }
   }
 
+  @Test
+  @Tag("system")
+  void responseThatEscapingMakesTooLargeToKeep_isSentOnce() {
+    String puts =
+        IntStream.range(0, 500)
+            .mapToObj(
+                i ->
+                    "{\"put\":{\"key\":\"%s%s\",\"value\":\"\"}}"
+                        .formatted("\\u0002".repeat(4000), i))
+            .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+    assertThat(sendAlone(post("/v1/batch", puts, "escaped-puts")).status()).isEqualTo(200);
+    String scan = "{\"scan\":{\"prefix\":\"\\u0002\",\"limit\":1000}}";
+    Request scans =
+        post("/v1/txn", "{\"success\":[" + (scan + ",").repeat(7) + scan + "]}", "escaped");
+
+    assertThat(sendAlone(scans).status()).isEqualTo(200);
+    assertThat(sendAlone(scans).end()).contains("RESPONSE_EXPIRED");
+  }
+
+  private static Request post(String path, String json, String idempotencyKey) {
+    byte[] body = json.getBytes(StandardCharsets.UTF_8);
+    return new Request(
+        200,
+        "POST",
+        path,
+        body,
+        "Content-Type",
+        "application/json",
+        "Idempotency-Key",
+        idempotencyKey);
+  }
+
   /** A response, of whose body only the end is kept. */
   private record Response(int status, String end) {}
 

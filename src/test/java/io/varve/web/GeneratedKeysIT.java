@@ -52,6 +52,29 @@ final class GeneratedKeysIT {
   }
 
   @Test
+  void batch_listsTheKeysThatExist_alsoInAReplay() {
+    String gone = DELETE_RANGE.formatted("generated/z/gone/", "generated/z/gone0");
+    String batch =
+        "{\"operations\":[%s,%s,%s,%s]}"
+            .formatted(
+                append("generated/z/gone/"), append("generated/z/"), gone, append("generated/z/"));
+    for (int i = 0; i < 2; i++) {
+      Answer answer =
+          api.send(
+              "POST",
+              "/v1/batch",
+              batch,
+              "Content-Type",
+              "application/json",
+              "Idempotency-Key",
+              "generated-z");
+      assertThat(answer.json().get("generatedKeys").valueStream().map(key -> key.asString()))
+          .hasSize(2)
+          .isEqualTo(keys("generated/z/"));
+    }
+  }
+
+  @Test
   void put_afterAnImportOfTheNextRevisions_overwritesNone() {
     long revision = api.put("/v1/kv/generated/start", "").revision();
     String[] imported =

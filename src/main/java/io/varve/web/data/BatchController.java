@@ -1,10 +1,12 @@
 package io.varve.web.data;
 
+import io.swagger.v3.oas.annotations.media.ArraySchema;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.txn.Operation;
 import io.varve.txn.TransactionOptions;
@@ -22,6 +24,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -78,7 +81,13 @@ final class BatchController {
         response,
         options.labelled(Fields.label(body.label())),
         view -> apply(operations, view),
-        (count, revision, durable) -> Writes.Answer.ok(new BatchAnswer(revision, durable, count)),
+        (keys, revision, durable) ->
+            Writes.Answer.ok(
+                new BatchAnswer(
+                    revision,
+                    durable,
+                    operations.size(),
+                    keys.isEmpty() ? null : AppendedKey.of(keys))),
         WorkPools.isLarge(request, operations));
   }
 
@@ -114,19 +123,22 @@ final class BatchController {
     }
   }
 
-  private static int apply(List<Operation> operations, WriteView view) {
+  /** Returns the pending keys that the commit will generate. */
+  private static List<Key> apply(List<Operation> operations, WriteView view) {
+    List<Key> pending = new ArrayList<>();
     for (Operation operation : operations) {
       if (operation instanceof Operation.Put put) {
         view.put(put.key(), put.value());
       } else if (operation instanceof Operation.Append append) {
-        var _ = view.append(append.prefix(), append.value());
+        pending.add(view.append(append.prefix(), append.value()));
       } else if (operation instanceof Operation.Delete delete) {
         view.delete(delete.key());
       } else if (operation instanceof Operation.DeleteRange delete) {
         view.deleteRange(delete.range());
+        pending.removeIf(delete.range()::contains);
       }
     }
-    return operations.size();
+    return pending;
   }
 
   @Schema(description = "Writes to apply in one commit.")
@@ -151,5 +163,14 @@ final class BatchController {
       @Schema(description = "The newest revision that survives a power failure.", example = "913")
           @JsonSerialize(using = PendingRevision.Writer.class)
           long durableRevision,
-      @Schema(description = "The number of operations.", example = "2") int operations) {}
+      @Schema(description = "The number of operations.", example = "2") int operations,
+      @ArraySchema(
+              arraySchema =
+                  @Schema(
+                      description =
+                          "The generated keys, in the order of their puts; omitted if there are"
+                              + " none."),
+              schema =
+                  @Schema(implementation = String.class, example = "log/0000000000000913-000000"))
+          @Nullable List<AppendedKey> generatedKeys) {}
 }

@@ -42,6 +42,13 @@ public record StoredAnswer(
   /** How long a larger body is kept: long enough for retries, too short to fill the table. */
   static final Duration LARGE_KEEP = Duration.ofMinutes(10);
 
+  /** A body is in the heap as a template, as a record, and twice while it is filled. */
+  static final int COPIES = 4;
+
+  /** A longer body is not kept, since its copies would take more than half of the heap. */
+  private static final long MAX_LARGE_BYTES =
+      Math.min(Runtime.getRuntime().maxMemory() / 2 / COPIES, Integer.MAX_VALUE / 2);
+
   /** The status of the record that stands for a large response. No write responds with it. */
   private static final int GONE = 410;
 
@@ -49,15 +56,18 @@ public record StoredAnswer(
   private static final int HEAD_BYTES = 1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
 
   /**
-   * Returns the bytes of {@code body}. For a large one, {@code reserve} first receives its length,
-   * and may throw.
+   * Returns the bytes of {@code body}, or null if it is too long to be kept. For a large one,
+   * {@code reserve} first receives its length, and may throw.
    */
-  static byte[] template(JsonOutput.Content body, LongConsumer reserve) {
+  static byte @Nullable [] template(JsonOutput.Content body, LongConsumer reserve) {
     try {
       var small = new BoundedBuffer();
       body.writeTo(small);
       if (small.length <= MAX_BODY_BYTES) {
         return small.toByteArray();
+      }
+      if (small.length > MAX_LARGE_BYTES) {
+        return null;
       }
       reserve.accept(small.length);
       var large = new ByteArrayOutputStream(Math.toIntExact(small.length));
@@ -94,11 +104,19 @@ public record StoredAnswer(
     if (!isLarge()) {
       return List.of(OutcomeRecord.of(id, keep, encode()));
     }
-    var gone = new StoredAnswer(GONE, false, readRevision, fingerprint, new byte[] {'{', '}'});
     Duration shorter = keep.compareTo(LARGE_KEEP) < 0 ? keep : LARGE_KEEP;
     return List.of(
-        OutcomeRecord.of(id, keep, gone.encode()),
+        OutcomeRecord.of(id, keep, gone(readRevision, fingerprint).encode()),
         OutcomeRecord.of(largeId(id), shorter, encode()));
+  }
+
+  /** Returns what only keeps a request from running again. */
+  static StoredAnswer gone(long readRevision, byte[] fingerprint) {
+    return new StoredAnswer(GONE, false, readRevision, fingerprint, new byte[] {'{', '}'});
+  }
+
+  boolean isGone() {
+    return status == GONE;
   }
 
   boolean isLarge() {
@@ -121,7 +139,7 @@ public record StoredAnswer(
     if (!stored.isOf(request)) {
       throw TransactionErrors.idempotencyKeyReused();
     }
-    if (stored.status != GONE) {
+    if (!stored.isGone()) {
       return stored;
     }
     KeptOutcome large = outcomes.apply(largeId(kept.record().id()));

@@ -48,9 +48,6 @@ import tools.jackson.databind.json.JsonMapper;
 public final class Writes {
   private static final Logger log = LoggerFactory.getLogger(Writes.class);
 
-  /** A stored response is in the heap as a template, as a record, and twice while it is filled. */
-  private static final int STORED_COPIES = 4;
-
   private final StoreSessions sessions;
   private final WebLimits limits;
   private final Admission admission;
@@ -247,7 +244,10 @@ public final class Writes {
     private List<OutcomeRecord> keep(Answer answer, JsonOutput.Content body, long read) {
       byte[] template = StoredAnswer.template(body, this::reserve);
       StoredAnswer stored =
-          new StoredAnswer(answer.status(), answer.tagged(), read, fingerprint.bytes(), template);
+          template == null
+              ? StoredAnswer.gone(read, fingerprint.bytes())
+              : new StoredAnswer(
+                  answer.status(), answer.tagged(), read, fingerprint.bytes(), template);
       if (stored.isLarge()) {
         session.store().outcomes().requireRoomForLarge();
       }
@@ -256,7 +256,7 @@ public final class Writes {
     }
 
     private void reserve(long templateBytes) {
-      share.add(STORED_COPIES * templateBytes);
+      share.add(StoredAnswer.COPIES * templateBytes);
     }
   }
 
@@ -284,8 +284,8 @@ public final class Writes {
   private <T> void respond(
       HttpServletRequest request, HttpServletResponse response, Keeper<T> keeper, Executed<T> done)
       throws IOException {
-    if (keeper.made == null) {
-      respond(request, response, keeper.answering, done); // done before, and not to be kept again
+    if (keeper.made == null || keeper.made.isGone()) { // done before, or too long to be kept
+      respond(request, response, keeper.answering, done);
     } else {
       send(response, keeper.made, done.revision().value(), done.generatedKeys());
     }

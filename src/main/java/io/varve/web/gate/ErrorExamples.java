@@ -112,7 +112,7 @@ final class ErrorExamples implements ProblemCatalog {
       case STORAGE_IO -> StoreErrors.io("append to the log", "No space left on device", null);
       case INTERNAL_ERROR -> StoreErrors.internal("answer", null);
       case NOT_A_VARVE_STORE -> StoreErrors.notAVarveStore(DIRECTORY, "it holds other files.");
-      case UNKNOWN_FORMAT -> StoreErrors.unknownCheckpointFormat("20261124T101500Z-r42", 2, 3);
+      case UNKNOWN_FORMAT -> StoreErrors.unknownCheckpointFormat("20261124T101500Z-r42", 2, 4);
       case STORE_LOCKED -> StoreErrors.storeLocked(DIRECTORY, null);
       case DATA_DIRECTORY_NOT_WRITABLE -> StoreErrors.notWritable(DIRECTORY, null);
       case UNAUTHENTICATED -> AccessErrors.unauthenticated();

@@ -288,10 +288,21 @@ final class Forwarder {
     }
     for (String name : Collections.list(request.getHeaderNames())) {
       if (!OF_THE_CONNECTION.contains(name.toLowerCase(Locale.ROOT))) {
-        Collections.list(request.getHeaders(name)).forEach(value -> copy.header(name, value));
+        for (String value : Collections.list(request.getHeaders(name))) {
+          requireIntact(name, value);
+          copy.header(name, value);
+        }
       }
     }
     return copy.build();
+  }
+
+  /** The HTTP client sends {@code ?} for other bytes than ASCII, which would be another request. */
+  private static void requireIntact(String header, String value) {
+    if (value.chars().anyMatch(c -> c > '~')
+        && (DeclaredInput.needsDeclaration(header) || header.equalsIgnoreCase("Content-Type"))) {
+      throw StoreErrors.malformed(header, "This header takes only printable ASCII characters.");
+    }
   }
 
   private static void copy(HttpResponse<?> answer, HttpServletResponse response) {

@@ -30,6 +30,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
@@ -61,6 +63,19 @@ final class ForwarderTest {
           assertThat(budget.held()).isEqualTo(5);
         });
     assertThat(budget.held()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Idempotency-Key", "Content-Type", "If-Match"})
+  void headerThatWouldArriveChanged_isRefused(String name) throws IOException {
+    Forwarder hasty = new Forwarder("n1", new GroupHttp(null), Duration.ofMillis(1));
+    var request = new MockHttpServletRequest("DELETE", "/v1/kv/k");
+    request.addHeader(name, "bestellung-ä");
+    try (ServerSocket node = listen()) {
+      var forwarded = hasty.accept(request, System.nanoTime());
+      assertThatThrownBy(() -> forwarded.sendTo(member(node), response, () -> true))
+          .hasMessageContaining("only printable ASCII");
+    }
   }
 
   /** The deadline passes in the thread that sends the body. */

@@ -226,7 +226,10 @@ final class Json {
 
   static BatchResult batch(JsonNode answer) {
     return new BatchResult(
-        number(answer, REVISION), number(answer, DURABLE_REVISION), number(answer, "operations"));
+        number(answer, REVISION),
+        number(answer, DURABLE_REVISION),
+        number(answer, "operations"),
+        list(answer.path("generatedKeys"), JsonNode::stringValue));
   }
 
   /** Reads a chunk of a bulk load, of which {@code before} was committed earlier. */

@@ -269,6 +269,6 @@ final class ReadTest {
   void batch_givesItsRevision() {
     server.json(200, "{'revision':10,'durableRevision':9,'operations':2}");
     assertThat(client.batch(VarveOperation.put("a", "1"), VarveOperation.delete("b")))
-        .isEqualTo(new BatchResult(10, 9, 2));
+        .isEqualTo(new BatchResult(10, 9, 2, List.of()));
   }
 }
