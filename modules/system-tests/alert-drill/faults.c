@@ -32,10 +32,10 @@ static void leak(size_t bytes) {
   atomic_flag_clear(&busy);
 }
 
-// Returns whether the call fails. A sync of mapped memory has no descriptor; only the commit log makes one.
+// Returns whether the call fails.
 static int fails(const char *call, int fd) {
   for (;; usleep(200000)) {
-    char fault[256] = "", thread[16] = "", link[32], path[256] = "/log/", subject[320];
+    char fault[256] = "", thread[16] = "", link[32], path[256] = "", subject[320];
     int file = open(getenv("FAULT"), O_RDONLY);
     ssize_t length = read(file, fault, sizeof fault - 1);
     close(file);
@@ -44,7 +44,7 @@ static int fails(const char *call, int fd) {
     if (!pattern) return 0;
     prctl(PR_GET_NAME, thread);
     snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
-    if (fd >= 0 && readlink(link, path, sizeof path - 1) < 0) return 0;
+    if (readlink(link, path, sizeof path - 1) < 0) return 0;
     snprintf(subject, sizeof subject, "%s:%s:%s", call, thread, path);
     if (fnmatch(pattern + 1, subject, 0)) return 0;
     if (fault[0] == 'd') usleep(1500000);
@@ -55,6 +55,5 @@ static int fails(const char *call, int fd) {
 
 int fsync(int fd) { return fails("sync", fd) ? -1 : syscall(SYS_fsync, fd); }
 int fdatasync(int fd) { return fails("sync", fd) ? -1 : syscall(SYS_fdatasync, fd); }
-int msync(void *start, size_t bytes, int flags) { return fails("sync", -1) ? -1 : syscall(SYS_msync, start, bytes, flags); }
 ssize_t pread(int fd, void *to, size_t bytes, off_t at) { return fails("read", fd) ? -1 : syscall(SYS_pread64, fd, to, bytes, at); }
 ssize_t pread64(int fd, void *to, size_t bytes, off64_t at) { return pread(fd, to, bytes, at); }

@@ -35,7 +35,7 @@ public final class CommitPipeline {
    *   visible   readers see it
    *
    * It is ordered and handed to the log under the commit lock. A log that is done at once, since it
-   * copies into memory or writes later, calls back before it returns, and the commit is visible
+   * writes without a sync or later, calls back before it returns, and the commit is visible
    * when the lock is free again. A log that syncs calls back from a thread of its own, with one
    * write and one sync for all that has queued up: group commit.
    *
@@ -227,7 +227,7 @@ public final class CommitPipeline {
     boolean hasRoom = false;
     while (!hasRoom) {
       awaitLog(bytes, patience);
-      // The lock holder copies into the log, which takes as long as the disk does.
+      // The lock holder writes to the log, which may take as long as the disk does.
       if (!lock.tryLock() && !lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
         throw LimitErrors.logStall(patience.toMillis());
       }

@@ -12,8 +12,8 @@ import java.util.List;
  *
  * <p>If each group is synced, they are handed over to the thread of the writer, which takes all
  * that have queued up and gives them one write and one sync. Otherwise the thread that appends
- * copies its group into mapped memory. It hands the group over only if it cannot be copied into the
- * current segment, or if others before it were handed over.
+ * writes its group itself, which saves two wake-ups. It hands the group over only if it is long, if
+ * it does not fit the current segment, or if others before it were handed over.
  */
 final class AppendQueue {
   /** Bytes from which a group is written alone, so that smaller ones need not wait for it. */
@@ -45,18 +45,18 @@ final class AppendQueue {
 
   /** Called by one thread at a time. */
   void add(List<? extends LogRecord> group, Completion done) {
-    if (settings.syncsGroups() || isBusy || !copies(group, done)) {
+    if (settings.syncsGroups() || isBusy || !writesItself(group, done)) {
       handOver(new Appended(group, SegmentedCommitLog.bytesFor(group), done));
     }
   }
 
   /**
-   * Copies the group into the log if that is possible. Returns whether the group is completed; the
-   * copy may have failed.
+   * Writes the group if that is possible. Returns whether the group is completed; the write may
+   * have failed.
    */
-  private boolean copies(List<? extends LogRecord> group, Completion done) {
+  private boolean writesItself(List<? extends LogRecord> group, Completion done) {
     try {
-      if (!writer.writeCopy(group)) {
+      if (!writer.writeIfShort(group)) {
         return false;
       }
     } catch (IOException | RuntimeException | Error e) {

@@ -26,8 +26,8 @@ public record DiskLogDirectory(Path directory) implements LogDirectory {
   }
 
   @Override
-  public LogFiles open(LogIdentity identity, boolean mapsFiles) throws IOException {
-    return new DiskLogFiles(directory.resolve(identity.directoryName()), mapsFiles);
+  public LogFiles open(LogIdentity identity) throws IOException {
+    return new DiskLogFiles(directory.resolve(identity.directoryName()));
   }
 
   @Override

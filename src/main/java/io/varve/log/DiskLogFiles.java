@@ -7,37 +7,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** The files of a log in a directory of the file system. */
 public final class DiskLogFiles implements LogFiles {
-  /**
-   * File systems that write allocated blocks in place; others may have no free block for a write.
-   */
-  private static final Set<String> MAPPABLE = Set.of("ext2", "ext3", "ext4", "xfs");
-
   private final Path directory;
-  private final boolean mapsFiles;
 
   /**
    * Names the directory, which is made with the first file: looking for a missing log leaves
    * nothing behind.
-   *
-   * @param mapsFiles whether files are written through mapped memory, where the file system is
-   *     known to write allocated blocks in place
    */
-  public DiskLogFiles(Path directory, boolean mapsFiles) throws IOException {
+  public DiskLogFiles(Path directory) {
     this.directory = directory.toAbsolutePath();
-    this.mapsFiles = mapsFiles && MAPPABLE.contains(fileSystem(this.directory));
-  }
-
-  private static String fileSystem(Path directory) throws IOException {
-    Path there = directory;
-    while (!Files.isDirectory(there) && there.getParent() != null) {
-      there = there.getParent();
-    }
-    return Files.getFileStore(there).type();
   }
 
   /**
@@ -66,19 +47,12 @@ public final class DiskLogFiles implements LogFiles {
   @Override
   public LogFile open(String name) throws IOException {
     make(directory);
-    if (mapsFiles) {
-      return new MappedLogFile(directory.resolve(name));
-    }
-    return new DiskLogFile(
-        directory.resolve(name),
-        StandardOpenOption.CREATE,
-        StandardOpenOption.READ,
-        StandardOpenOption.WRITE);
+    return DiskLogFile.open(directory.resolve(name));
   }
 
   @Override
   public LogFile openToRead(String name) throws IOException {
-    return new DiskLogFile(directory.resolve(name), StandardOpenOption.READ);
+    return DiskLogFile.openToRead(directory.resolve(name));
   }
 
   @Override

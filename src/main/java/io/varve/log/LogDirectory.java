@@ -22,12 +22,8 @@ public interface LogDirectory {
     return () -> {}; // a log in memory has one user
   }
 
-  /**
-   * The files of a log; its directory is made with the first of them.
-   *
-   * @param mapsFiles whether files are written through mapped memory, where that is safe
-   */
-  LogFiles open(LogIdentity identity, boolean mapsFiles) throws IOException;
+  /** The files of a log; its directory is made with the first of them. */
+  LogFiles open(LogIdentity identity) throws IOException;
 
   /**
    * Removes a log with its files, durably; does nothing if it is not there, or if another process

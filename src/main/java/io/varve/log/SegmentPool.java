@@ -97,7 +97,6 @@ final class SegmentPool {
     LogFile file = files.open(name);
     try {
       if (old != null) {
-        file.allocated();
         return new Spare(file, name, settings.segmentBytes());
       }
       long bytes = Math.max(nextBytes, least);
@@ -133,7 +132,6 @@ final class SegmentPool {
       file.write(zeros, at);
     }
     file.force();
-    file.allocated();
   }
 
   /** Takes the file of a segment that is no longer read. Keeps one such file and deletes others. */

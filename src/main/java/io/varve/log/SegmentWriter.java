@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes groups and syncs them. Only the writer thread of the log does so, with one exception: the
- * thread that appends may copy a group into mapped memory, even while a sync runs. Any thread may
- * call {@link #durable} and {@link #failure}.
+ * thread that appends may write a short group itself, even while a sync runs. Any thread may call
+ * {@link #durable} and {@link #failure}.
  *
  * <p>A segment is left in this order: the next one gets its header, which is synced, and its name,
  * which is synced; then the old one is sealed. Files that are sealed are kept until a sync has
@@ -63,13 +63,12 @@ final class SegmentWriter {
   }
 
   /**
-   * Writes records in the thread of the caller if they can be copied into the current segment.
-   * Returns whether they were.
+   * Writes records in the thread of the caller if they are short and fit the current segment.
+   * Returns whether it did.
    */
-  synchronized boolean writeCopy(List<? extends LogRecord> records) throws IOException {
-    if (!file.takesCopies()
-        || failure != null
-        || GroupCodec.groupBytes(bytes(records)) > LogFile.MAX_COPIED_BYTES
+  synchronized boolean writeIfShort(List<? extends LogRecord> records) throws IOException {
+    if (failure != null
+        || GroupCodec.groupBytes(bytes(records)) > LogFile.MAX_UNINTERRUPTIBLE_BYTES
         || fitting(records, 0) < records.size()) {
       return false;
     }
@@ -186,7 +185,7 @@ final class SegmentWriter {
     return written == durable ? written : sync(written, forced);
   }
 
-  /** Forces files, oldest first, while others may copy into the last of them. */
+  /** Forces files, oldest first, while others may write to the last of them. */
   private long sync(long written, List<LogFile> forced) throws IOException {
     long startedNanos = System.nanoTime();
     List<LogFile> sealed = forced.subList(0, forced.size() - 1);

@@ -279,8 +279,7 @@ final class LogOpening {
   }
 
   private LogFiles files(StoreMeta.LogRow row) throws IOException {
-    boolean mapsFiles = settings.durability() == Durability.SYNC_ON_INTERVAL || isOfGroup();
-    return logs.directory().open(identity(row), mapsFiles);
+    return logs.directory().open(identity(row));
   }
 
   /**

@@ -66,16 +66,6 @@ final class BreakableFiles implements LogFiles {
       }
 
       @Override
-      public void allocated() throws IOException {
-        file.allocated();
-      }
-
-      @Override
-      public boolean takesCopies() {
-        return file.takesCopies();
-      }
-
-      @Override
       public void force() throws IOException {
         requireSound();
         file.force();

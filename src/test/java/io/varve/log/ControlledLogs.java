@@ -139,8 +139,8 @@ public final class ControlledLogs implements LogDirectory {
   }
 
   @Override
-  public LogFiles open(LogIdentity identity, boolean mapsFiles) throws IOException {
-    return logs.open(identity, mapsFiles);
+  public LogFiles open(LogIdentity identity) throws IOException {
+    return logs.open(identity);
   }
 
   @Override

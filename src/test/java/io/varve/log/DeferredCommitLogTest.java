@@ -2,7 +2,6 @@ package io.varve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -31,14 +30,9 @@ final class DeferredCommitLogTest extends CommitLogContract {
 
   @Override
   CommitLog create(long base) {
-    try {
-      BreakableFiles files =
-          new BreakableFiles(new DiskLogFiles(directory.resolve("log-" + logs++), false));
-      first = first == null ? files : first;
-      return new DeferredCommitLog(SegmentedCommitLog.create(files, settings(), base, 0));
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+    BreakableFiles files = new BreakableFiles(new DiskLogFiles(directory.resolve("log-" + logs++)));
+    first = first == null ? files : first;
+    return new DeferredCommitLog(SegmentedCommitLog.create(files, settings(), base, 0));
   }
 
   @Override

@@ -53,8 +53,8 @@ public final class HookedLogs implements LogDirectory {
   }
 
   @Override
-  public LogFiles open(LogIdentity identity, boolean mapsFiles) throws IOException {
-    return new Files(logs.open(identity, mapsFiles));
+  public LogFiles open(LogIdentity identity) throws IOException {
+    return new Files(logs.open(identity));
   }
 
   @Override
@@ -148,16 +148,6 @@ public final class HookedLogs implements LogDirectory {
     @Override
     public void force() throws IOException {
       pass(Kind.FORCE, file::force);
-    }
-
-    @Override
-    public void allocated() throws IOException {
-      file.allocated();
-    }
-
-    @Override
-    public boolean takesCopies() {
-      return file.takesCopies();
     }
 
     @Override

@@ -32,7 +32,7 @@ final class LogSimulation {
 
   LogSimulation(long seed) {
     random = new Random(seed);
-    disk = new ModelDisk(random, random.nextBoolean());
+    disk = new ModelDisk(random);
     settings = TestLog.settings(random.nextBoolean(), seed + 1);
     log = SegmentedCommitLog.create(disk, settings, 0, 0);
   }

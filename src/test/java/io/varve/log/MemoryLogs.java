@@ -70,9 +70,8 @@ public final class MemoryLogs implements LogDirectory {
   }
 
   @Override
-  public synchronized LogFiles open(LogIdentity identity, boolean mapsFiles) {
-    ModelDisk disk =
-        disks.computeIfAbsent(identity.directoryName(), _ -> new ModelDisk(random, mapsFiles));
+  public synchronized LogFiles open(LogIdentity identity) {
+    ModelDisk disk = disks.computeIfAbsent(identity.directoryName(), _ -> new ModelDisk(random));
     return new Files(disk);
   }
 
@@ -164,11 +163,6 @@ public final class MemoryLogs implements LogDirectory {
       synchronized (MemoryLogs.this) {
         file.force();
       }
-    }
-
-    @Override
-    public boolean takesCopies() {
-      return file.takesCopies();
     }
 
     @Override

@@ -34,22 +34,13 @@ final class ModelDisk implements LogFiles {
   private final List<Consumer<Map<String, Contents>>> unsyncedNames = new ArrayList<>();
 
   private final Random random;
-  private final boolean takesCopies;
   private long capacity = Long.MAX_VALUE;
   private int life;
   private int changesUntilFailure = -1;
   private int forcesUntilFailure = -1;
 
   ModelDisk(Random random) {
-    this(random, false);
-  }
-
-  /**
-   * @param takesCopies whether files say that any thread may write
-   */
-  ModelDisk(Random random, boolean takesCopies) {
     this.random = random;
-    this.takesCopies = takesCopies;
   }
 
   /** The write, rename or deletion after {@code count} more fails, and all that follow. */
@@ -277,11 +268,6 @@ final class ModelDisk implements LogFiles {
       if (count > 0) {
         target.put(contents.cached, (int) position, count);
       }
-    }
-
-    @Override
-    public boolean takesCopies() {
-      return takesCopies;
     }
 
     @Override

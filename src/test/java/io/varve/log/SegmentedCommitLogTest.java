@@ -16,15 +16,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests for {@link SegmentedCommitLog} on a file system, with the threads that it has. */
-class SegmentedCommitLogTest extends CommitLogContract {
+final class SegmentedCommitLogTest extends CommitLogContract {
   @TempDir Path directory;
 
   private final LogThreads threads = new LogThreads();
   private final List<BreakableFiles> disks = new ArrayList<>();
-
-  boolean mapsFiles() {
-    return false;
-  }
 
   private LogSettings settings(boolean syncsGroups) {
     LogSettings direct = TestLog.settings(syncsGroups, 1);
@@ -40,8 +36,7 @@ class SegmentedCommitLogTest extends CommitLogContract {
   }
 
   private BreakableFiles disk(String name) throws IOException {
-    BreakableFiles disk =
-        new BreakableFiles(new DiskLogFiles(directory.resolve(name), mapsFiles()));
+    BreakableFiles disk = new BreakableFiles(new DiskLogFiles(directory.resolve(name)));
     disks.add(disk);
     return disk;
   }

@@ -99,8 +99,8 @@ final class StoreSessionsTest {
   /** The log, whose changes count as calls of the engine that was opened with it. */
   private final class FailingWithEngine implements LogDirectory {
     @Override
-    public LogFiles open(LogIdentity identity, boolean mapsFiles) throws IOException {
-      return engine.over(log).open(identity, mapsFiles);
+    public LogFiles open(LogIdentity identity) throws IOException {
+      return engine.over(log).open(identity);
     }
 
     @Override

@@ -50,10 +50,8 @@ public final class LogWritingBenchmark {
     int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;
     List<Contender> contenders =
         List.of(
-            new Contender("positional, in place", (d, s) -> segments(d, s, false, false)),
-            new Contender("positional, handed over", (d, s) -> segments(d, s, false, true)),
-            new Contender("mapped, in place", (d, s) -> segments(d, s, true, false)),
-            new Contender("mapped, copied by caller", (d, s) -> segments(d, s, true, true)));
+            new Contender("in place", (d, s) -> segments(d, s, false)),
+            new Contender("as the service does", (d, s) -> segments(d, s, true)));
     out.printf(Locale.ROOT, "A log record has %d bytes.%n", LogRecordCodec.size(commit(1)));
     compare(out, directory.resolve("unsynced"), contenders, rounds, false);
     compare(out, directory.resolve("synced"), contenders, rounds, true);
@@ -120,8 +118,7 @@ public final class LogWritingBenchmark {
         List.of(new Write(Key.of(String.format(Locale.ROOT, "key-%026d", revision)), value)));
   }
 
-  private static Way segments(Path directory, boolean syncs, boolean maps, boolean ownThread)
-      throws IOException {
+  private static Way segments(Path directory, boolean syncs, boolean ownThread) throws IOException {
     LogThreads threads = new LogThreads();
     Random nonces = new Random(1);
     LogSettings settings =
@@ -134,8 +131,7 @@ public final class LogWritingBenchmark {
             ownThread ? threads.writer() : Runnable::run,
             threads.preparer(),
             LogListener.NONE);
-    SegmentedCommitLog log =
-        SegmentedCommitLog.create(new DiskLogFiles(directory, maps), settings, 0, 0);
+    SegmentedCommitLog log = SegmentedCommitLog.create(new DiskLogFiles(directory), settings, 0, 0);
     return new Way() {
       @Override
       public void write(Commit commit) {
