@@ -9,6 +9,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
+import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Replica;
 import io.varve.session.StoreSessions;
 import java.nio.file.Path;
@@ -118,14 +119,24 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   Position copyTo(Path target) {
     quarantine.requireTrusted();
     Position place = position.noteApplied();
-    var _ = sessions().store().checkpoint(target);
+    MvccStore store = sessions().store();
+    var _ = store.checkpoint(target);
+    store.verifyManifest(); // the receiver could take damage there for a torn write
     return place;
   }
 
-  /** Replaces the store with the copy that came from another member. */
+  /**
+   * Replaces the store with the copy that came from another member, and verifies it. Ratis has
+   * dropped the log of the old store by now, so a damaged copy is kept until it is repaired.
+   */
   void takeCopy() {
     log.info("This node was too far behind, and goes on with a copy of the store from its leader");
     replacement.replace(copies::take);
+    try {
+      sessions().store().verifyFiles();
+    } catch (StoreException e) {
+      log.warn("The copy from the leader has failed its verification: {}", StoreErrors.damage(e));
+    }
   }
 
   void connect(Peers others) {

@@ -5,6 +5,7 @@ import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageFile;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
@@ -59,6 +60,16 @@ final class DelegatingStorageService implements StorageService {
   @Override
   public void checkpoint(Path directory) {
     current.get().checkpoint(directory);
+  }
+
+  @Override
+  public List<StorageFile> files() {
+    return current.get().files();
+  }
+
+  @Override
+  public void verify(StorageFile file) {
+    current.get().verify(file);
   }
 
   @Override

@@ -376,6 +376,19 @@ public final class MvccStore implements AutoCloseable {
     return ofRead == null ? parts.storage.damage() : ofRead;
   }
 
+  /**
+   * Reads every block of the engine's files at full speed. Throws {@code STORAGE_CORRUPTED} at the
+   * first damaged one, which {@link #damage} returns from then on.
+   */
+  public void verifyFiles() {
+    parts.storage.files().forEach(parts.storage::verify);
+  }
+
+  /** Verifies like {@link #verifyFiles}, but only the small files that every opening reads. */
+  public void verifyManifest() {
+    parts.storage.files().stream().limit(1).forEach(parts.storage::verify);
+  }
+
   /** Whether an error has made the store read-only, and opening it again may cure that. */
   public boolean needsReopening() {
     return parts.gate.needsReopening();

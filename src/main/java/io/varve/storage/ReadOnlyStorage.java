@@ -56,6 +56,16 @@ public final class ReadOnlyStorage implements StorageService {
   }
 
   @Override
+  public List<StorageFile> files() {
+    return engine().files();
+  }
+
+  @Override
+  public void verify(StorageFile file) {
+    engine().verify(file);
+  }
+
+  @Override
   public StorageStats stats() {
     return engine().stats();
   }

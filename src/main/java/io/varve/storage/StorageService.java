@@ -54,6 +54,18 @@ public interface StorageService extends AutoCloseable {
    */
   void checkpoint(Path directory);
 
+  /** Returns the manifest, and then the SST files of all column families, oldest first. */
+  default List<StorageFile> files() {
+    return List.of();
+  }
+
+  /**
+   * Reads every block of one of the {@link #files}, bypassing the engine's cache, and verifies its
+   * checksum. The write-ahead logs are verified with the manifest. Does nothing if the engine has
+   * replaced the file meanwhile. Delays no other call, not even {@link #close}.
+   */
+  default void verify(StorageFile file) {}
+
   /** Returns the current statistics of the engine. */
   StorageStats stats();
 

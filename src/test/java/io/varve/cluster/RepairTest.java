@@ -251,6 +251,22 @@ final class RepairTest {
   }
 
   @Test
+  void copyForANodeThatIsFarBehind_isVerifiedOnArrival() throws IOException {
+    try (TestGroup group = TestGroup.start(directory, 1, ELECTION_TIMEOUT)) {
+      write(group, RepairTest::putNoise);
+      Node only = group.leader();
+      Path arrived = database(only).resolveSibling(StoreCopies.DIRECTORY).resolve("sent");
+      Files.createDirectories(arrived.getParent());
+      var _ = only.replicated().copyTo(arrived);
+      flipByteOfLargestFile(arrived);
+
+      only.replicated().takeCopy();
+
+      eventually(() -> only.member().needsRepair());
+    }
+  }
+
+  @Test
   void copyThatDoesNotFit_isRefusedBeforeItsFirstFile() {
     ByteBuffer head = ByteBuffer.allocate(2 * Long.BYTES).putLong(7).putLong(1L << 60).flip();
     assertThatThrownBy(

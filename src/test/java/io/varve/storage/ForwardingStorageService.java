@@ -58,6 +58,16 @@ public class ForwardingStorageService implements StorageService {
   }
 
   @Override
+  public List<StorageFile> files() {
+    return delegate.files();
+  }
+
+  @Override
+  public void verify(StorageFile file) {
+    delegate.verify(file);
+  }
+
+  @Override
   public StorageStats stats() {
     return delegate.stats();
   }

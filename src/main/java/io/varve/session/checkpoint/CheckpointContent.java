@@ -4,8 +4,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.RestoredStore;
 import io.varve.mvcc.StateDigest;
-import io.varve.storage.ColumnFamily;
-import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,34 +21,30 @@ public final class CheckpointContent {
   }
 
   /**
-   * Returns a digest of the state at {@code revision}; throws what {@link StateDigest#of} throws.
+   * Verifies a copy as {@link #verifyChecksums} does, and returns a digest of its state at {@code
+   * revision}. Also throws what {@link StateDigest#of} throws.
    */
-  StateDigest digest(Path database, Revision revision) {
-    return reading(database, storage -> StateDigest.of(storage, revision));
+  StateDigest verifyAndDigest(Path database, Revision revision) {
+    return reading(database, storage -> StateDigest.of(verified(storage), revision));
   }
 
   /**
-   * Reads every row of a closed database, with all versions, which verifies the checksums of the
-   * engine. Throws {@code STORAGE_CORRUPTED} if one does not match or the database does not open,
-   * and {@code SHUTTING_DOWN} once the thread is interrupted.
+   * Reads every block of every file of a copy that the engine has made. Throws {@code
+   * STORAGE_CORRUPTED} if a checksum does not match or the copy does not open, and {@code
+   * SHUTTING_DOWN} once the thread is interrupted.
    */
   public void verifyChecksums(Path database) {
-    var _ = reading(database, CheckpointContent::countRows);
+    var _ = reading(database, CheckpointContent::verified);
   }
 
-  private static long countRows(StorageService storage) {
-    long count = 0;
-    for (ColumnFamily family : ColumnFamily.values()) {
-      try (StorageIterator rows = storage.iterate(family)) {
-        for (rows.seekToFirst(); rows.valid(); rows.next()) {
-          if (Thread.currentThread().isInterrupted()) {
-            throw StoreErrors.shuttingDown();
-          }
-          count++;
-        }
+  private static StorageService verified(StorageService storage) {
+    for (StorageFile file : storage.files()) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw StoreErrors.shuttingDown();
       }
+      storage.verify(file);
     }
-    return count;
+    return storage;
   }
 
   /** The highest revision that the store in {@code database} may have given out. */

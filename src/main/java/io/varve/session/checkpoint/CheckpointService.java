@@ -1,6 +1,9 @@
 package io.varve.session.checkpoint;
 
+import io.varve.model.ErrorCode;
+import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StateDigest;
@@ -12,10 +15,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +56,9 @@ public final class CheckpointService {
   private final Disk disk;
 
   private final ReentrantLock running = new ReentrantLock();
+
+  /** The checkpoints whose last verification has failed. */
+  private final Set<CheckpointId> damaged = ConcurrentHashMap.newKeySet();
 
   /** The last checkpoint that was verified as sound. Written under {@link #running}. */
   private @Nullable CheckpointId lastSound;
@@ -88,7 +97,10 @@ public final class CheckpointService {
     this.restorer = new CheckpointRestorer(settings.dataDirectory(), engine, content, newIds, disk);
   }
 
-  /** Makes a checkpoint of the newest state. Writers are not blocked. */
+  /**
+   * Makes a checkpoint of the newest state. Writers are not blocked. Throws {@code
+   * STORAGE_CORRUPTED}, and leaves no checkpoint, if any block of the copy is damaged.
+   */
   public CheckpointManifest create(CheckpointOrigin origin) {
     return exclusively(
         () -> {
@@ -113,7 +125,7 @@ public final class CheckpointService {
     Path database = building.resolve(CheckpointVerifier.DATABASE);
     disk.announce("checkpoint", database);
     StoreCheckpoint made = store.get().checkpoint(database);
-    StateDigest digest = LowPriority.call(() -> content.digest(database, made.revision()));
+    StateDigest digest = LowPriority.call(() -> verifyAndDigest(database, made.revision()));
     SortedMap<String, String> sums = new TreeMap<>();
     long bytes = 0;
     for (var file : Sums.files(building).entrySet()) {
@@ -140,6 +152,18 @@ public final class CheckpointService {
     disk.write(building.resolve(Sums.NAME), Sums.format(sums));
     disk.syncTree(building);
     return manifest;
+  }
+
+  private StateDigest verifyAndDigest(Path copy, Revision revision) {
+    try {
+      return content.verifyAndDigest(copy, revision);
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
+        throw e;
+      }
+      store.get().verifyFiles(); // the store must learn of damage to its own files
+      throw StoreErrors.io("make a checkpoint", "its copy is damaged: " + StoreErrors.damage(e), e);
+    }
   }
 
   private String freeId(CheckpointId wanted) {
@@ -198,7 +222,9 @@ public final class CheckpointService {
     CheckpointVerification found = LowPriority.call(() -> verifier.verify(id, pathOf(id)));
     if (found.ok()) {
       lastSound = id;
+      damaged.remove(id);
     } else {
+      damaged.add(id);
       verifyFailures.incrementAndGet();
       log.warn("Checkpoint {} is damaged: {}", id.text(), String.join(" ", found.problems()));
     }
@@ -225,26 +251,38 @@ public final class CheckpointService {
     disk.rename(pathOf(id), doomed);
     disk.sync(settings.directory());
     disk.deleteTree(doomed);
+    damaged.remove(id);
     log.info("Deleted checkpoint {}", id.text());
   }
 
   /**
-   * Deletes the oldest scheduled checkpoints beyond {@code keep}, but never the newest sound
-   * checkpoint. Returns how many it deleted.
+   * Deletes the oldest scheduled checkpoints beyond {@code keep}. A damaged checkpoint never takes
+   * the place of a sound one, and the newest sound checkpoint always stays. Returns how many it
+   * deleted.
    */
   public int retain(int keep) {
     return exclusively(
         () -> {
-          List<CheckpointId> doomed =
-              byRevision().stream().filter(this::isScheduled).skip(keep).toList();
-          CheckpointId newestSound = doomed.isEmpty() ? null : newestSound();
+          List<CheckpointId> scheduled = byRevision().stream().filter(this::isScheduled).toList();
+          List<CheckpointId> doomed = new ArrayList<>(scheduled.stream().skip(keep).toList());
+          if (doomed.isEmpty()) {
+            return 0;
+          }
+          // Read now: damage to a file of the store also reaches every checkpoint that links to it.
+          Predicate<Path> unchanged = CheckpointVerifier.unchanged();
+          Predicate<CheckpointId> isIntact =
+              id -> !hasOtherFormat(id) && LowPriority.call(() -> unchanged.test(pathOf(id)));
+          CheckpointId newestSound = newestSound(isIntact);
           if (newestSound == null) {
             return 0;
           }
-          List<CheckpointId> gone =
-              doomed.reversed().stream().filter(id -> !id.equals(newestSound)).toList();
-          gone.forEach(this::delete);
-          return gone.size();
+          doomed.remove(newestSound);
+          scheduled.stream()
+              .filter(id -> !damaged.contains(id) && isIntact.test(id))
+              .limit(keep)
+              .forEach(doomed::remove);
+          doomed.reversed().forEach(this::delete);
+          return doomed.size();
         });
   }
 
@@ -268,9 +306,10 @@ public final class CheckpointService {
     return manifest != null && !StoreFormat.isKnown(manifest.formatVersion());
   }
 
-  private @Nullable CheckpointId newestSound() {
+  private @Nullable CheckpointId newestSound(Predicate<CheckpointId> isIntact) {
     for (CheckpointId id : byRevision()) {
-      if (id.equals(lastSound) || (!hasOtherFormat(id) && verify(id).ok())) {
+      boolean wasSound = id.equals(lastSound) && !damaged.contains(id);
+      if ((wasSound && isIntact.test(id)) || (!hasOtherFormat(id) && verify(id).ok())) {
         return id;
       }
     }

@@ -9,10 +9,13 @@ import io.varve.mvcc.StoreFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies every byte of a checkpoint without changing any. */
@@ -36,7 +39,7 @@ final class CheckpointVerifier {
     long started = System.nanoTime();
     List<String> problems = new ArrayList<>();
     SortedMap<String, Path> files = Sums.files(checkpoint);
-    compareSums(checkpoint, files, problems);
+    compareSums(checkpoint, files, CheckpointVerifier::sumOf, problems);
     CheckpointManifest manifest = ManifestFile.read(checkpoint);
     if (manifest == null) {
       problems.add("File " + ManifestFile.NAME + " is no manifest.");
@@ -65,8 +68,28 @@ final class CheckpointVerifier {
         Duration.ofNanos(System.nanoTime() - started));
   }
 
+  /**
+   * Returns a test of whether all files of a checkpoint are as they were made. It reads a file
+   * once, however many checkpoints have a hard link to it. For one thread.
+   */
+  static Predicate<Path> unchanged() {
+    Map<Object, String> sums = new HashMap<>();
+    return checkpoint -> {
+      List<String> problems = new ArrayList<>();
+      compareSums(
+          checkpoint,
+          Sums.files(checkpoint),
+          file -> sums.computeIfAbsent(Disk.identity(file), _ -> sumOf(file)),
+          problems);
+      return problems.isEmpty();
+    };
+  }
+
   private static void compareSums(
-      Path checkpoint, SortedMap<String, Path> files, List<String> problems) {
+      Path checkpoint,
+      SortedMap<String, Path> files,
+      Function<Path, @Nullable String> sumOf,
+      List<String> problems) {
     Map<String, String> missing = sums(checkpoint);
     if (missing.isEmpty()) {
       problems.add("File " + Sums.NAME + " is missing, or was changed.");
@@ -77,7 +100,7 @@ final class CheckpointVerifier {
           String expected = missing.remove(name);
           if (expected == null) {
             problems.add("File " + name + " does not belong to it.");
-          } else if (!expected.equals(sumOf(file))) {
+          } else if (!expected.equals(sumOf.apply(file))) {
             problems.add("File " + name + " was changed, or cannot be read.");
           }
         });
@@ -118,7 +141,7 @@ final class CheckpointVerifier {
       Path checkpoint, CheckpointManifest manifest, List<String> problems) {
     try {
       StateDigest digest =
-          content.digest(checkpoint.resolve(DATABASE), new Revision(manifest.revision()));
+          content.verifyAndDigest(checkpoint.resolve(DATABASE), new Revision(manifest.revision()));
       if (digest.keys() != manifest.keys()) {
         problems.add(
             "It has " + digest.keys() + " keys; at its creation it had " + manifest.keys() + ".");
@@ -128,7 +151,7 @@ final class CheckpointVerifier {
       return digest;
     } catch (StoreException e) {
       throwIfStopping(e);
-      problems.add("Its database cannot be read: " + e.detail());
+      problems.add("Its database cannot be read: " + StoreErrors.damage(e));
     } catch (IllegalArgumentException _) {
       problems.add("The manifest names no revision.");
     }

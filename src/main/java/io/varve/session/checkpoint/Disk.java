@@ -14,6 +14,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -211,6 +212,17 @@ final class Disk {
   static byte[] read(Path file) {
     try {
       return Files.readAllBytes(file);
+    } catch (IOException e) {
+      throw failed("read", file, e);
+    }
+  }
+
+  /** Returns an object that is equal for all hard links to a file. */
+  static Object identity(Path file) {
+    try {
+      BasicFileAttributes attributes =
+          Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      return Objects.requireNonNullElse(attributes.fileKey(), file);
     } catch (IOException e) {
       throw failed("read", file, e);
     }

@@ -1,12 +1,16 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageFile;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -14,6 +18,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -88,6 +93,32 @@ record RocksDbDatabase(
 
   RocksDbIngest.Target ingestTarget(ColumnFamily family) {
     return Objects.requireNonNull(ingestTargets.get(family));
+  }
+
+  /** Implements {@link io.varve.storage.StorageService#files}. */
+  List<StorageFile> files() throws RocksDBException {
+    List<StorageFile> files = new ArrayList<>();
+    RocksDB.LiveFiles live = db.getLiveFiles(false);
+    live.files.stream()
+        .filter(path -> path.startsWith("/MANIFEST-"))
+        .forEach(
+            path -> files.add(new StorageFile(path.substring(1), live.manifestFileSize, null)));
+    db.getLiveFilesMetaData().stream()
+        .map(file -> new StorageFile(file.fileName().substring(1), file.size(), rows(file)))
+        .sorted(
+            Comparator.comparingInt((StorageFile file) -> file.name().length())
+                .thenComparing(StorageFile::name))
+        .forEach(files::add);
+    return files;
+  }
+
+  private static StorageFile.@Nullable Rows rows(LiveFileMetaData file) {
+    for (ColumnFamily family : ColumnFamily.values()) {
+      if (Arrays.equals(file.columnFamilyName(), diskName(family))) {
+        return new StorageFile.Rows(family, file.smallestKey(), file.largestKey());
+      }
+    }
+    return null;
   }
 
   /** Milliseconds spent in compactions and flushes since the store was opened. */

@@ -46,6 +46,13 @@ final class RocksDbErrors {
     return translate("open", e);
   }
 
+  /** Returns the error of an attempt to verify an SST file. Damage can take any code of RocksDB. */
+  static StoreException reading(Path file, RocksDBException e) {
+    return code(e) == Status.Code.IOError
+        ? StoreErrors.io("read file " + file.getFileName(), text(e), e)
+        : damaged("File " + file.getFileName() + ": " + text(e), e);
+  }
+
   static Status.Code code(RocksDBException e) {
     @Nullable Status status = e.getStatus();
     return status == null ? Status.Code.Undefined : status.getCode();
@@ -55,7 +62,10 @@ final class RocksDbErrors {
     String text = text(e);
     // If RocksDB names several files, the first is the damaged one; the others only refer to it.
     Matcher file = FILE.matcher(text);
-    String where = file.find() ? "File " + file.group() + ": " + text : text;
+    return damaged(file.find() ? "File " + file.group() + ": " + text : text, e);
+  }
+
+  private static StoreException damaged(String where, RocksDBException e) {
     return StoreErrors.corrupted(where.endsWith(".") ? where : where + ".", e);
   }
 

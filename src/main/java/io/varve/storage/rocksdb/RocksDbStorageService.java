@@ -1,6 +1,7 @@
 package io.varve.storage.rocksdb;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.ErrorCode;
 import io.varve.model.FirstDamage;
 import io.varve.model.StorageStats;
 import io.varve.model.StoreErrors;
@@ -8,6 +9,7 @@ import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageFile;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
@@ -24,12 +26,15 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Implements the storage engine with RocksDB. Thread-safe. */
 public final class RocksDbStorageService implements StorageService {
@@ -42,6 +47,8 @@ public final class RocksDbStorageService implements StorageService {
    * Durability. Every write goes through the write-ahead log and is synced. Ingestions are durable
    * on return.
    */
+  private static final Logger log = LoggerFactory.getLogger(RocksDbStorageService.class);
+
   private final RocksDbHandles handles;
   private final RocksDbDirectory directory;
   private final RocksDbOptionsFactory options;
@@ -223,6 +230,48 @@ public final class RocksDbStorageService implements StorageService {
             checkpoint.createCheckpoint(target.toString());
           }
         });
+  }
+
+  @Override
+  public List<StorageFile> files() {
+    return inside("list its files", database::files);
+  }
+
+  /** Works outside the gate, since it uses no native object of the database. */
+  @Override
+  public void verify(StorageFile file) {
+    Path path = directory.path().resolve(file.name());
+    try {
+      if (file.name().endsWith(".sst")) {
+        RocksDbChecksums.verifySst(path, file.bytes());
+      } else {
+        RocksDbChecksums.verifyManifest(path, file.bytes());
+        verifyWriteAheadLogs();
+      }
+    } catch (StoreException e) {
+      if (files().stream().anyMatch(live -> live.name().equals(file.name()))) {
+        throw damage.note(e);
+      }
+    }
+  }
+
+  /** The memtable has all that a write-ahead log has, so a flush replaces a damaged one. */
+  private void verifyWriteAheadLogs() {
+    try {
+      RocksDbChecksums.verifyWriteAheadLogs(directory.path());
+    } catch (StoreException e) {
+      if (readOnly || e.code() != ErrorCode.STORAGE_CORRUPTED) {
+        throw e;
+      }
+      log.warn("{} Flushing the memtable, which replaces that file.", StoreErrors.damage(e));
+      changing(
+          "flush its metadata",
+          () -> {
+            try (FlushOptions waiting = new FlushOptions()) {
+              db.flush(waiting, database.family(ColumnFamily.META));
+            }
+          });
+    }
   }
 
   @Override

@@ -74,6 +74,11 @@ final class WriteAheadLogs {
     return Long.parseLong(name.substring(0, name.indexOf('.')));
   }
 
+  /** Returns how many bytes at the start of a log or a manifest are valid records. */
+  static int validBytes(byte[] content) {
+    return end(ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN));
+  }
+
   /** Returns the position of the first invalid record, or the length of the log. */
   private static int end(ByteBuffer log) {
     int at = 0;

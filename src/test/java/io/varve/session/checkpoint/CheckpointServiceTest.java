@@ -1,17 +1,27 @@
 package io.varve.session.checkpoint;
 
+import static io.varve.storage.BitRot.flipBit;
+import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.log.Write;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.Value;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.NoLeaks;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -24,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link CheckpointService}, but for restores and crashes. */
@@ -379,6 +390,84 @@ final class CheckpointServiceTest {
     service = fixture.service();
     assertThat(service.retain(1)).as("nothing is sound").isZero();
     assertThat(service.list()).hasSize(2);
+  }
+
+  @Test
+  void retain_doesNotCountDamagedOnes_evenIfTheyWereSoundBefore() throws Exception {
+    List<String> ids = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      fixture.put("k", "v" + i);
+      ids.add(create(CheckpointOrigin.SCHEDULED).id());
+      if (i == 2) {
+        fixture.store().compact();
+      }
+    }
+    fixture.put("k", "last");
+    CheckpointManifest newest = create(CheckpointOrigin.SCHEDULED);
+    assertThat(service.verify(newest.id()).ok()).isTrue();
+    Path shared = largestSst(fixture.checkpoints().resolve(ids.get(3)).resolve("db"), VERSIONS);
+    assertThat(Files.isSameFile(shared, pathOf(newest).resolve("db/" + shared.getFileName())))
+        .isTrue();
+    flipBit(shared, Files.size(shared) / 4);
+
+    assertThat(service.retain(2)).isEqualTo(1);
+
+    assertThat(service.list().stream().map(Checkpoint::id))
+        .containsExactly(newest.id(), ids.get(3), ids.get(2), ids.get(1));
+  }
+
+  /** A digest reads neither the metadata nor blocks that have only old versions. */
+  @ParameterizedTest
+  @EnumSource(ColumnFamily.class)
+  void damagedBlock_isFoundByCreate_andByVerifyUnderSoundSums(ColumnFamily family)
+      throws Exception {
+    Random random = new Random(3);
+    for (int i = 0; i < 100; i++) {
+      byte[] noise = new byte[4_000];
+      random.nextBytes(noise);
+      fixture.commit(
+          new Write(Key.of("old"), Value.wrap(noise, null)),
+          new Write(
+              Key.of("expires/" + HexFormat.of().formatHex(noise, 0, 200)),
+              Value.of("v").expiringAt(2 * CheckpointFixture.START_MS)));
+    }
+    CheckpointManifest before = create(CheckpointOrigin.MANUAL);
+    Path file = largestSst(fixture.dataDirectory().resolve("db"), family);
+    flipBit(file, Files.size(file) / 3);
+    writeSums(pathOf(before));
+    String name = Disk.name(file);
+
+    assertThat(service.verify(before.id()).problems()).singleElement().asString().contains(name);
+    StoreFailure.expect(
+        ErrorCode.CHECKPOINT_DAMAGED, () -> service.restore(before.id(), () -> {}, fixture));
+    assertThat(
+            StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> create(CheckpointOrigin.MANUAL)))
+        .hasMessageContaining(name)
+        .isSameAs(fixture.store().damage());
+    assertThat(CheckpointFixture.names(fixture.checkpoints())).containsExactly(before.id());
+  }
+
+  /** RocksDB takes an invalid last record for a torn write, and opens an older state. */
+  @Test
+  void verify_seesADamagedEndOfTheManifestUnderSoundSums() throws Exception {
+    CheckpointManifest made = create(CheckpointOrigin.MANUAL);
+    Path database = pathOf(made).resolve("db");
+    Path manifest = database.resolve(Files.readString(database.resolve("CURRENT")).strip());
+    Files.write(manifest, new byte[] {1, 2, 3, 4, 100, 0, 1, 5}, StandardOpenOption.APPEND);
+    writeSums(pathOf(made));
+
+    assertThat(service.verify(made.id()).problems())
+        .singleElement()
+        .asString()
+        .contains(Disk.name(manifest));
+  }
+
+  private Path largestSst(Path database, ColumnFamily family) {
+    return fixture.store().storage().files().stream()
+        .filter(file -> file.rows() != null && file.rows().family() == family)
+        .max(Comparator.comparingLong(StorageFile::bytes))
+        .map(file -> database.resolve(file.name()))
+        .orElseThrow();
   }
 
   private void damage(CheckpointManifest manifest) throws Exception {

@@ -10,14 +10,17 @@ import static org.awaitility.Awaitility.await;
 import io.varve.model.ErrorCode;
 import io.varve.model.StorageStats;
 import io.varve.model.StoreException;
+import io.varve.storage.BitRot;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -197,6 +200,59 @@ final class RocksDbDamageTest {
                 return stats.backgroundErrors() > 0;
               });
       assertThat(storage.damage()).hasMessageContaining("checksum mismatch");
+    }
+  }
+
+  @Test
+  void verify_findsAFlippedBitInEveryPartOfEveryFile() throws Exception {
+    Path directory = temporary.resolve("db");
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
+      RocksDbTestStore.ingest(storage, VERSIONS, 0, 12);
+      assertThat(RocksDbTestStore.countRows(storage, VERSIONS)).as("now cached").isEqualTo(12);
+      assertThat(storage.files()).hasSize(2).allSatisfy(storage::verify);
+
+      for (StorageFile file : storage.files()) {
+        Path path = directory.resolve(file.name());
+        for (long at = file.bytes() - 1; at >= 0; at -= 1 + (file.bytes() - at) / 12) {
+          BitRot.flipBit(path, at);
+          assertThatDamaged(() -> storage.verify(file), file.name());
+          BitRot.flipBit(path, at);
+        }
+      }
+    }
+  }
+
+  @Test
+  void verify_tellsAMissingFileFromACompactedOne() throws Exception {
+    Path directory = temporary.resolve("db");
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
+      RocksDbTestStore.ingest(storage, VERSIONS, 0, 12);
+      RocksDbTestStore.ingest(storage, VERSIONS, 0, 12);
+      List<StorageFile> before = storage.files();
+      storage.compact(VERSIONS);
+      before.forEach(storage::verify);
+      assertThat(storage.damage()).isNull();
+
+      StorageFile file = storage.files().getLast();
+      Files.delete(directory.resolve(file.name()));
+      assertThatDamaged(() -> storage.verify(file), file.name());
+    }
+  }
+
+  @Test
+  void verify_replacesADamagedWriteAheadLog() throws Exception {
+    Path directory = temporary.resolve("db");
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
+      write(storage, 0);
+      write(storage, 1);
+      BitRot.flipBit(RocksDbTestStore.files(directory, ".log").getLast(), 100);
+
+      storage.files().forEach(storage::verify);
+
+      assertThat(storage.damage()).isNull();
+    }
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
+      assertThat(RocksDbTestStore.countRows(storage, META)).isEqualTo(4);
     }
   }
 

@@ -1,0 +1,118 @@
+package io.varve.storage.rocksdb;
+
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.Status;
+
+/**
+ * Verifies the files of a database, open or not, and changes none. Throws {@code STORAGE_CORRUPTED}
+ * with the name of the file, or {@code STORAGE_IO} if it cannot be read. Thread-safe.
+ */
+final class RocksDbChecksums {
+
+  private static final Pattern CURRENT = Pattern.compile("MANIFEST-\\d+\n");
+
+  private RocksDbChecksums() {}
+
+  /** Verifies every block of an SST file, which must have {@code bytes}. */
+  static void verifySst(Path file, long bytes) {
+    try {
+      long found = Files.size(file);
+      if (found != bytes) {
+        throw damaged(file, "it has " + found + " bytes instead of " + bytes + ".");
+      }
+      verifyBlocks(file);
+    } catch (IOException e) {
+      throw failed(file, e);
+    } catch (RocksDBException e) {
+      throw RocksDbErrors.reading(file, e);
+    }
+  }
+
+  /**
+   * Reads directly from the disk where the file system allows that. The page cache would hide
+   * damage, and would lose the pages that readers need.
+   */
+  private static void verifyBlocks(Path file) throws RocksDBException {
+    try {
+      verifyBlocks(file, true);
+    } catch (RocksDBException e) {
+      if (RocksDbErrors.code(e) == Status.Code.Corruption || !lacksDirectReads(e)) {
+        throw e;
+      }
+      verifyBlocks(file, false);
+    }
+  }
+
+  private static boolean lacksDirectReads(RocksDBException e) {
+    return !String.valueOf(e.getMessage()).contains("Input/output error");
+  }
+
+  private static void verifyBlocks(Path file, boolean isDirect) throws RocksDBException {
+    try (Options options = new Options()) {
+      options
+          .setUseDirectReads(isDirect)
+          .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
+      try (SstFileReader reader = new SstFileReader(options)) {
+        reader.open(file.toString());
+        reader.verifyChecksum();
+      }
+    }
+  }
+
+  /** Verifies the first {@code bytes} of a manifest, and the file {@code CURRENT} beside it. */
+  static void verifyManifest(Path file, long bytes) {
+    Path current = file.resolveSibling("CURRENT");
+    try {
+      String named = Files.readString(current, StandardCharsets.ISO_8859_1);
+      if (!CURRENT.matcher(named).matches() || !Files.exists(file.resolveSibling(named.strip()))) {
+        throw damaged(current, "it does not name the manifest.");
+      }
+    } catch (IOException e) {
+      throw failed(current, e);
+    }
+    try (InputStream content = Files.newInputStream(file)) {
+      long end = WriteAheadLogs.validBytes(content.readNBytes(Math.toIntExact(bytes)));
+      if (end < bytes) {
+        throw damaged(file, "the record at byte " + end + " is invalid.");
+      }
+    } catch (IOException e) {
+      throw failed(file, e);
+    }
+  }
+
+  /** Verifies the write-ahead logs in {@code directory}, whose last record may be incomplete. */
+  static void verifyWriteAheadLogs(Path directory) {
+    try {
+      WriteAheadLogs.requireWhole(directory);
+    } catch (NoSuchFileException _) {
+      // A flush has just made one obsolete.
+    } catch (IOException e) {
+      throw StoreErrors.io("read the write-ahead log of RocksDB", e.toString(), e);
+    }
+  }
+
+  private static StoreException failed(Path file, IOException e) {
+    return switch (e) {
+      case NoSuchFileException _ -> damaged(file, "it is missing.");
+      case ClosedByInterruptException _ -> StoreErrors.shuttingDown();
+      default -> StoreErrors.io("read file " + file.getFileName(), e.toString(), e);
+    };
+  }
+
+  private static StoreException damaged(Path file, String problem) {
+    return StoreErrors.corrupted("File " + file.getFileName() + ": " + problem, null);
+  }
+}
