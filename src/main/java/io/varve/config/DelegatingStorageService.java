@@ -53,8 +53,8 @@ final class DelegatingStorageService implements StorageService {
   }
 
   @Override
-  public void compact(ColumnFamily family) {
-    current.get().compact(family);
+  public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
+    current.get().compact(family, first, last);
   }
 
   @Override

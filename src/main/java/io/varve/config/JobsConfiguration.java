@@ -12,6 +12,7 @@ import io.varve.jobs.JobRunner;
 import io.varve.jobs.JobSchedules;
 import io.varve.jobs.PruneJob;
 import io.varve.jobs.RoomMaker;
+import io.varve.jobs.SpaceReclaimer;
 import io.varve.jobs.WriteWatch;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.PruneResult;
@@ -98,6 +99,24 @@ final class JobsConfiguration {
       JobRunner<Long> compact,
       @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
     return new RoomMaker(prunes, CompactJob.THREAD, flush, prune, pruneJob, compact);
+  }
+
+  @Bean
+  SpaceReclaimer spaceReclaimer(
+      StoreSessions sessions,
+      WriteWatch watch,
+      PruneJob pruneJob,
+      JobRunner<PruneResult> prune,
+      JobRunner<Long> compact,
+      @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
+    return new SpaceReclaimer(
+        () -> sessions.latest().store(),
+        () -> watch.stats().reading().freeBytes() - watch.stats().reserveBytes(),
+        pruneJob,
+        prune,
+        compact,
+        prunes,
+        CompactJob.THREAD);
   }
 
   @Bean

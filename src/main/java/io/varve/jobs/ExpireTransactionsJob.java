@@ -1,14 +1,20 @@
 package io.varve.jobs;
 
+import io.varve.model.StoreException;
 import io.varve.session.StoreSession;
 import io.varve.session.StoreSessions;
 import io.varve.txn.KeyExpiry;
+import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
  * Ends whatever has expired: transactions, revisions kept for the next page, outcomes of requests,
  * holds, and keys.
  */
 public final class ExpireTransactionsJob implements Job<Integer> {
+  /** How often a run begins again while expired keys are left; each time takes about a second. */
+  private static final int MAX_ROUNDS = 10;
+
   private final StoreSessions sessions;
 
   public ExpireTransactionsJob(StoreSessions sessions) {
@@ -20,14 +26,34 @@ public final class ExpireTransactionsJob implements Job<Integer> {
     return "expire";
   }
 
-  /** Returns how many it ended. */
+  /** Returns how many it ended. If a part fails, the others still run before it throws. */
   @Override
   public Integer runOnce() {
     StoreSession now = sessions.current();
-    int transactionsEnded = now.registry().expireOverdue() + now.transactions().expireOverdue();
-    int leasesEnded = now.leases().expireOverdue();
-    int keptEnded = now.store().expireOutcomes() + now.store().holds().expireOverdue();
-    int keysDeleted = new KeyExpiry(now.store(), now.transactions()).expireOverdue();
-    return transactionsEnded + leasesEnded + keptEnded + keysDeleted;
+    KeyExpiry keys = new KeyExpiry(now.store(), now.transactions());
+    List<IntSupplier> parts =
+        List.of(
+            now.registry()::expireOverdue,
+            now.transactions()::expireOverdue,
+            now.leases()::expireOverdue,
+            now.store()::expireOutcomes,
+            now.store().holds()::expireOverdue,
+            keys::expireOverdue);
+    StoreException failure = null;
+    int ended = 0;
+    for (int round = 0; round == 0 || (keys.isBehind() && round < MAX_ROUNDS); round++) {
+      for (IntSupplier part : parts) {
+        try {
+          ended += part.getAsInt();
+        } catch (StoreException e) {
+          failure = failure == null ? e : failure;
+        }
+      }
+    }
+    failure = failure == null ? keys.failure() : failure;
+    if (failure != null) {
+      throw failure;
+    }
+    return ended;
   }
 }

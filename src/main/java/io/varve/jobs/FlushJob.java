@@ -3,10 +3,14 @@ package io.varve.jobs;
 import io.varve.model.Revision;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.MvccStore;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Writes unflushed data to sorted files. */
 public final class FlushJob implements Job<FlushResult> {
+  /** Prune sees only flushed commits, and a small one may have deleted much. */
+  private static final Duration MAX_AGE = Duration.ofMinutes(2);
+
   private final Supplier<MvccStore> store;
   private final long minBytes;
 
@@ -17,7 +21,8 @@ public final class FlushJob implements Job<FlushResult> {
   /**
    * A job that flushes the {@code store} in use.
    *
-   * @param minBytes scheduled flushes are skipped below this size if the log has the data as well
+   * @param minBytes scheduled flushes are skipped below this size if the log has the data as well,
+   *     until it is two minutes old
    */
   public FlushJob(Supplier<MvccStore> store, long minBytes) {
     this.store = store;
@@ -36,7 +41,10 @@ public final class FlushJob implements Job<FlushResult> {
   public boolean isDue() {
     MvccStore now = store.get();
     long bytes = now.overlayBytes();
-    return bytes > 0 && (!now.durability().usesLog() || bytes >= minBytes);
+    return bytes > 0
+        && (!now.durability().usesLog()
+            || bytes >= minBytes
+            || now.unflushedAge().compareTo(MAX_AGE) >= 0);
   }
 
   @Override

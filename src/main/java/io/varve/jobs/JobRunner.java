@@ -26,8 +26,8 @@ public final class JobRunner<R> {
   /** Held during a run. One thread may acquire it, and the one that runs the job releases it. */
   private final Semaphore running = new Semaphore(1, true);
 
-  /** Why the store was unavailable to the last run; empty if it was available. */
-  private volatile String waitsFor = "";
+  /** Why the last run failed; empty if it did not. Some jobs have a turn each second. */
+  private volatile String lastFailure = "";
 
   public JobRunner(Job<R> job, LongSupplier nanoTime, JobListener listener) {
     this.job = job;
@@ -87,20 +87,25 @@ public final class JobRunner<R> {
    * is running already. A failure of the job is only logged.
    */
   public void start(Executor thread) {
+    start(thread, job::runOnce);
+  }
+
+  /** Starts {@code variant} in place of the job's usual work. */
+  void start(Executor thread, Supplier<R> variant) {
     if (!running.tryAcquire()) {
       throw StoreErrors.jobRunning(job.name());
     }
     try {
-      thread.execute(this::runStarted);
+      thread.execute(() -> runStarted(variant));
     } catch (RuntimeException | Error e) {
       running.release();
       throw e;
     }
   }
 
-  private void runStarted() {
+  private void runStarted(Supplier<R> work) {
     try {
-      timed(job::runOnce);
+      timed(work);
       log.info("The {} job is done.", job.name());
     } catch (RuntimeException e) {
       if (e instanceof StoreException ours && ours.code() == ErrorCode.SHUTTING_DOWN) {
@@ -124,20 +129,21 @@ public final class JobRunner<R> {
   private void logged(Runnable run) {
     try {
       run.run();
-      waitsFor = "";
+      lastFailure = "";
     } catch (RuntimeException e) {
-      switch (e instanceof StoreException ours ? ours.code() : ErrorCode.INTERNAL_ERROR) {
-        case SHUTTING_DOWN ->
-            log.info("The {} job does not run any more: the service is stopping.", job.name());
-        case STORE_UNAVAILABLE -> {
-          String reason = String.valueOf(e.getMessage());
-          if (!reason.equals(waitsFor)) { // some jobs have a turn each second
-            log.warn("The {} job runs again at its next turn. {}", job.name(), reason);
-          }
-          waitsFor = reason;
+      ErrorCode code = e instanceof StoreException ours ? ours.code() : ErrorCode.INTERNAL_ERROR;
+      String failure =
+          code == ErrorCode.STORE_UNAVAILABLE ? String.valueOf(e.getMessage()) : code.name();
+      if (code == ErrorCode.SHUTTING_DOWN) {
+        log.info("The {} job does not run any more: the service is stopping.", job.name());
+      } else if (code.retryable() && code != ErrorCode.STORAGE_IO) {
+        if (!failure.equals(lastFailure)) {
+          log.warn("The {} job runs again at its next turn. {}", job.name(), e.getMessage());
         }
-        default -> log.error("The {} job failed; it runs again at its next turn.", job.name(), e);
+      } else if (code == ErrorCode.INTERNAL_ERROR || !failure.equals(lastFailure)) {
+        log.error("The {} job failed; it runs again at its next turn.", job.name(), e);
       }
+      lastFailure = failure;
     }
   }
 

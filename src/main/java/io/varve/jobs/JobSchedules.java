@@ -2,7 +2,6 @@ package io.varve.jobs;
 
 import io.varve.admission.WriteWatchStats;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.PruneResult;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Runs the jobs at their intervals. Each has its own scheduler, so that none waits for another. */
@@ -21,13 +20,13 @@ public final class JobSchedules {
   private static final String WATCH_INTERVAL = "#{@jobIntervals.watch().toString()}";
 
   private final JobRunner<FlushResult> flush;
-  private final JobRunner<PruneResult> prune;
+  private final SpaceReclaimer prune;
   private final JobRunner<Integer> expire;
   private final JobRunner<WriteWatchStats> watch;
 
   public JobSchedules(
       JobRunner<FlushResult> flush,
-      JobRunner<PruneResult> prune,
+      SpaceReclaimer prune,
       JobRunner<Integer> expire,
       JobRunner<WriteWatchStats> watch) {
     this.flush = flush;
@@ -49,7 +48,7 @@ public final class JobSchedules {
       fixedDelayString = PRUNE_INTERVAL,
       scheduler = PRUNE_SCHEDULER)
   void prune() {
-    prune.runIfDue();
+    prune.run();
   }
 
   @Scheduled(

@@ -17,6 +17,9 @@ final class SegmentRetirement {
   @GuardedBy("this")
   private final Deque<Segment> retired = new ArrayDeque<>();
 
+  /** Why the oldest retired file could not be removed; null if it could. */
+  private volatile @Nullable IOException failure;
+
   /** The pool is null in a log that is only read, where nothing is ever retired. */
   SegmentRetirement(LogSettings settings, @Nullable SegmentPool pool) {
     this.settings = settings;
@@ -37,6 +40,19 @@ final class SegmentRetirement {
     settings.preparer().execute(this::giveAway);
   }
 
+  /**
+   * Tries again to remove a file that stayed. Throws {@code STORAGE_IO} until that has succeeded.
+   */
+  void requireDrained() {
+    if (failure != null) {
+      drain();
+    }
+    IOException last = failure;
+    if (last != null) {
+      throw LogFailures.of("remove a file of its log", last);
+    }
+  }
+
   private synchronized void giveAway() {
     while (!retired.isEmpty() && !retired.getFirst().isPinned()) {
       Segment oldest = retired.getFirst();
@@ -45,9 +61,11 @@ final class SegmentRetirement {
         if (pool != null) {
           pool.give(oldest);
         }
-      } catch (IOException _) {
-        return; // The newer ones stay, too. The next call tries again.
+      } catch (IOException e) {
+        failure = e;
+        return; // The newer ones stay, too.
       }
+      failure = null;
       retired.removeFirst();
     }
   }

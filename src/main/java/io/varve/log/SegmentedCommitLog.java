@@ -222,6 +222,7 @@ public final class SegmentedCommitLog implements CommitLog {
   @Override
   public synchronized long trimBelow(long revision, LogRetention keep) {
     long limit = Math.min(revision, writing().writer.durable());
+    retirement.requireDrained();
     long tooOld = settings.clock().millis() - keep.keepAge().toMillis();
     long bytes = segmentBytes();
     while (chain.all().size() > 1) {

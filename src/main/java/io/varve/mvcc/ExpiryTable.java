@@ -15,14 +15,15 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
@@ -46,6 +47,7 @@ final class ExpiryTable {
    * a key is expired, it must be checked that it still has the version of that revision.
    */
   private static final byte[] PREFIX = StoreMeta.ascii("expiry/");
+  private static final byte[] END = StoreMeta.ascii("expiry0");
   private static final byte[] SWEPT_KEY = StoreMeta.ascii("expiry-swept");
 
   /** Rows that one batch removes, and that one step of the sweep checks. */
@@ -61,6 +63,12 @@ final class ExpiryTable {
 
   /** Expiries that have no row yet. Added under the commit lock, removed by the flush. */
   private final NavigableSet<Expiry> recent = new ConcurrentSkipListSet<>(FIRST);
+
+  /**
+   * No row is below this one. A search begins here, and not at the tombstones of all rows that were
+   * removed. Each flush stores a new array, so that a search notices rows that it may have missed.
+   */
+  private final AtomicReference<byte[]> lowest = new AtomicReference<>(PREFIX);
 
   private final AtomicLong removedBytes = new AtomicLong();
 
@@ -99,13 +107,17 @@ final class ExpiryTable {
 
   /** Removes from the heap what {@link #addFlushed} returned. Called once the rows are written. */
   void noteFlushed(List<Expiry> flushed) {
-    flushed.forEach(recent::remove);
+    if (!flushed.isEmpty()) {
+      byte[] first = row(flushed.getFirst());
+      lowest.updateAndGet(row -> (Arrays.compareUnsigned(row, first) < 0 ? row : first).clone());
+      flushed.forEach(recent::remove);
+    }
   }
 
   /** Returns up to {@code limit} expiries that are due and {@code wanted}, the earliest first. */
   List<Expiry> due(int limit, Predicate<Expiry> wanted) {
     long now = clock.millis();
-    NavigableSet<Expiry> due = new TreeSet<>(FIRST);
+    List<Expiry> due = new ArrayList<>();
     for (Expiry expiry : recent) {
       if (expiry.atMs() > now || due.size() == limit) {
         break;
@@ -114,9 +126,16 @@ final class ExpiryTable {
         due.add(expiry);
       }
     }
+    addFlushedDue(due, limit, wanted, now);
+    return due.stream().sorted(FIRST).distinct().limit(limit).toList();
+  }
+
+  private void addFlushedDue(List<Expiry> due, int limit, Predicate<Expiry> wanted, long now) {
+    byte[] from = lowest.get();
     try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
-      int found = 0;
-      for (rows.seek(PREFIX); found < limit && StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
+      rows.seek(from);
+      lowest.compareAndSet(from, StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : END);
+      for (int found = 0; found < limit && StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         Expiry expiry = expiry(rows.key());
         if (expiry.atMs() > now) {
           break;
@@ -127,7 +146,6 @@ final class ExpiryTable {
         }
       }
     }
-    return due.stream().limit(limit).toList();
   }
 
   /** Removes expiries that are done: their keys are deleted, or were written again. */

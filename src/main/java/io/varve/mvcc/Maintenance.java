@@ -58,7 +58,12 @@ final class Maintenance {
     RetentionFloor floor = new RetentionFloor(meta, snapshots);
     this.flusher = new Flusher(parts, floor, this::cutoff);
     PruneStep step =
-        new PruneStep(parts.storage, floor, parts.expiries, key -> overlay.view().hasVersion(key));
+        new PruneStep(
+            parts.storage,
+            floor,
+            parts.expiries,
+            parts.garbage,
+            key -> overlay.view().hasVersion(key));
     this.pruner = new VersionPruner(parts.storage, log, step);
     this.oneTime = new OneTimePrune(parts, pruner);
     this.timeSweep = new TimeIndexSweep(parts.storage);
@@ -128,6 +133,7 @@ final class Maintenance {
       complete &= oneTime.resume(request.budget(), giveWay, tally);
       complete &= trimLog(request.log());
       complete &= pruneSideTables(run(settings.retention(), request, giveWay));
+      parts.garbage.store();
     }
     overlay.trim(snapshots.oldestReader());
     return new PruneResult(

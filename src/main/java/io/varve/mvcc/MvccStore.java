@@ -3,7 +3,6 @@ package io.varve.mvcc;
 import io.varve.commit.CommitPipeline;
 import io.varve.model.CommitRecord;
 import io.varve.model.Durability;
-import io.varve.model.Entry;
 import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.KeyRanges;
@@ -17,7 +16,6 @@ import io.varve.model.StoreStatus;
 import io.varve.model.Value;
 import io.varve.overlay.OverlayGeneration;
 import io.varve.overlay.OverlayView;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -237,24 +235,22 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Forgets expired versions that are no longer the newest of their keys, as a store that follows
-   * does: its leader deletes those keys. Returns how many of the first {@code limit} it forgot.
+   * Forgets wanted expired versions that a leader or a mirror has deleted or replaced. Returns how
+   * many of the first {@code limit} it forgot.
    */
-  public int forgetReplaced(int limit) {
-    try (Snapshot now = snapshot()) {
-      List<Expiry> replaced =
-          parts.expiries.due(limit, _ -> true).stream()
-              .filter(expiry -> isReplaced(expiry, now))
-              .toList();
-      parts.expiries.remove(replaced);
+  public int forgetReplaced(int limit, Predicate<Expiry> wanted) {
+    List<Expiry> due = parts.gate.isLive() ? parts.expiries.due(limit, wanted) : List.of();
+    if (due.isEmpty()) {
+      return 0;
+    }
+    try (Snapshot now = snapshot();
+        VersionCheck versions = now.checkVersions()) {
+      List<Expiry> replaced = due.stream().filter(versions::isReplaced).toList();
+      if (!replaced.isEmpty()) {
+        forgetExpired(replaced, now.revision());
+      }
       return replaced.size();
     }
-  }
-
-  private static boolean isReplaced(Expiry expiry, Snapshot now) {
-    Entry newest = now.get(expiry.key());
-    return expiry.revision().compareTo(now.revision()) <= 0
-        && (newest == null || !newest.revision().equals(expiry.revision()));
   }
 
   /**
@@ -276,6 +272,12 @@ public final class MvccStore implements AutoCloseable {
   /** Estimated heap bytes of unflushed data. */
   public long overlayBytes() {
     return parts.overlay.view().bytes();
+  }
+
+  /** The age of the oldest commit that is not flushed; zero if there is none. */
+  public Duration unflushedAge() {
+    long oldestMs = parts.overlay.view().oldestCommitMs();
+    return Duration.ofMillis(oldestMs == 0 ? 0 : parts.clock.millis() - oldestMs);
   }
 
   /** Writes every ordered commit to sorted files. Waits for the commits to become visible. */
@@ -302,11 +304,27 @@ public final class MvccStore implements AutoCloseable {
    * the store closes meanwhile.
    */
   public void compact() {
+    compacting(parts.garbage::compactAll);
+  }
+
+  /** Whether {@link #compactGarbage} would do anything. */
+  public boolean isWorthCompacting(long freeBytes) {
+    return parts.gate.isLive() && parts.garbage.isWorthCompacting(freeBytes);
+  }
+
+  /**
+   * Like {@link #compact}, but rewrites only files of which at least a quarter is removed rows, if
+   * they fit into {@code freeBytes}. Returns the bytes of all SST files afterwards.
+   */
+  public long compactGarbage(long freeBytes) {
+    compacting(() -> parts.garbage.compact(freeBytes));
+    return parts.storage.stats().totalSstBytes();
+  }
+
+  private void compacting(Runnable compaction) {
     parts.gate.requireLive();
     try {
-      for (ColumnFamily family : ColumnFamily.values()) {
-        parts.storage.compact(family);
-      }
+      compaction.run();
     } catch (StoreException e) {
       parts.gate.requireNotClosed();
       throw e;
@@ -315,7 +333,7 @@ public final class MvccStore implements AutoCloseable {
 
   /** Bytes of the outcomes and expiries that were removed since the store was opened. */
   public long removedMetaBytes() {
-    return parts.outcomes.expiredBytes() + parts.expiries.removedBytes();
+    return parts.removedMetaBytes();
   }
 
   /** How many keys have flushed versions, deleted ones included. Reads a few thousand rows. */

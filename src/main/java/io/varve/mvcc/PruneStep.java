@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param storage the engine
  * @param floor the floor to raise before anything is removed
  * @param expiries the table whose rows go with their versions
+ * @param garbage counts what is removed
  * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
  *     one is not its newest
  */
@@ -32,6 +33,7 @@ record PruneStep(
     StorageService storage,
     RetentionFloor floor,
     ExpiryTable expiries,
+    Garbage garbage,
     Predicate<Key> hasUnflushed) {
   /** Bytes of values after which the cursor over the versions is opened again. */
   static final long MAX_CURSOR_BYTES = 1 << 20;
@@ -95,7 +97,7 @@ record PruneStep(
     Set<Key> deferred = new TreeSet<>();
     List<Expiry> expiring = new ArrayList<>();
     long versions = 0;
-    long bytes = 0;
+    Garbage.Range removed = Garbage.Range.NONE;
     try (SortedIngest removals = storage.ingest(ColumnFamily.VERSIONS)) {
       if (!rule.dryRun()) {
         removals.put(VersionedKeyCodec.FLOOR, VersionedKeyCodec.revisionBytes(floor.current()));
@@ -110,7 +112,7 @@ record PruneStep(
           if (verdict.drops()[i]) {
             Row row = chain.rows().get(i);
             versions++;
-            bytes += row.bytes();
+            removed = removed.plus(new Garbage.Range(row.bytes(), row.key(), row.key()));
             if (!rule.dryRun()) {
               removals.delete(row.key());
               addExpiry(expiring, chain.key(), row);
@@ -121,9 +123,10 @@ record PruneStep(
       if (versions > 0 && !rule.dryRun()) {
         expiries.removePruned(expiring); // first: after a crash, only the versions lead to them
         removals.commit();
+        garbage.add(removed);
       }
     }
-    return new Outcome(keys, versions, bytes, deferred);
+    return new Outcome(keys, versions, removed.bytes(), deferred);
   }
 
   private static void addExpiry(List<Expiry> expiring, Key key, Row row) {

@@ -88,6 +88,11 @@ public final class Snapshot implements AutoCloseable {
     return read(() -> snapshots.reader().renewals().resolve(key, written));
   }
 
+  /** Opens a check of versions, which must be closed before this snapshot is. */
+  public VersionCheck checkVersions() {
+    return snapshots.reader().checkVersions(lease.revision());
+  }
+
   /** The first entries of {@code range}, in the order of {@code options}. */
   public ScanPage scan(KeyRange range, ScanOptions options) {
     return read(() -> snapshots.scan().with(filter).page(range, options, lease.revision()));

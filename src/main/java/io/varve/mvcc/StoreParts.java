@@ -50,6 +50,7 @@ final class StoreParts {
   final LogSync logSync;
   final StateLog state;
   final Holds holds;
+  final Garbage garbage;
   final Maintenance maintenance;
 
   StoreParts(
@@ -118,6 +119,7 @@ final class StoreParts {
     this.state = new StateLog(overlay, meta, commits, logSync, isOfGroup());
     this.holds =
         new Holds(storage, state, registry, snapshots::register, gate, clock, settings.holds());
+    this.garbage = new Garbage(storage, this::removedMetaBytes);
     this.maintenance = new Maintenance(this);
   }
 
@@ -162,5 +164,9 @@ final class StoreParts {
     public void failed(String reason, Throwable cause) {
       listener.becameReadOnly(reason, cause);
     }
+  }
+
+  long removedMetaBytes() {
+    return outcomes.expiredBytes() + expiries.removedBytes();
   }
 }

@@ -30,6 +30,11 @@ record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, C
         : new Entry(key, renewals().resolve(key, stored.value()), stored.revision());
   }
 
+  VersionCheck checkVersions(long snapshot) {
+    OverlayView view = overlay.view();
+    return new VersionCheck(snapshot, view, storage.iterate(ColumnFamily.VERSIONS));
+  }
+
   Renewals renewals() {
     return new Renewals(overlay, storage);
   }

@@ -86,7 +86,7 @@ public final class ReadOnlyStorage implements StorageService {
   }
 
   @Override
-  public void compact(ColumnFamily family) {
+  public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
     throw readOnly("Compact the store with POST /v1/admin/compact.");
   }
 

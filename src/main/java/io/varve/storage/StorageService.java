@@ -44,7 +44,12 @@ public interface StorageService extends AutoCloseable {
   /**
    * Compacts all of {@code family} to free the space of removed entries. Blocks until it is done.
    */
-  void compact(ColumnFamily family);
+  default void compact(ColumnFamily family) {
+    compact(family, null, null);
+  }
+
+  /** Like {@link #compact(ColumnFamily)} for the files with rows in a range; null is no bound. */
+  void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last);
 
   /**
    * Copies the database, as of one moment during the call, to {@code directory}, which must not

@@ -1,17 +1,20 @@
 package io.varve.txn;
 
-import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Expiry;
 import io.varve.model.MirroredRange;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.VersionCheck;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes expired keys in ordinary transactions, so that watchers, mirrors and other nodes learn of
@@ -24,25 +27,33 @@ public final class KeyExpiry {
   /** Returned by {@link #expireStep} if no key has expired. */
   static final int NOTHING_DUE = -1;
 
-  /** Keys of one commit, so that none takes long. */
-  private static final int STEP_KEYS = 1_000;
+  /** The most keys of one commit. */
+  private static final int STEP_KEYS = 5_000;
 
-  /** Commits of one run; the remaining keys wait for the next run. */
-  private static final int MAX_STEPS = 100;
+  /** How long a step looks up keys. The engine reads the block of each, however large. */
+  private static final Duration STEP_TIME = Duration.ofMillis(250);
+
+  /** After this time a run begins no further step. */
+  private static final Duration RUN_TIME = Duration.ofSeconds(1);
 
   /** A smaller commit may succeed, and one key that cannot be deleted must not keep the others. */
   private static final Set<ErrorCode> OF_SOME_KEYS =
       Set.of(
           ErrorCode.TRANSACTION_TOO_LARGE,
+          ErrorCode.TRANSACTION_EXPIRED,
+          ErrorCode.TRANSACTION_CONFLICT,
           ErrorCode.RANGE_IS_MIRRORED,
           ErrorCode.RANGE_IS_RESERVED,
-          ErrorCode.KEY_TOO_LARGE);
+          ErrorCode.STORAGE_IO);
 
-  /** Versions of this run whose keys cannot be deleted. */
+  /** Versions whose keys cannot be deleted. */
   private final Set<Expiry> stuck = new HashSet<>();
 
   private final MvccStore store;
   private final StoreTransactionManager transactions;
+  private int stepKeys = STEP_KEYS;
+  private boolean isBehind;
+  private @Nullable StoreException failure;
 
   public KeyExpiry(MvccStore store, StoreTransactionManager transactions) {
     this.store = store;
@@ -50,61 +61,80 @@ public final class KeyExpiry {
   }
 
   /**
-   * Deletes expired keys and returns how many. If the store cannot take writes now, as on a full
-   * disk, the rest is left for the next run. A store that follows a leader deletes none, and
-   * forgets those that its leader has deleted.
+   * Deletes expired keys for about a second, and returns how many. Throws if the store takes no
+   * commit now, as on a full disk. A step that fails otherwise is halved: see {@link #failure}. A
+   * store that follows a leader deletes no key, and forgets those that its leader has deleted.
    */
   public int expireOverdue() {
+    long deadlineNanos = System.nanoTime() + RUN_TIME.toNanos();
+    isBehind = false;
     if (store.state() == StoreState.FOLLOWING) {
-      int step = 0;
-      while (step < MAX_STEPS && store.forgetReplaced(STEP_KEYS) == STEP_KEYS) {
-        step++;
-      }
+      forgetReplaced(_ -> true, deadlineNanos);
       return 0;
     }
+    if (!transactions.mirrors().ranges().isEmpty()) {
+      forgetReplaced(inMirroredRange(), deadlineNanos);
+    }
     int deleted = 0;
-    int keys = STEP_KEYS;
-    try {
-      forgetMirrored();
-      for (int step = 0; step < MAX_STEPS; step++) {
-        try {
-          int done = expireStep(keys);
-          if (done == NOTHING_DUE) {
-            break;
-          }
-          deleted += done;
-        } catch (StoreException e) {
-          if (!OF_SOME_KEYS.contains(e.code())) {
-            throw e;
-          }
-          if (keys == 1) {
-            stuck.addAll(next(1));
-            keys = STEP_KEYS;
-          } else {
-            keys /= 2;
-          }
-        }
-      }
-    } catch (StoreException e) {
-      if (!e.code().retryable()) {
-        throw e;
+    for (int done = stepOrHalve(); done != NOTHING_DUE; done = stepOrHalve()) {
+      deleted += done;
+      if (hasPassed(deadlineNanos)) {
+        isBehind = !next(1).isEmpty();
+        break;
       }
     }
     return deleted;
   }
 
+  /** Whether the last run has left expired keys for lack of time. */
+  public boolean isBehind() {
+    return isBehind;
+  }
+
+  /** Returns why the first step failed, or null. One that was merely too large does not count. */
+  public @Nullable StoreException failure() {
+    return failure;
+  }
+
+  /** Makes a step, as large as succeeds. If a single key fails, it is left out from now on. */
+  private int stepOrHalve() {
+    while (true) {
+      List<Expiry> due = next(stepKeys);
+      try {
+        int done = expire(due);
+        stepKeys = Math.min(STEP_KEYS, stepKeys + stepKeys / 4 + 1);
+        return done;
+      } catch (StoreException e) {
+        if (!OF_SOME_KEYS.contains(e.code())) {
+          throw e;
+        }
+        if (failure == null && (due.size() == 1 || e.code() != ErrorCode.TRANSACTION_TOO_LARGE)) {
+          failure = e;
+        }
+        if (due.size() == 1) {
+          stuck.addAll(due);
+          return 0;
+        }
+        stepKeys = due.size() / 2;
+      }
+    }
+  }
+
   /**
-   * Processes the first {@code keys} expired versions in one commit. Returns how many keys it
-   * deleted, or {@link #NOTHING_DUE}. Throws what a commit throws.
+   * Processes up to {@code keys} of the first expired versions in one commit. Returns how many keys
+   * it deleted, or {@link #NOTHING_DUE}. Throws what a commit throws.
    */
   int expireStep(int keys) {
-    List<Expiry> due = next(keys);
+    return expire(next(keys));
+  }
+
+  private int expire(List<Expiry> due) {
     if (due.isEmpty()) {
       return NOTHING_DUE;
     }
     Executed<Step> executed =
         transactions.executeOnStored(
-            TransactionOptions.DEFAULTS.labelled(LABEL), view -> delete(due, view));
+            TransactionOptions.DEFAULTS.labelled(LABEL), transaction -> delete(due, transaction));
     Step done = executed.result();
     if (done.handled.isEmpty()) {
       return NOTHING_DUE;
@@ -113,64 +143,56 @@ public final class KeyExpiry {
     return done.deleted;
   }
 
-  /** Returns the first expired versions that a commit may be able to delete. */
+  /** Returns the first expired versions that a commit may be able to delete, sorted by key. */
   private List<Expiry> next(int keys) {
     Predicate<Expiry> isMirrored = inMirroredRange();
-    return store.expired(keys, expiry -> !stuck.contains(expiry) && !isMirrored.test(expiry));
+    List<Expiry> due =
+        new ArrayList<>(
+            store.expired(keys, expiry -> !stuck.contains(expiry) && !isMirrored.test(expiry)));
+    due.sort(Comparator.comparing(Expiry::key));
+    return due;
   }
 
   /** Only its mirror deletes such a key, when the source does: the source may have renewed it. */
   private Predicate<Expiry> inMirroredRange() {
     List<MirroredRange> ranges = transactions.mirrors().ranges();
-    return expiry -> ranges.stream().anyMatch(range -> expiry.key().startsWith(range.prefix()));
+    return expiry ->
+        !ranges.isEmpty()
+            && ranges.stream().anyMatch(range -> expiry.key().startsWith(range.prefix()));
   }
 
-  /** Forgets the expired versions that mirrors have deleted or replaced. */
-  private void forgetMirrored() {
-    if (transactions.mirrors().ranges().isEmpty()) {
-      return;
-    }
-    for (int step = 0; step < MAX_STEPS; step++) {
-      List<Expiry> due = store.expired(STEP_KEYS, inMirroredRange());
-      if (due.isEmpty()
-          || transactions.read(ReadPoint.STORED, view -> forgetReplaced(due, view))
-              < STEP_KEYS / 2) {
-        return;
-      }
-    }
+  /** Forgets the expired versions that a leader or a mirror has deleted or replaced. */
+  private void forgetReplaced(Predicate<Expiry> wanted, long deadlineNanos) {
+    int forgotten;
+    do {
+      forgotten = store.forgetReplaced(STEP_KEYS, wanted);
+    } while (forgotten >= STEP_KEYS / 2 && !hasPassed(deadlineNanos));
   }
 
-  private int forgetReplaced(List<Expiry> due, ReadView view) {
-    List<Expiry> replaced =
-        due.stream()
-            .filter(expiry -> expiry.revision().compareTo(view.readRevision()) <= 0)
-            .filter(expiry -> !isNewest(expiry, view))
-            .toList();
-    if (!replaced.isEmpty()) {
-      store.forgetExpired(replaced, view.readRevision());
-    }
-    return replaced.size();
-  }
-
-  private static boolean isNewest(Expiry expiry, ReadView view) {
-    Entry entry = view.get(expiry.key());
-    return entry != null && entry.revision().equals(expiry.revision());
+  private static boolean hasPassed(long deadlineNanos) {
+    return System.nanoTime() - deadlineNanos > 0;
   }
 
   private record Step(List<Expiry> handled, int deleted) {}
 
-  private static Step delete(List<Expiry> due, WriteView view) {
+  private static Step delete(List<Expiry> due, Transaction transaction) {
+    long deadlineNanos = System.nanoTime() + STEP_TIME.toNanos();
     List<Expiry> handled = new ArrayList<>(due.size());
     int deleted = 0;
-    for (Expiry expiry : due) {
-      if (expiry.revision().compareTo(view.readRevision()) > 0) {
-        continue; // it came after the state that this transaction reads
+    try (VersionCheck versions = transaction.checkVersions()) {
+      for (Expiry expiry : due) {
+        if (expiry.revision().compareTo(transaction.readRevision()) > 0) {
+          continue; // it came after the state that this transaction reads
+        }
+        if (!versions.isReplaced(expiry)) {
+          transaction.deleteStored(expiry.key());
+          deleted++;
+        }
+        handled.add(expiry);
+        if (handled.size() % 64 == 0 && hasPassed(deadlineNanos)) {
+          break;
+        }
       }
-      if (isNewest(expiry, view)) {
-        view.delete(expiry.key());
-        deleted++;
-      }
-      handled.add(expiry);
     }
     return new Step(handled, deleted);
   }

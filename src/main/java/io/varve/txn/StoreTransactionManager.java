@@ -169,7 +169,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   private <T> Executed<T> execute(
       TransactionOptions options,
       Supplier<Snapshot> ordered,
-      Function<WriteView, T> work,
+      Function<? super Transaction, T> work,
       Function<Executed<T>, List<OutcomeRecord>> outcomes) {
     Reservation reservation = null;
     try {
@@ -230,7 +230,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /** Runs {@code work} like {@link #execute}, but shows it expired keys too. */
-  <T> Executed<T> executeOnStored(TransactionOptions options, Function<WriteView, T> work) {
+  <T> Executed<T> executeOnStored(TransactionOptions options, Function<Transaction, T> work) {
     return execute(options, store::snapshotOfOrdered, work, _ -> List.of());
   }
 

@@ -17,6 +17,7 @@ import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
 import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.VersionCheck;
 import io.varve.txn.Reservations.Reservation;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,9 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   /** The result of {@link #effectiveWrites()} since the last write, or null. */
   private @Nullable WriteSet effective;
+
+  /** Whether every deleted key is known to be stored, so that none has to be read. */
+  private boolean deletesOnlyStored;
 
   Transaction(
       TransactionOptions options,
@@ -224,6 +228,23 @@ public final class Transaction implements WriteView, AutoCloseable {
     buffer.write(key, null);
   }
 
+  /** Opens a check of the versions in its snapshot, which does not count as a read. */
+  VersionCheck checkVersions() {
+    requireActive();
+    return snapshot.checkVersions();
+  }
+
+  /**
+   * Deletes a key that is stored in its snapshot, without reading it, and whatever the limit for
+   * keys is now. A transaction that calls this deletes no other keys.
+   */
+  void deleteStored(Key key) {
+    requireWritable();
+    effective = null;
+    deletesOnlyStored = true;
+    buffer.write(key, null);
+  }
+
   @Override
   public void deleteRange(KeyRange range) {
     limits.check(range);
@@ -325,6 +346,7 @@ public final class Transaction implements WriteView, AutoCloseable {
       writes.removeIf(
           write ->
               write.value() == null
+                  && !deletesOnlyStored
                   && (deleted.contains(write.key()) || stored.get(write.key()) == null));
       writes.addAll(buffer.appends());
       known = new WriteSet(ranges, writes, Set.copyOf(buffer.pendingKeys()));

@@ -306,7 +306,7 @@ final class ReplicationTest {
           .atMost(TestGroup.PATIENCE)
           .until(() -> other.sessions().visible().compareTo(last) >= 0);
       assertThat(expire(other)).isZero();
-      assertThat(other.sessions().store().forgetReplaced(1)).as("left of it").isZero();
+      assertThat(other.sessions().store().forgetReplaced(1, _ -> true)).as("left of it").isZero();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.varve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
@@ -90,6 +91,7 @@ final class SegmentStepsTest {
     List<String> left = segments(files);
     assertThat(left).hasSizeGreaterThan(2);
     assertThat(all).endsWith(left.toArray(String[]::new));
+    assertThatThrownBy(() -> log.trimBelow(550, KEEP_LITTLE)).hasMessageContaining("remove a file");
 
     files.failDeletes(false);
     append(log, 601, 900);

@@ -24,6 +24,7 @@ final class PruneStepTest {
           storage,
           new RetentionFloor(new StoreMeta(storage), new SnapshotRegistry((_, _) -> false)),
           new ExpiryTable(storage, new ManualClock(0)),
+          new Garbage(storage, () -> 0),
           _ -> false);
 
   /** An open cursor keeps the files that compactions replace, which can fill a small disk. */

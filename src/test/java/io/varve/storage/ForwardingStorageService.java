@@ -48,8 +48,8 @@ public class ForwardingStorageService implements StorageService {
   }
 
   @Override
-  public void compact(ColumnFamily family) {
-    delegate.compact(family);
+  public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
+    delegate.compact(family, first, last);
   }
 
   @Override

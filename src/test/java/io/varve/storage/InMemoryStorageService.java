@@ -184,7 +184,7 @@ public final class InMemoryStorageService implements StorageService {
   }
 
   @Override
-  public void compact(ColumnFamily family) {
+  public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
     inside(() -> null);
   }
 

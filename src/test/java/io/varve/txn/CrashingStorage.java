@@ -109,8 +109,8 @@ final class CrashingStorage implements StorageService {
   }
 
   @Override
-  public void compact(ColumnFamily family) {
-    change(() -> inner.compact(family));
+  public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
+    change(() -> inner.compact(family, first, last));
   }
 
   @Override

@@ -214,8 +214,8 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   @Override
-  public void compact(ColumnFamily family) {
-    changing("compact", () -> db.compactRange(database.family(family), null, null, compaction));
+  public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
+    changing("compact", () -> db.compactRange(database.family(family), first, last, compaction));
   }
 
   @Override
