@@ -72,7 +72,7 @@ def delete_by_expiry():
     wait_for("the last key", lambda: len(call("GET", "/v1/history?key=" + last)["versions"]) == 2, 0.1)
     print(f"The last key was deleted after {time.time() - at:.1f} s.", flush=True)
     revision = call("GET", "/v1/count?prefix=none")["revision"]
-    print("Stored keys:", call("GET", f"/v1/count?revision={revision}")["count"], flush=True)
+    print("Stored keys:", call("GET", f"/v1/count?revision={revision}")["keys"], flush=True)
     return at, before
 
 
