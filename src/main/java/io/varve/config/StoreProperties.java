@@ -131,7 +131,8 @@ public record StoreProperties(
    * @param interval time between two flushes
    * @param maxBytes estimated heap bytes of unflushed data
    * @param maxCommits unflushed commits
-   * @param minBytes with the write-ahead log on, scheduled flushes are skipped below this size
+   * @param minBytes with the write-ahead log on, scheduled flushes are skipped below this size,
+   *     until a commit has waited for two minutes
    * @param onStart whether to flush once when the service has started
    */
   public record Flush(
