@@ -1297,6 +1297,31 @@ tests:
         eval_time: 290m
         exp_samples: []
 
+  - name: VarveStoreDamaged warns of a file that fails the scrub, and is critical once the store is read-only
+    interval: 1m
+    input_series:
+      - series: 'varve_scrub_failed_files{instance="a"}'
+        values: '0x5 1x4 0x20'
+      - series: 'varve_store_damaged{instance="a"}'
+        values: '0x15 1x4 0x10'
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveStoreDamaged",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveStoreDamaged",alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - labels: '{alertname="VarveStoreDamaged",severity="warning"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveStoreDamaged",alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - labels: '{alertname="VarveStoreDamaged",severity="critical"}'
+            value: 1
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveStoreDamaged",alertstate="firing"})
+        eval_time: 25m
+        exp_samples: []
+
   - name: VarveVerifyFailed fires for one failure, and ends after an hour
     interval: 1m
     input_series:

@@ -187,6 +187,12 @@ tracing:
   # -- Part of the requests that is traced, 0 to 1; empty for the service's own default.
   sampling: ""
 
+scrub:
+  # -- Least time between two passes that verify all files; `0s` for none, empty for the service's own default.
+  interval: ""
+  # -- What the scrub reads in a second, such as `32MB`; empty for the service's own default.
+  rate: ""
+
 checkpoints:
   # -- The service makes a checkpoint so often by itself, such as `6h`; empty for never.
   interval: ""

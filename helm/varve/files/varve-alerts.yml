@@ -60,6 +60,26 @@ groups:
           description: The engine or the disk failed within the last fifteen minutes, so the store was closed and opened again.
           runbook_url: docs/runbooks.md#varvebackgrounderror
 
+      - alert: VarveStoreDamaged
+        expr: max by (namespace, instance) (varve_store_damaged) == 1
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: A file of the store on {{ $labels.instance }} is damaged.
+          description: The store stays read-only until it is restored. GET /v1/status names the file.
+          runbook_url: docs/runbooks.md#varvestoredamaged
+
+      - alert: VarveStoreDamaged
+        expr: max by (namespace, instance) (varve_scrub_failed_files) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The scrub has found damaged or unreadable files on {{ $labels.instance }}.
+          description: The log of the service names them. The disk may be failing.
+          runbook_url: docs/runbooks.md#varvestoredamaged
+
       - alert: VarveWritesRefused
         expr: max by (namespace, instance, type) (varve_alarm{type=~"disk|quota"}) == 1
         for: 1m

@@ -120,6 +120,9 @@ transaction:
 watch:
   {{- include "varve.setting" (dict "name" "max-watchers-per-caller" "value" (int64 .watchers)) | indent 2 }}
 {{- end }}
+scrub:
+  {{- include "varve.setting" (dict "name" "interval" "value" .Values.scrub.interval) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "rate" "value" .Values.scrub.rate) | indent 2 }}
 checkpoint:
   verify: {{ .Values.checkpoints.verify }}
   {{- include "varve.setting" (dict "name" "interval" "value" .Values.checkpoints.interval) | indent 2 }}

@@ -9,6 +9,7 @@ import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.LogRetention;
 import io.varve.log.RecordsCodec;
+import io.varve.log.SegmentReport;
 import io.varve.model.Invariant;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
@@ -296,6 +297,16 @@ final class RaftCommitLog implements CommitLog {
   @Override
   public long trimmableBytes(long revision) {
     return own.trimmableBytes(revision);
+  }
+
+  @Override
+  public List<String> segments() {
+    return own.segments();
+  }
+
+  @Override
+  public SegmentReport verify(String segment) {
+    return own.verify(segment);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.varve.cluster;
 
 import static java.util.Objects.requireNonNull;
 
+import io.varve.model.ServerPaths;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -217,7 +218,7 @@ final class StoreCalls {
       case StoreException ours -> ours.detail();
       case UncheckedIOException _, ExecutionException _ ->
           reason(requireNonNull(failure.getCause()));
-      case IOException io -> String.valueOf(io.getMessage());
+      case IOException io -> ServerPaths.removeFrom(String.valueOf(io.getMessage()));
       default -> failure.toString();
     };
   }

@@ -1,5 +1,6 @@
 package io.varve.commit;
 
+import io.varve.model.ServerPaths;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
@@ -20,9 +21,9 @@ public final class WriteGate {
     return standing.state();
   }
 
-  /** Why the store is not open; empty while it is. */
+  /** Why the store is not open, for clients; empty while it is. */
   public String reason() {
-    return standing.reason();
+    return ServerPaths.removeFrom(standing.reason());
   }
 
   public boolean isOpen() {
@@ -104,6 +105,27 @@ public final class WriteGate {
       return false;
     }
     standing = new Standing(StoreState.READ_ONLY, reason, passing);
+    return true;
+  }
+
+  /**
+   * Allows only reads for as long as this store is open, even if it was to be reopened. Returns
+   * false if that was so already, or the store is closed.
+   */
+  public synchronized boolean stayReadOnly(String reason) {
+    if (!isLive() && !needsReopening()) {
+      return false;
+    }
+    standing = new Standing(StoreState.READ_ONLY, reason, false);
+    return true;
+  }
+
+  /** Replaces the reason of a store that waits to be reopened. Returns whether it has changed. */
+  public synchronized boolean explainWaiting(String reason) {
+    if (!needsReopening() || standing.reason().equals(reason)) {
+      return false;
+    }
+    standing = new Standing(StoreState.READ_ONLY, reason, true);
     return true;
   }
 

@@ -1,7 +1,14 @@
 package io.varve.config;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.varve.model.StoreErrors;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -20,6 +27,8 @@ final class DataDirectory {
 
   /** Exists at the root of a dedicated file system. */
   private static final String LOST_AND_FOUND = "lost+found";
+
+  private static final int PROBE_BYTES = 4096;
 
   private DataDirectory() {}
 
@@ -40,6 +49,22 @@ final class DataDirectory {
       }
     } catch (IOException e) {
       throw StoreErrors.notWritable(directory.toString(), e);
+    }
+  }
+
+  /**
+   * Writes and syncs a temporary file in {@code directory}. Throws {@code
+   * DATA_DIRECTORY_NOT_WRITABLE} or {@code STORAGE_IO} with the reason if that fails.
+   */
+  static void requireWritable(Path directory) {
+    Path file = directory.resolve("probe.tmp");
+    try (FileChannel probe = FileChannel.open(file, CREATE, WRITE, DELETE_ON_CLOSE)) {
+      probe.write(ByteBuffer.allocate(PROBE_BYTES));
+      probe.force(true);
+    } catch (IOException e) {
+      throw e instanceof AccessDeniedException || e.toString().contains("Read-only file system")
+          ? StoreErrors.notWritable(directory.toString(), e)
+          : StoreErrors.io("write to its disk", String.valueOf(e.getMessage()), e);
     }
   }
 

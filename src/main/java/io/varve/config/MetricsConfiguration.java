@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.clock.StoreClock;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobIntervals;
+import io.varve.jobs.ScrubJob;
 import io.varve.jobs.WriteWatch;
 import io.varve.metrics.EngineMeters;
 import io.varve.metrics.JobMeters;
@@ -79,6 +80,7 @@ final class MetricsConfiguration {
             "expire", intervals.expire(),
             "watch", intervals.watch(),
             "checkpoint", checkpoint.interval(),
+            "scrub", ScrubJob.TICK,
             "compact", Duration.ZERO),
         registry,
         clock.system());

@@ -30,6 +30,7 @@ final class SettingsCheck implements EnvironmentPostProcessor {
           ClusterProperties.class,
           LimitsProperties.class,
           LogProperties.class,
+          ScrubProperties.class,
           SecurityProperties.class,
           StoreProperties.class,
           SyncProperties.class,

@@ -103,6 +103,7 @@ final class StoreConfiguration {
       MeteredListener events,
       Function<MvccStore, StoreSession> factory,
       StoreProperties store,
+      LogProperties log,
       WriteAdmission admission,
       MemoryBudget memory,
       AccessRules access,
@@ -123,8 +124,17 @@ final class StoreConfiguration {
         factory,
         events,
         settings.logs().replication() == null ? pauses : pauses.withoutBackoff(),
-        // Without room to recover, the attempt would fail, and reads would stop as well.
-        () -> !admission.ruling().isDiskFull());
+        () -> mayReopen(admission, store.dataDir(), log.directory(store.dataDir())));
+  }
+
+  /** Without a disk that takes the writes of a recovery, reopening would fail and end the reads. */
+  private static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
+    if (admission.ruling().isDiskFull()) {
+      return false;
+    }
+    DataDirectory.requireWritable(data);
+    DataDirectory.requireWritable(DataDirectory.nearest(logs));
+    return true;
   }
 
   /** Opens the store; a node of a cluster that finds it damaged opens an empty one instead. */

@@ -44,6 +44,6 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
         cause.context().get(StoreErrors.REMEDY) instanceof String remedy
             ? remedy
             : ACTIONS.get(cause.code());
-    return action == null ? null : new FailureAnalysis(cause.detail(), action, cause);
+    return action == null ? null : new FailureAnalysis(cause.getMessage(), action, cause);
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.health;
 
+import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.session.StoreSessions;
@@ -79,7 +80,8 @@ public final class StorageHealthIndicator implements HealthIndicator {
       var _ = sessions.store().status();
       return null;
     } catch (StoreException e) {
-      return e;
+      // A damaged block must not take all other keys out of service.
+      return e.code() == ErrorCode.STORAGE_CORRUPTED ? null : e;
     }
   }
 

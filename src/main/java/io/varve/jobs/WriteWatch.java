@@ -42,6 +42,8 @@ public final class WriteWatch implements Job<WriteWatchStats> {
 
   private volatile @Nullable StoreStatus lastStatus;
 
+  private volatile boolean isDamaged;
+
   /**
    * A watch.
    *
@@ -106,6 +108,7 @@ public final class WriteWatch implements Job<WriteWatchStats> {
       StoreStatus status = store.status();
       StorageStats engine = status.engine();
       lastStatus = status;
+      isDamaged = store.stopIfDamaged();
       if (engine.backgroundErrors() > 0) {
         store.engineFailed();
       }
@@ -151,6 +154,11 @@ public final class WriteWatch implements Job<WriteWatchStats> {
   /** Returns the last known status of the store, or null. Never waits for a disk. */
   public @Nullable StoreStatus lastStatus() {
     return lastStatus;
+  }
+
+  /** Whether the store was read-only because of a damaged file when it was last seen open. */
+  public boolean isDamaged() {
+    return isDamaged;
   }
 
   public WriteWatchStats stats() {

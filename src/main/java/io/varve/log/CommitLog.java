@@ -84,6 +84,19 @@ public interface CommitLog extends AutoCloseable {
    */
   boolean hasRoom(long bytes);
 
+  /** The names of the files that hold the records, oldest first. */
+  default List<String> segments() {
+    return List.of();
+  }
+
+  /**
+   * Reads all of one of the {@link #segments}, unless it was trimmed. Delays no other call. Throws
+   * {@code STORAGE_IO}.
+   */
+  default SegmentReport verify(String segment) {
+    return SegmentReport.NONE;
+  }
+
   /** The most bytes of a record that this log takes. */
   default long maxRecordBytes() {
     return Long.MAX_VALUE;

@@ -218,6 +218,16 @@ public final class DeferredCommitLog implements CommitLog {
   }
 
   @Override
+  public List<String> segments() {
+    return behind.segments();
+  }
+
+  @Override
+  public SegmentReport verify(String segment) {
+    return behind.verify(segment);
+  }
+
+  @Override
   public long bytes() {
     return behind.bytes();
   }

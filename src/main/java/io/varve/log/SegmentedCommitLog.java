@@ -252,6 +252,25 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   @Override
+  public List<String> segments() {
+    return chain.all().stream().map(Segment::name).toList();
+  }
+
+  @Override
+  public SegmentReport verify(String name) {
+    Segment segment =
+        chain.all().stream().filter(each -> each.name().equals(name)).findAny().orElse(null);
+    try {
+      SegmentReport report =
+          segment == null ? SegmentReport.NONE : SegmentReport.of(files, segment);
+      // The file is not pinned, so it may have been trimmed and reused meanwhile.
+      return segment != null && chain.has(segment) && !isClosed.get() ? report : SegmentReport.NONE;
+    } catch (IOException e) {
+      throw LogFailures.of("read segment " + name + " of the log", e);
+    }
+  }
+
+  @Override
   public long bytes() {
     Writing now = writing;
     long prepared = now == null ? 0 : now.pool.bytes();

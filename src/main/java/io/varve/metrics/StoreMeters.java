@@ -41,6 +41,9 @@ public final class StoreMeters implements MeterBinder {
     FunctionCounter.builder("varve.engine.reopenings", sessions, StoreSessions::reopenings)
         .description("How often the store was opened again after an error")
         .register(registry);
+    Gauge.builder("varve.store.damaged", () -> watch.isDamaged() ? 1 : 0)
+        .description("1 while the store is read-only because one of its files is damaged")
+        .register(registry);
     for (Alarm alarm : ALARMS) {
       Gauge.builder("varve.alarm", () -> watch.stats().verdict().alarm() == alarm ? 1 : 0)
           .tag("type", alarm.name().toLowerCase(Locale.ROOT))

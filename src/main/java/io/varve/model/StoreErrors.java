@@ -1,5 +1,8 @@
 package io.varve.model;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,6 +19,9 @@ public final class StoreErrors {
 
   private static final String DAMAGED = "The store is damaged: ";
   private static final String TO_DO = " Restore a checkpoint.";
+
+  private static final String REMOUNT =
+      "Look for disk errors in the system log, repair the file system, and mount it for writing.";
 
   private StoreErrors() {}
 
@@ -333,7 +339,15 @@ public final class StoreErrors {
         Map.of("directory", directory));
   }
 
+  /** A directory cannot be written, for lack of permission or because of its file system. */
   public static StoreException notWritable(String directory, @Nullable Throwable cause) {
+    if (isOnReadOnlyFileSystem(directory, cause)) {
+      return new StoreException(
+          ErrorCode.DATA_DIRECTORY_NOT_WRITABLE,
+          "Directory %s is on a read-only file system. %s".formatted(directory, REMOUNT),
+          Map.of("directory", directory, REMEDY, REMOUNT),
+          cause);
+    }
     return new StoreException(
         ErrorCode.DATA_DIRECTORY_NOT_WRITABLE,
         ("Directory %s cannot be written. Give the user that runs Varve write permission, or use"
@@ -341,6 +355,15 @@ public final class StoreErrors {
             .formatted(directory),
         Map.of("directory", directory),
         cause);
+  }
+
+  private static boolean isOnReadOnlyFileSystem(String directory, @Nullable Throwable cause) {
+    try {
+      return String.valueOf(cause).contains("Read-only file system")
+          || Files.getFileStore(Path.of(directory)).isReadOnly();
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /** A file of the store is damaged; {@code where} names it. */
@@ -362,7 +385,7 @@ public final class StoreErrors {
     return new StoreException(
         ErrorCode.STORAGE_IO,
         "The store failed to " + operation + ": " + reason,
-        Map.of("operation", operation),
+        Map.of("operation", ServerPaths.removeFrom(operation)),
         cause);
   }
 

@@ -3,6 +3,7 @@ package io.varve.model;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
+
+  /** Other messages may quote keys, which can look like paths. */
+  private static final Set<ErrorCode> ABOUT_FILES =
+      Set.of(
+          ErrorCode.STORAGE_IO,
+          ErrorCode.STORAGE_CORRUPTED,
+          ErrorCode.STORE_UNAVAILABLE,
+          ErrorCode.STORE_LOCKED,
+          ErrorCode.CHECKPOINT_DAMAGED,
+          ErrorCode.NOT_A_VARVE_STORE,
+          ErrorCode.DATA_DIRECTORY_NOT_WRITABLE);
 
   private final ErrorCode code;
   private final transient Map<String, Object> context;
@@ -31,8 +43,12 @@ public final class StoreException extends RuntimeException {
     return context;
   }
 
-  /** The message for the user. */
+  /** The message for a client. Unlike {@link #getMessage}, it names no directory of the server. */
   public String detail() {
+    return ABOUT_FILES.contains(code) ? ServerPaths.removeFrom(message()) : message();
+  }
+
+  private String message() {
     String message = getMessage();
     return message == null ? code.title() : message;
   }
@@ -44,7 +60,7 @@ public final class StoreException extends RuntimeException {
   public StoreException withUnknownOutcome() {
     Map<String, Object> marked = new LinkedHashMap<>(context);
     marked.put("outcome", "unknown");
-    return new StoreException(code, detail(), marked, this);
+    return new StoreException(code, message(), marked, this);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.varve.mvcc;
 
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -23,11 +25,18 @@ final class KeyEstimate {
     this.storage = storage;
   }
 
-  /** Reads a few thousand rows at most. */
+  /** Reads a few thousand rows at most. If they cannot be read, each version counts as a key. */
   static long of(StorageService storage) {
     KeyEstimate estimate = new KeyEstimate(storage);
-    boolean all = estimate.count(VersionedKeyCodec.FIRST_VERSION, STRETCHES * STRETCH_ROWS);
-    return all ? estimate.keys : estimate.extrapolate();
+    try {
+      boolean all = estimate.count(VersionedKeyCodec.FIRST_VERSION, STRETCHES * STRETCH_ROWS);
+      return all ? estimate.keys : estimate.extrapolate();
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.STORAGE_CORRUPTED && e.code() != ErrorCode.STORAGE_IO) {
+        throw e;
+      }
+      return storage.stats().estimatedVersions();
+    }
   }
 
   private long extrapolate() {

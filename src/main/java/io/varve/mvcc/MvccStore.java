@@ -1,12 +1,14 @@
 package io.varve.mvcc;
 
 import io.varve.commit.CommitPipeline;
+import io.varve.log.SegmentReport;
 import io.varve.model.CommitRecord;
 import io.varve.model.Durability;
 import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
+import io.varve.model.ScrubTask;
 import io.varve.model.StorageStats;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -16,14 +18,18 @@ import io.varve.model.StoreStatus;
 import io.varve.model.Value;
 import io.varve.overlay.OverlayGeneration;
 import io.varve.overlay.OverlayView;
+import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A multi-version key-value store over one storage engine and one log: reads the state at any
@@ -33,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Lock order: pruning, maintenance, commit lock, the engine.
  */
 public final class MvccStore implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MvccStore.class);
+
   private final StoreParts parts;
   private final Upkeep upkeep;
 
@@ -70,7 +78,10 @@ public final class MvccStore implements AutoCloseable {
       MvccListener listener,
       @Nullable Survivors before) {
     try {
-      return StoreRecovery.open(storage, settings, clock, idOfNewStore, listener, before);
+      MvccStore store =
+          StoreRecovery.open(storage, settings, clock, idOfNewStore, listener, before);
+      var _ = store.stopIfDamaged();
+      return store;
     } catch (RuntimeException | Error e) {
       storage.close();
       throw e;
@@ -405,6 +416,61 @@ public final class MvccStore implements AutoCloseable {
   /** Verifies like {@link #verifyFiles}, but only the small files that every opening reads. */
   public void verifyManifest() {
     parts.storage.files().stream().limit(1).forEach(parts.storage::verify);
+  }
+
+  /**
+   * Makes a standalone store read-only for good if its engine has met a damaged file, and returns
+   * whether it has. Reopening would not cure that. A node of a cluster goes on until it is
+   * repaired, and damage to the log does not count, since flushed records are redundant.
+   */
+  public boolean stopIfDamaged() {
+    StoreException damage = parts.storage.damage();
+    if (damage == null || parts.isOfGroup()) {
+      return false;
+    }
+    if (parts.gate.stayReadOnly(damage.detail())) {
+      log.error("The store stays read-only. {}", damage.getMessage());
+      parts.commits.stop();
+      parts.commits.awaitSettled();
+      try {
+        parts.logSync.sync(parts.visibility.visible()); // no flush will follow
+      } catch (StoreException e) {
+        log.error("Commits above revision {} may be lost at the next start.", durable(), e);
+      }
+    }
+    return true;
+  }
+
+  /** Returns the tasks that verify the files of the engine and of the log. */
+  public List<ScrubTask> scrubTasks() {
+    List<ScrubTask> tasks = new ArrayList<>();
+    for (StorageFile file : parts.storage.files()) {
+      tasks.add(new ScrubTask("db/" + file.name(), () -> verify(file)));
+    }
+    for (String segment : parts.log.log().segments()) {
+      tasks.add(new ScrubTask("log/" + segment, () -> verifySegment(segment)));
+    }
+    return tasks;
+  }
+
+  private long verify(StorageFile file) {
+    parts.storage.verify(file);
+    return file.bytes();
+  }
+
+  private long verifySegment(String segment) {
+    SegmentReport report = parts.log.log().verify(segment);
+    if (!report.damage().isEmpty()) {
+      var _ = flush(); // the heap has the only intact copy of an unflushed record
+      throw StoreErrors.corrupted(
+          "segment %s of the log: %s".formatted(segment, report.damage().getFirst()), null);
+    }
+    return report.bytes();
+  }
+
+  /** Tells clients why the reopening has to wait. Returns whether that is news. */
+  public boolean explainWaiting(String reason) {
+    return parts.gate.explainWaiting(reason);
   }
 
   /** Whether an error has made the store read-only, and opening it again may cure that. */

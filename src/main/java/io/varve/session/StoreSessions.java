@@ -48,12 +48,14 @@ public final class StoreSessions implements AutoCloseable {
    * the log.
    *
    * A store that waits for a decision of the operator, such as whether to accept lost commits, is
-   * not reopened: it stays read-only.
+   * not reopened: it stays read-only. So does a damaged store. And reads end only for a reopening
+   * that can succeed, so not while the disk takes no writes.
    */
   private static final int MAX_DOUBLINGS = 20;
 
   private static final String REOPENING =
       "The store is being reopened after an error. Try again later.";
+  private static final String WAITING = "It is reopened once its disk takes writes again. ";
   private static final String RESTORING = "The store is being replaced by a copy. Try again later.";
 
   private final BiFunction<MvccListener, @Nullable Survivors, MvccStore> opening;
@@ -110,7 +112,7 @@ public final class StoreSessions implements AutoCloseable {
    *     store, or null
    * @param factory creates the session of a store that was just opened
    * @param mayReopen whether it makes sense to reopen a failed store now, which it does not on a
-   *     full disk
+   *     full disk; may throw a {@link StoreException} that tells clients why it does not
    */
   public StoreSessions(
       BiFunction<MvccListener, @Nullable Survivors, MvccStore> opening,
@@ -244,7 +246,10 @@ public final class StoreSessions implements AutoCloseable {
     if (closed || !needsReopening()) {
       return;
     }
-    if (!mayReopen.getAsBoolean()) {
+    if (standing.outage() == null && isDamaged(standing.session().store())) {
+      return;
+    }
+    if (!mayReopenNow()) {
       schedule(settings.firstPause());
       return;
     }
@@ -256,6 +261,35 @@ public final class StoreSessions implements AutoCloseable {
     }
     end(StoreState.REOPENING, REOPENING, StoreSession::abandon);
     openNext(StoreState.REOPENING, true);
+  }
+
+  /** Looks for damage that would make the reopening fail, or the store after it. */
+  private boolean isDamaged(MvccStore store) {
+    try {
+      store.verifyManifest();
+    } catch (StoreException e) {
+      listener.reopening("The files of the store that failed could not be verified.", e);
+    }
+    try {
+      return store.stopIfDamaged();
+    } catch (StoreException _) {
+      return false; // its engine is closed
+    }
+  }
+
+  @GuardedBy("this")
+  private boolean mayReopenNow() {
+    try {
+      return mayReopen.getAsBoolean();
+    } catch (StoreException e) {
+      if (standing.outage() != null) {
+        return true; // no reads are left to protect
+      }
+      if (standing.session().store().explainWaiting(WAITING + e.detail())) {
+        listener.reopening(WAITING.strip(), e);
+      }
+      return false;
+    }
   }
 
   /**

@@ -76,7 +76,8 @@ public interface StorageService extends AutoCloseable {
 
   /**
    * Returns the first {@code STORAGE_CORRUPTED} that a call or a background compaction has met
-   * since the engine was opened, or null.
+   * since the engine was opened, or null. Once this has reported a damaged SST file, later openings
+   * report it too, and compact nothing, until that file is intact or gone.
    */
   default @Nullable StoreException damage() {
     return null;

@@ -12,6 +12,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.varve.cluster.TestGroup.Node;
+import io.varve.jobs.ScrubJob;
 import io.varve.log.Commit;
 import io.varve.log.Write;
 import io.varve.model.Entry;
@@ -34,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -192,6 +194,26 @@ final class RepairTest {
 
       awaitRepaired(bad);
       assertHealthy(group, bad);
+    }
+  }
+
+  @Test
+  void damageThatTheScrubFinds_isRepaired() throws IOException {
+    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(group, 0);
+      write(group, RepairTest::putNoise);
+      put(group, "right");
+      eventually(() -> "right".equals(read(bad)));
+      var _ = bad.sessions().store().flush();
+      flipByteOfLargestFile(database(bad));
+      var settings =
+          new ScrubJob.Settings(Duration.ofHours(1), 1 << 30, directory.resolve("SCRUB"));
+
+      var _ = new ScrubJob(bad.sessions(), List::of, settings, InstantSource.system()).runOnce();
+
+      awaitRepaired(bad);
+      assertHealthy(group, bad);
+      bad.sessions().store().verifyFiles();
     }
   }
 

@@ -65,6 +65,7 @@ final class StoreSessionsTest {
   private final AtomicInteger opened = new AtomicInteger();
   private final AtomicInteger openingsThatFail = new AtomicInteger();
   private final AtomicBoolean mayReopen = new AtomicBoolean(true);
+  private final AtomicBoolean isDiskReadOnly = new AtomicBoolean();
 
   private final MemoryLogs logs = new MemoryLogs(1);
   private final ControlledLogs log = new ControlledLogs(logs);
@@ -82,7 +83,13 @@ final class StoreSessionsTest {
             MvccSettings.defaults(directory)
                 .with(durability)
                 .with(new StoreLogs(new FailingWithEngine(), 64 << 10)),
-            mayReopen::get);
+            () -> {
+              if (isDiskReadOnly.get()) {
+                throw StoreErrors.notWritable(
+                    "/srv/data", new IOException("Read-only file system"));
+              }
+              return mayReopen.get();
+            });
     sessions = started;
     return started;
   }
@@ -181,6 +188,21 @@ final class StoreSessionsTest {
   private void awaitReopened(int times) {
     StoreSessions all = Objects.requireNonNull(sessions);
     await().until(() -> all.reopenings() == times && all.state() == StoreState.OPEN);
+  }
+
+  @Test
+  void readOnlyFileSystem_endsNoReads_andIsTheReason() {
+    StoreSessions all = open(Durability.SYNC_ON_COMMIT);
+    put("1");
+    isDiskReadOnly.set(true);
+
+    fail();
+
+    await().until(() -> all.stateReason().contains("Directory data is on a read-only file system"));
+    assertThat(read()).isEqualTo("1");
+    assertThat(opened).hasValue(1);
+    isDiskReadOnly.set(false);
+    awaitReopened(1);
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.varve.session.checkpoint;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
+import io.varve.model.ScrubTask;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
@@ -224,11 +225,26 @@ public final class CheckpointService {
       lastSound = id;
       damaged.remove(id);
     } else {
-      damaged.add(id);
-      verifyFailures.incrementAndGet();
-      log.warn("Checkpoint {} is damaged: {}", id.text(), String.join(" ", found.problems()));
+      noteDamage(id, String.join(" ", found.problems()));
     }
     return found;
+  }
+
+  private void noteDamage(CheckpointId id, String problems) {
+    damaged.add(id);
+    verifyFailures.incrementAndGet();
+    log.warn("Checkpoint {} is damaged: {}", id.text(), problems);
+  }
+
+  /**
+   * Returns the tasks that compare the files of all checkpoints with their sums, for one thread.
+   * They delay no other call. They count damage in {@link #verifyFailures}, and do not throw it.
+   */
+  public List<ScrubTask> scrubTasks() {
+    CheckpointScrub scrub = new CheckpointScrub();
+    return ids().stream()
+        .flatMap(id -> scrub.tasks(pathOf(id), problem -> noteDamage(id, problem)).stream())
+        .toList();
   }
 
   /** The number of verifications since the start that found damage. */

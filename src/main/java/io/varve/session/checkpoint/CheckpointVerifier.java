@@ -2,6 +2,7 @@ package io.varve.session.checkpoint;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
+import io.varve.model.ServerPaths;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.mvcc.StateDigest;
@@ -118,7 +119,7 @@ final class CheckpointVerifier {
   }
 
   /** The checksums by path; empty if their file is missing or was changed. */
-  private static Map<String, String> sums(Path checkpoint) {
+  static Map<String, String> sums(Path checkpoint) {
     Path file = checkpoint.resolve(Sums.NAME);
     if (!Disk.isFile(file)) {
       return Map.of();
@@ -151,14 +152,14 @@ final class CheckpointVerifier {
       return digest;
     } catch (StoreException e) {
       throwIfStopping(e);
-      problems.add("Its database cannot be read: " + StoreErrors.damage(e));
+      problems.add("Its database cannot be read: " + ServerPaths.removeFrom(StoreErrors.damage(e)));
     } catch (IllegalArgumentException _) {
       problems.add("The manifest names no revision.");
     }
     return null;
   }
 
-  private static void throwIfStopping(StoreException e) {
+  static void throwIfStopping(StoreException e) {
     if (e.code() == ErrorCode.SHUTTING_DOWN) {
       throw e;
     }

@@ -2,6 +2,7 @@ package io.varve.storage.rocksdb;
 
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.storage.StorageFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.ClosedByInterruptException;
@@ -9,11 +10,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
 import org.rocksdb.Status;
 
 /**
@@ -69,6 +74,39 @@ final class RocksDbChecksums {
         reader.open(file.toString());
         reader.verifyChecksum();
       }
+    }
+  }
+
+  /** Implements {@link RocksDbStorageService#locateDamage}. */
+  static StorageFile.Rows locateDamage(Path file, StorageFile.Rows all, Consumer<byte[]> intact) {
+    try (Options options = new Options();
+        ReadOptions reading = new ReadOptions();
+        SstFileReader reader = new SstFileReader(options)) {
+      reader.open(file.toString());
+      byte[] first = lastBeforeDamage(reader, reading, true, intact);
+      byte[] last = lastBeforeDamage(reader, reading, false, intact);
+      return new StorageFile.Rows(
+          all.family(), first == null ? all.first() : first, last == null ? all.last() : last);
+    } catch (RocksDBException _) {
+      return all;
+    }
+  }
+
+  /** Returns null if the first row cannot be read, or if all can. */
+  private static byte @Nullable [] lastBeforeDamage(
+      SstFileReader reader, ReadOptions options, boolean forward, Consumer<byte[]> intact) {
+    byte[] last = null;
+    try (SstFileReaderIterator rows = reader.newIterator(options)) {
+      Runnable begin = forward ? rows::seekToFirst : rows::seekToLast;
+      Runnable advance = forward ? rows::next : rows::prev;
+      for (begin.run(); rows.isValid(); advance.run()) {
+        last = rows.key();
+        intact.accept(last);
+      }
+      rows.status();
+      return null;
+    } catch (RocksDBException _) {
+      return last;
     }
   }
 

@@ -43,6 +43,8 @@ final class RocksDbOptionsFactory {
   private final RocksDbHandles handles;
   private final RocksDbStatistics statistics;
 
+  private boolean autoCompactions = true;
+
   RocksDbOptionsFactory(RocksDbSettings settings, RocksDbHandles handles) {
     this.settings = settings;
     this.handles = handles;
@@ -51,6 +53,11 @@ final class RocksDbOptionsFactory {
 
   RocksDbStatistics statistics() {
     return statistics;
+  }
+
+  /** Sets whether column families compact by themselves, for the options created from now on. */
+  void setAutoCompactions(boolean enabled) {
+    autoCompactions = enabled;
   }
 
   long blockCacheBytes() {
@@ -209,6 +216,7 @@ final class RocksDbOptionsFactory {
     options
         .setTableFormatConfig(table(cache, blockBytes))
         .setMemTableConfig(new SkipListMemTableConfig())
+        .setDisableAutoCompactions(!autoCompactions)
         .setCompactionStyle(CompactionStyle.LEVEL)
         .setCompactionPriority(CompactionPriority.MinOverlappingRatio)
         .setLevelCompactionDynamicLevelBytes(true)

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -54,6 +55,7 @@ public final class RocksDbStorageService implements StorageService {
   private final RocksDbOptionsFactory options;
   private final OperationGate gate = new OperationGate();
   private final FirstDamage damage = new FirstDamage();
+  private final AtomicBoolean isDamageMarked = new AtomicBoolean();
   private final RocksDbDatabase database;
   private final RocksDB db;
   private final WriteBatchEncoder encoder;
@@ -94,7 +96,12 @@ public final class RocksDbStorageService implements StorageService {
           boolean createMissing = directory.prepare();
           DBOptions dbOptions = options.database(createMissing);
           watch.accept(dbOptions);
+          StoreException known = new DamageMarker(directory.path()).recheck();
+          options.setAutoCompactions(known == null);
           var store = new RocksDbStorageService(directory, options, handles, dbOptions, false);
+          if (known != null) {
+            var _ = store.damage.note(known);
+          }
           directory.clearStaging();
           return store;
         });
@@ -118,6 +125,32 @@ public final class RocksDbStorageService implements StorageService {
         (options, handles) ->
             new RocksDbStorageService(
                 directory, options, handles, options.readOnlyDatabase(infoLogDirectory), true));
+  }
+
+  /**
+   * Opens a store like {@link #openReadOnly}, even if SST files are damaged or missing. Reads of
+   * those files fail.
+   */
+  public static RocksDbStorageService openDamaged(RocksDbSettings settings, Path infoLogDirectory) {
+    RocksDbLibrary.load();
+    var directory = new RocksDbDirectory(settings.directory());
+    directory.requireStore();
+    return open(
+        settings,
+        (options, handles) -> {
+          DBOptions lenient = options.readOnlyDatabase(infoLogDirectory).setParanoidChecks(false);
+          return new RocksDbStorageService(directory, options, handles, lenient, true);
+        });
+  }
+
+  /**
+   * Narrows the rows of a damaged SST file to those between the last that can be read from its
+   * beginning, and the last that can be read from its end.
+   *
+   * @param intact receives the keys of the rows that can be read
+   */
+  public StorageFile.Rows locateDamage(String file, StorageFile.Rows all, Consumer<byte[]> intact) {
+    return RocksDbChecksums.locateDamage(directory.path().resolve(file), all, intact);
   }
 
   private static RocksDbStorageService open(RocksDbSettings settings, OpenStore how) {
@@ -311,7 +344,11 @@ public final class RocksDbStorageService implements StorageService {
           if (damage.get() == null && db.getLongProperty("rocksdb.background-errors") > 0) {
             noteBackgroundError();
           }
-          return damage.get();
+          StoreException found = damage.get();
+          if (found != null && !readOnly && !isDamageMarked.getAndSet(true)) {
+            new DamageMarker(directory.path()).write(found);
+          }
+          return found;
         });
   }
 

@@ -101,6 +101,7 @@ public final class Problems {
     body.put("instance", instance);
     body.put("retryable", isRetryable(problem));
     problem.context().forEach((name, fact) -> body.put(name, toJson(fact)));
+    body.remove("directory"); // of the server
     return body;
   }
 

@@ -177,6 +177,10 @@ final class RocksDbDamageTest {
           .isSameAs(storage.damage());
     }
     try (StorageService storage = RocksDbTestStore.open(directory)) {
+      assertThat(storage.damage()).as("known without a read").isNotNull();
+    }
+    Files.delete(directory.resolve("DAMAGED"));
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
       assertThatThrownBy(
               () ->
                   IntStream.range(0, ROWS)

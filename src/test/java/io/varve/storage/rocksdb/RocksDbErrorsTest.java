@@ -54,7 +54,7 @@ final class RocksDbErrorsTest {
     StoreException translated =
         RocksDbErrors.translate("read", failure(Status.Code.Corruption, message));
 
-    assertThat(translated.detail())
+    assertThat(translated.getMessage())
         .isEqualTo(
             "The store is damaged: File "
                 + file

@@ -157,6 +157,15 @@ final class ProcessPanels {
           .query("there are", "sum(varve_checkpoints{$here})")
           .query("failed to verify", "sum(varve_checkpoint_verify_failures_total{$here})")
           .whenBad("Any failure: make another one and check the disk; see VarveVerifyFailed."),
+      lines("Damaged files", COUNT)
+          .shows("Files that failed the scrub, and stores that are read-only because of damage.")
+          .query("failed the scrub", "sum(varve_scrub_failed_files{$here})")
+          .query("read-only stores", "sum(varve_store_damaged{$here})")
+          .whenBad("Above 0: see VarveStoreDamaged."),
+      lines("Age of the last scrub", SECONDS)
+          .shows("Time since the scrub last finished a pass; no data if it never has.")
+          .query("age", "max(time() - (varve_scrub_last_pass_timestamp_seconds{$here} > 0))")
+          .whenBad("Far above `varve.scrub.interval`: raise `varve.scrub.rate`."),
       lines("Age of the last checkpoint", SECONDS)
           .shows("Time since the last checkpoint; no data if there is none.")
           .query(

@@ -124,6 +124,8 @@ final class ChartSettingsTest {
     "perCaller.bytesPerSecond, 7MB, varve.limits.per-caller.bytes-per-second",
     "perCaller.transactions, 7, varve.transaction.max-active-per-caller",
     "perCaller.watchers, 7, varve.watch.max-watchers-per-caller",
+    "scrub.interval, 7h, varve.scrub.interval",
+    "scrub.rate, 7MB, varve.scrub.rate",
     "checkpoints.interval, 7d, varve.checkpoint.interval",
     "checkpoints.keep, 7, varve.checkpoint.keep",
     "checkpoints.verify, false, varve.checkpoint.verify",

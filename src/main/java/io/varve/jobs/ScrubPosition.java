@@ -1,0 +1,64 @@
+package io.varve.jobs;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How far the scrub has come. Its file has one line for each field, and is not synced: a lost
+ * position only begins a new pass.
+ *
+ * @param begun when the last pass began
+ * @param ended when the last complete pass ended
+ * @param lastFile the file that was verified last; empty if no pass is under way
+ */
+record ScrubPosition(Instant begun, Instant ended, String lastFile) {
+
+  private static final Logger log = LoggerFactory.getLogger(ScrubPosition.class);
+
+  private static final ScrubPosition NONE = new ScrubPosition(Instant.EPOCH, Instant.EPOCH, "");
+
+  /** Reads a position. One that is missing, damaged or after {@code now} makes a pass due. */
+  static ScrubPosition read(Path file, Instant now) {
+    try {
+      List<String> lines = Files.readAllLines(file);
+      if (lines.size() != 3) {
+        return NONE;
+      }
+      var saved =
+          new ScrubPosition(Instant.parse(lines.get(0)), Instant.parse(lines.get(1)), lines.get(2));
+      return saved.begun.isAfter(now) ? NONE : saved;
+    } catch (IOException | DateTimeParseException _) {
+      return NONE;
+    }
+  }
+
+  void write(Path file) {
+    try {
+      Files.writeString(file, begun + "\n" + ended + "\n" + lastFile + "\n");
+    } catch (IOException e) {
+      log.debug("Cannot save the position of the scrub", e);
+    }
+  }
+
+  boolean isInPass() {
+    return !lastFile.isEmpty();
+  }
+
+  ScrubPosition begunAt(Instant now) {
+    return new ScrubPosition(now, ended, "");
+  }
+
+  ScrubPosition after(String file) {
+    return new ScrubPosition(begun, ended, file);
+  }
+
+  ScrubPosition ended(Instant now) {
+    return new ScrubPosition(begun, now, "");
+  }
+}

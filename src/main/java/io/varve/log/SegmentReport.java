@@ -1,0 +1,79 @@
+package io.varve.log;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of verifying a segment of the log.
+ *
+ * @param bytes the bytes that were read
+ * @param damage the damaged parts, in order; empty if the segment is intact
+ */
+public record SegmentReport(long bytes, List<Damage> damage) {
+  static final SegmentReport NONE = new SegmentReport(0, List.of());
+
+  /** Damage at a byte of the file, which costs the records above one revision up to another. */
+  public record Damage(long position, long above, long upTo) {
+    @Override
+    public String toString() {
+      return above == upTo
+          ? "byte %s begins a damaged part without records.".formatted(position)
+          : "revisions %s to %s cannot be read, from byte %s on."
+              .formatted(above + 1, upTo, position);
+    }
+  }
+
+  /** Reads the header and every group of {@code segment}, through a file of its own. */
+  static SegmentReport of(LogFiles files, Segment segment) throws IOException {
+    long end = segment.end();
+    SegmentHeader header = segment.header();
+    ByteBuffer first = ByteBuffer.allocate(SegmentHeader.BYTES);
+    try (LogFile file = files.openToRead(segment.name())) {
+      file.read(first, 0);
+      if (header.equals(SegmentHeader.decode(first.flip()))) {
+        return new SegmentReport(end, walk(new GroupReader(file, header.nonce()), segment, end));
+      }
+    } catch (NoSuchFileException | FileNotFoundException _) {
+      // A missing file costs as much as one without a header.
+    }
+    return new SegmentReport(0, List.of(new Damage(0, header.base(), segment.last())));
+  }
+
+  private static List<Damage> walk(GroupReader groups, Segment segment, long end)
+      throws IOException {
+    List<Damage> damage = new ArrayList<>();
+    long revision = segment.header().base();
+    long position = SegmentHeader.BYTES;
+    while (position < end) {
+      Group group = groups.read(position, end);
+      if (group == null) {
+        group = nextWithRecords(groups, position, end);
+        long upTo =
+            group == null ? segment.last() : new GroupCodec.Records(group).nextHead().previous();
+        damage.add(new Damage(position, revision, upTo));
+      }
+      if (group == null) {
+        break;
+      }
+      for (var records = new GroupCodec.Records(group); records.hasNext(); ) {
+        revision = records.nextHead().revision();
+      }
+      position = group.end();
+    }
+    return damage;
+  }
+
+  private static @Nullable Group nextWithRecords(GroupReader groups, long position, long end)
+      throws IOException {
+    Group group = groups.find(position, end);
+    while (group != null && group.count() == 0) {
+      group = groups.find(group.end(), end);
+    }
+    return group;
+  }
+}

@@ -1,0 +1,74 @@
+package io.varve.session.checkpoint;
+
+import io.varve.model.ScrubTask;
+import io.varve.model.StoreException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Compares the files of checkpoints with their sums, one at a time. Reads a file once, however many
+ * checkpoints have a hard link to it. Used by one thread, for one pass.
+ */
+final class CheckpointScrub {
+
+  /** The sum that a file has passed, by its identity. */
+  private final Map<Object, String> passed = new HashMap<>();
+
+  /** Returns a task for each file of {@code checkpoint}; they report to {@code problems}. */
+  List<ScrubTask> tasks(Path checkpoint, Consumer<String> problems) {
+    // A checkpoint is renamed before any of its files is deleted.
+    Consumer<String> unlessDeleted =
+        problem -> {
+          if (Disk.exists(checkpoint)) {
+            problems.accept(problem);
+          }
+        };
+    String prefix = "checkpoints/" + Disk.name(checkpoint) + "/";
+    Map<String, String> sums = sums(checkpoint);
+    if (sums.isEmpty()) {
+      return List.of(new ScrubTask(prefix, () -> report(Sums.NAME, unlessDeleted)));
+    }
+    List<ScrubTask> tasks = new ArrayList<>();
+    sums.forEach(
+        (name, sum) ->
+            tasks.add(
+                new ScrubTask(prefix + name, () -> verify(checkpoint, name, sum, unlessDeleted))));
+    return tasks;
+  }
+
+  private static Map<String, String> sums(Path checkpoint) {
+    try {
+      return CheckpointVerifier.sums(checkpoint);
+    } catch (StoreException _) {
+      return Map.of();
+    }
+  }
+
+  private long verify(Path checkpoint, String name, String sum, Consumer<String> problems) {
+    Path file = checkpoint.resolve(name);
+    try {
+      Object identity = Disk.identity(file);
+      if (sum.equals(passed.get(identity))) {
+        return 0;
+      }
+      if (sum.equals(Disk.sha256(file))) {
+        passed.put(identity, sum);
+        return Disk.size(file);
+      }
+      return Disk.size(file) + report(name, problems);
+    } catch (StoreException e) {
+      CheckpointVerifier.throwIfStopping(e);
+      return report(name, problems);
+    }
+  }
+
+  /** Reports a damaged file, and returns that no byte was read. */
+  private static long report(String name, Consumer<String> problems) {
+    problems.accept("File " + name + " was changed, or cannot be read.");
+    return 0;
+  }
+}
