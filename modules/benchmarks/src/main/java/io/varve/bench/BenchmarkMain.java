@@ -23,6 +23,7 @@ import picocli.CommandLine;
       HistoriesCommand.class,
       MixedCommand.class,
       OpenCommand.class,
+      PowerCutsCommand.class,
       RangesCommand.class,
       ScaleCommand.class,
       SustainedCommand.class,
@@ -49,6 +50,7 @@ final class BenchmarkMain {
   private static void compareOrMeasure(String command, String[] args) throws Exception {
     CommandLine commands =
         new CommandLine(new BenchmarkMain())
+            .setCaseInsensitiveEnumValuesAllowed(true)
             .registerConverter(ContenderKind.class, BenchmarkMain::contender);
     if (commands.getSubcommands().containsKey(command)) {
       System.exit(commands.execute(args));

@@ -162,7 +162,7 @@ final class ClusterFaultsCommand implements Callable<Integer> {
   }
 
   /** Prints a line with the time, by which it can be found in the logs of the nodes. */
-  private static void print(String line) {
+  static void print(String line) {
     System.out.printf("%tT %s%n", LocalTime.now(), line);
   }
 

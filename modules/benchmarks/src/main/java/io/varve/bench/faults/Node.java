@@ -100,7 +100,7 @@ final class Node implements AutoCloseable {
     }
   }
 
-  private boolean isListening() {
+  boolean isListening() {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_TIMEOUT_MS);
       return true;
@@ -126,6 +126,11 @@ final class Node implements AutoCloseable {
   /** Sends {@code SIGKILL}, and waits for the end of the process. */
   void kill() {
     process().destroyForcibly().onExit().join();
+  }
+
+  /** Sends {@code SIGKILL}, and returns at once: the process may be waiting for its disk. */
+  void killWithoutWaiting() {
+    var _ = process().toHandle().destroyForcibly();
   }
 
   /** Sends {@code SIGTERM}, and waits for the end of the process. */

@@ -24,6 +24,11 @@ final class Programs {
 
   /** Like {@link #run}, with text for the standard input of the program. */
   static void runWithInput(String input, Object... command) throws IOException {
+    var _ = outputOf(input, command);
+  }
+
+  /** Like {@link #runWithInput}, and returns what the program printed. */
+  static String outputOf(String input, Object... command) throws IOException {
     List<String> words = Stream.of(command).map(Object::toString).toList();
     Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
     try (OutputStream stdin = process.getOutputStream()) {
@@ -35,5 +40,6 @@ final class Programs {
       throw new IOException(
           "`%s` ended with status %s: %s".formatted(String.join(" ", words), status, output));
     }
+    return output;
   }
 }

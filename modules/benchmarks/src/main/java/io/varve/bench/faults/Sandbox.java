@@ -41,6 +41,7 @@ public final class Sandbox {
   private static final List<String> JAVA_OPTIONS =
       List.of(
           "-D" + INSIDE + "=true",
+          "--enable-native-access=ALL-UNNAMED",
           "-Dsun.net.inetaddr.ttl=0", // nodes change their addresses
           "-Dsun.net.inetaddr.negative.ttl=0",
           "-XX:-UsePerfData", // its file is named by the PID, which other sandboxes have too
