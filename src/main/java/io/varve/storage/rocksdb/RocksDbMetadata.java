@@ -32,7 +32,7 @@ public final class RocksDbMetadata {
     RocksDbLibrary.load();
     byte[] meta = ColumnFamily.META.diskName().getBytes(StandardCharsets.UTF_8);
     List<ColumnFamilyHandle> opened = new ArrayList<>();
-    try (var options = new DBOptions();
+    try (DBOptions options = RocksDbOptionsFactory.fromProperties();
         var familyOptions = new ColumnFamilyOptions();
         RocksDB db =
             RocksDB.openReadOnly(

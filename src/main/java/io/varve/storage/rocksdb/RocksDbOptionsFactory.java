@@ -99,8 +99,8 @@ final class RocksDbOptionsFactory {
         .setAvoidFlushDuringShutdown(true);
   }
 
-  /** Creates options with those that have a name but no setter. */
-  private static DBOptions fromProperties() {
+  /** Creates options with those that have a name but no setter. Every opening uses them. */
+  static DBOptions fromProperties() {
     var properties = new Properties();
     // Opening fails if a write-ahead log that was synced in full is missing or too short.
     properties.setProperty("track_and_verify_wals_in_manifest", "true");

@@ -1,8 +1,10 @@
 package io.varve.storage.rocksdb;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.varve.model.FirstDamage;
 import io.varve.storage.ColumnFamily;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.TableProperties;
 import org.rocksdb.WriteOptions;
@@ -53,6 +56,17 @@ final class RocksDbOptionsFactoryTest {
         effective.computeIfAbsent(section, _ -> new HashMap<>()).put(option[0], option[1]);
       }
     }
+  }
+
+  @Test
+  void databaseOptions_areCreatedNowhereElse() {
+    noClasses()
+        .should()
+        .callConstructor(DBOptions.class)
+        .check(
+            new ClassFileImporter()
+                .withImportOption(location -> !location.contains("test-classes"))
+                .importPackagesOf(RocksDbOptionsFactory.class));
   }
 
   @Test
