@@ -170,6 +170,28 @@ final class DiskFullIT {
     assertReadable(List.of("again"));
   }
 
+  /** After a kill, so that the start has commits to replay and no file to spare. */
+  @Test
+  void start_withoutAFreeByte_servesReads_untilThereIsRoom() throws Exception {
+    assertThat(put("before").status()).isEqualTo(201);
+    server.kill();
+    Path ballast = disk.resolve("ballast");
+    fill(ballast);
+    Files.createSymbolicLink(temp.resolve("data"), disk.resolve("data")); // its output needs room
+    server = ServerProcess.start(temp, "again", List.of(), "--varve.reopen.first-pause=50ms");
+    api = server.api();
+
+    assertReadable(List.of("before"));
+    assertThat(api.get("/readyz").status()).isEqualTo(200);
+    assertThat(api.get("/v1/status").body()).contains("READ_ONLY");
+    assertThat(server.log()).contains("The disk has no room to open the store");
+    assertThat(put("refused").status()).isIn(503, 507);
+
+    Files.delete(ballast);
+    awaitWritable("again");
+    assertReadable(List.of("before", "again"));
+  }
+
   private static void fill(Path file) throws IOException {
     byte[] block = new byte[64 << 10];
     try (OutputStream out = Files.newOutputStream(file)) {

@@ -96,7 +96,7 @@ public final class WriteGate {
   /**
    * Allows only reads until the store is opened again. Returns false if it was read-only or closed.
    */
-  boolean failed(String reason) {
+  public boolean failed(String reason) {
     return becomeReadOnly(reason, true);
   }
 

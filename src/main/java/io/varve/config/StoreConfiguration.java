@@ -9,7 +9,6 @@ import io.varve.log.LogReplication;
 import io.varve.metrics.MeteredListener;
 import io.varve.metrics.TransactionMeters;
 import io.varve.model.StoreException;
-import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
@@ -18,10 +17,7 @@ import io.varve.mvcc.Survivors;
 import io.varve.security.AccessRules;
 import io.varve.session.StoreSession;
 import io.varve.session.StoreSessions;
-import io.varve.session.checkpoint.DataDirectoryRestore;
-import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
-import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.AdaptiveBatchSettings;
 import io.varve.txn.ReadLeases;
 import io.varve.txn.RequestOutcomes;
@@ -168,16 +164,7 @@ final class StoreConfiguration {
       InstantSource clock,
       MvccListener listener,
       @Nullable Survivors before) {
-    try (RocksDbLock _ = RocksDbLock.take(engine.directory())) {
-      DataDirectoryRestore.finish(settings.directory()); // a restore may have been cut short
-    }
-    return MvccStore.open(
-        RocksDbStorageService.open(engine),
-        settings,
-        clock,
-        StoreId.of(new SecureRandom().nextLong()),
-        listener,
-        before);
+    return new StoreOpener(engine, settings, clock).open(listener, before);
   }
 
   @Bean

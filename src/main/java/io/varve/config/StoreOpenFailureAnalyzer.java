@@ -26,7 +26,8 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
               + " another directory.",
           ErrorCode.STORAGE_CORRUPTED,
           "Start once with --varve.restore= and the name of a checkpoint. Keep a copy of the"
-              + " damaged directory until that is done.",
+              + " damaged directory until that is done. If a start has restored that checkpoint"
+              + " before, delete the file db/RESTORED first.",
           ErrorCode.CHECKPOINT_NOT_FOUND,
           "Set varve.restore (VARVE_RESTORE) to the name of a directory in varve.checkpoint.dir, or"
               + " remove it to start with the store as it is. Nothing was changed.",

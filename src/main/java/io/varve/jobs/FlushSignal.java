@@ -50,6 +50,11 @@ public final class FlushSignal implements MvccListener {
   }
 
   @Override
+  public void passedDamage(String warning) {
+    log.warn("{}", warning);
+  }
+
+  @Override
   public void reopening(String event, Throwable cause) {
     log.warn("{} {}", event, cause.toString());
   }

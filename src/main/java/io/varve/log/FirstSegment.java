@@ -61,7 +61,7 @@ final class FirstSegment {
       files.syncDirectory();
       return new Opened(new Segment(files, header, size, end), file);
     } catch (IOException | RuntimeException e) {
-      file.close();
+      SegmentPool.discard(files, file, temporary, e);
       throw e;
     }
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Puts the files of a directory in the order of the log. Begins with the newest and follows the
  * predecessor that each header names. A file that the newer ones replace is left over from a start
- * that was cut short. Reads only headers and changes nothing.
+ * that was cut short. Changes nothing.
  */
 final class FoundChain {
   private final LogFiles files;
@@ -21,6 +21,7 @@ final class FoundChain {
   private final Deque<FoundSegment> segments = new ArrayDeque<>();
   private final List<String> leftOver = new ArrayList<>();
   private @Nullable String newestDamage;
+  private @Nullable String oldestDamage;
 
   private record Candidate(
       String name, SegmentName parts, @Nullable SegmentHeader header, long size) {}
@@ -38,6 +39,8 @@ final class FoundChain {
     }
     if (chain.segments.isEmpty()) {
       chain.newestDamage = problem;
+    } else {
+      chain.oldestDamage = problem;
     }
     return chain;
   }
@@ -65,10 +68,41 @@ final class FoundChain {
     try (LogFile file = files.openToRead(name)) {
       file.read(bytes, 0);
       SegmentHeader header = SegmentHeader.decode(bytes.flip());
+      if (header == null) {
+        header = infer(file, parts);
+      }
       boolean isOurs =
           header != null && identity.matches(header) && SegmentName.of(header).equals(name);
       return new Candidate(name, parts, isOurs ? header : null, file.size());
     }
+  }
+
+  /**
+   * Derives a damaged header from the name of its file and its first group, or returns null. The
+   * predecessor is not known, so the header names a nonce that no older segment has: its own.
+   */
+  private @Nullable SegmentHeader infer(LogFile file, SegmentName name) throws IOException {
+    ByteBuffer mark = ByteBuffer.allocate(Long.BYTES);
+    file.read(mark, SegmentHeader.BYTES);
+    long nonce = GroupCodec.nonce(mark.getLong(0), SegmentHeader.BYTES);
+    Group group = new GroupReader(file, nonce).read(SegmentHeader.BYTES, file.size());
+    if (group == null || group.count() == 0) {
+      return null;
+    }
+    LogRecordCodec.Head first = new GroupCodec.Records(group).nextHead();
+    if (first.previous() != name.base()) {
+      return null; // a group of an earlier use of the file
+    }
+    return new SegmentHeader(
+        identity.storeIdBits(),
+        identity.logId(),
+        name.sequence(),
+        nonce,
+        name.base(),
+        first.timeMs(),
+        Math.min(group.synced(), name.base()),
+        nonce,
+        SegmentHeader.BYTES);
   }
 
   /**
@@ -113,6 +147,11 @@ final class FoundChain {
   /** Files that are not part of the log. */
   List<String> leftOver() {
     return leftOver;
+  }
+
+  /** Why segments older than the first one cannot be read, or null. */
+  @Nullable String oldestDamage() {
+    return oldestDamage;
   }
 
   /** Why segments newer than the last one are not there, or null. */

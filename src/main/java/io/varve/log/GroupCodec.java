@@ -1,5 +1,6 @@
 package io.varve.log;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.model.Revision;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -44,6 +45,11 @@ final class GroupCodec {
 
   static long mark(long nonce, long position) {
     return nonce + position * MARK_STEP;
+  }
+
+  /** The nonce of the segment that has {@code mark} at {@code position}. */
+  static long nonce(long mark, long position) {
+    return mark - position * MARK_STEP;
   }
 
   static int recordBytes(LogRecord logged) {
@@ -196,8 +202,10 @@ final class GroupCodec {
       return bytes.getLong(bytes.position() + Integer.BYTES);
     }
 
-    void skip() {
-      slice();
+    /** Skips the next record, and returns its revision. Throws as {@link #next} does. */
+    @CanIgnoreReturnValue
+    long skip() {
+      return slice().getLong();
     }
 
     private ByteBuffer slice() {

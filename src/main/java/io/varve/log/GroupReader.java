@@ -50,6 +50,23 @@ final class GroupReader {
     return null;
   }
 
+  /**
+   * Returns the records of a group with a wrong checksum, if the written part of the file plainly
+   * ends with that group: its last 8 bytes are not all zero, and the next 8 are. Otherwise returns
+   * null, since the damage may hide later groups.
+   */
+  @Nullable ByteBuffer recordsOfDamagedEnd(long position, long limit) throws IOException {
+    ByteBuffer head = bytes(position, GroupCodec.HEAD_BYTES, limit);
+    int length = head.remaining() < GroupCodec.HEAD_BYTES ? -1 : GroupCodec.length(head, 0);
+    if (length <= 0 || GroupCodec.groupBytes(length) + Long.BYTES > limit - position) {
+      return null;
+    }
+    int whole = Math.toIntExact(GroupCodec.groupBytes(length));
+    ByteBuffer bytes = bytes(position, whole + Long.BYTES, limit);
+    boolean isEnd = bytes.getLong(whole - Long.BYTES) != 0 && bytes.getLong(whole) == 0;
+    return isEnd ? bytes.slice(GroupCodec.HEAD_BYTES, length) : null;
+  }
+
   /** The size of the window if a large group has widened it; otherwise 0. */
   int widenedBytes() {
     return window.capacity() > WINDOW_BYTES ? window.capacity() : 0;

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 public interface LogCursor extends AutoCloseable {
   /**
    * The next record, or null if there is none yet; a later call may find one. Throws {@code
-   * REVISION_PRUNED} if it was trimmed meanwhile, and {@code STORAGE_CORRUPTED} if it is damaged.
+   * REVISION_PRUNED} if it was trimmed meanwhile, or is damaged: an open store has the data of
+   * every record elsewhere, so its readers treat both alike.
    */
   @Nullable LogRecord next();
 

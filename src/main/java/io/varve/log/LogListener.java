@@ -10,6 +10,12 @@ public interface LogListener {
   /** What was written is on stable storage; that took {@code nanos}. */
   default void synced(long nanos) {}
 
+  /**
+   * A reader has found the records above {@code after} and up to {@code upTo} damaged or missing,
+   * in or after {@code segment}. Called again for each reader that needs one of them.
+   */
+  default void damaged(String segment, long after, long upTo) {}
+
   /** There may be room for more, see {@link CommitLog#hasRoom}. */
   default void roomMade() {}
 }

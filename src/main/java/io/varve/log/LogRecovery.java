@@ -21,8 +21,9 @@ final class LogRecovery {
    * interval, the pages of several groups and segments reach the disk in any order, and the log is
    * cut before the first that did not.
    *
-   * Segments that end at or below the settled revision are not read at all: their ends are in the
-   * headers of those behind them, and their groups are checked when they are read.
+   * Segments that end at or below the flushed revision are not read at all: their ends are in the
+   * headers of those behind them, and their groups are checked when they are read. The store
+   * has their data in SST files, so damage there loses no commit.
    */
   private final LogFiles files;
   private final LogStart start;
@@ -31,15 +32,20 @@ final class LogRecovery {
 
   private final List<Segment> segments = new ArrayList<>();
   private @Nullable String damage;
+
+  /** The newest revision that the scanned segments say was on stable storage. */
+  private long claimed;
+
   private int writeAfter = -1;
   private LogPlace writeFrom = new LogPlace(0, 0, 0);
-  private boolean passedDamage;
+  private @Nullable String passedDamage;
 
   private LogRecovery(LogFiles files, FoundChain chain, LogStart start) {
     this.files = files;
     this.chain = chain;
     this.found = chain.segments();
     this.start = start;
+    this.passedDamage = chain.oldestDamage();
   }
 
   /**
@@ -50,7 +56,7 @@ final class LogRecovery {
    * @param writeAfter the index of the segment in which the flushed revision is, or the last one
    * @param writeFrom the last place in it with nothing above the flushed revision before it
    * @param leftOver files that are no part of the log
-   * @param passedDamage whether records are damaged or missing that are flushed and pruned
+   * @param passedDamage damage that touches only flushed records, or null
    */
   record Recovered(
       List<Segment> segments,
@@ -58,7 +64,7 @@ final class LogRecovery {
       int writeAfter,
       LogPlace writeFrom,
       List<String> leftOver,
-      boolean passedDamage) {}
+      @Nullable String passedDamage) {}
 
   /** Throws {@code STORAGE_CORRUPTED} if there is no segment of this log at all. */
   static Recovered run(LogFiles files, LogIdentity identity, LogStart start) throws IOException {
@@ -86,14 +92,22 @@ final class LogRecovery {
     if (segments.size() == found.size() && chain.newestDamage() != null) {
       damage = chain.newestDamage();
     }
+    if (start.isAllFlushed() && Math.max(claimed, segments.getLast().last()) == start.flushed()) {
+      pass(damage); // whatever is missing at the end had no later record
+      damage = null;
+    }
     return new Recovered(
         List.copyOf(segments), damage, writeAfter, writeFrom, chain.leftOver(), passedDamage);
+  }
+
+  private void pass(@Nullable String problem) {
+    passedDamage = problem == null ? passedDamage : problem;
   }
 
   private int firstToScan() {
     int from = 0;
     for (int i = 1; i < found.size(); i++) {
-      if (found.get(i).header().base() <= start.settled()) {
+      if (found.get(i).header().base() <= start.flushed()) {
         from = i;
       }
     }
@@ -101,17 +115,19 @@ final class LogRecovery {
   }
 
   /**
-   * Adds a segment that ends at or below the settled revision, with the end that the next header
+   * Adds a segment that ends at or below the flushed revision, with the end that the next header
    * names.
    */
   private void addUnread(int i) throws IOException {
     FoundSegment segment = found.get(i);
     SegmentHeader next = found.get(i + 1).header();
-    passedDamage |= found.get(i + 1).problem() != null;
     LogPlace end =
         next.predecessor() == segment.header().nonce()
             ? new LogPlace(next.predecessorEnd(), next.base(), next.baseTimeMs())
-            : new SegmentScan(files, segment, segment.size(), start).run().end();
+            : new SegmentScan(files, segment, segment.size(), LogStart.NOTHING_FLUSHED).run().end();
+    if (end.revision() < next.base()) {
+      pass(found.get(i + 1).problem());
+    }
     add(segment, end);
   }
 
@@ -127,12 +143,17 @@ final class LogRecovery {
     long limit = linked != null ? linked.header().predecessorEnd() : segment.size();
     SegmentScan.Scanned scan = new SegmentScan(files, segment, limit, start).run();
     add(segment, scan.end());
-    passedDamage |= scan.passedDamage();
+    claimed = Math.max(claimed, scan.claimed());
+    if (scan.passedDamage()) {
+      pass("segment " + name(i) + " is damaged or cut short, or the next one is missing.");
+    }
     if (writeAfter < 0 || segment.header().base() <= start.flushed()) {
       writeAfter = i;
       writeFrom = scan.settledEnd();
     }
-    if (linked != null && scan.isWhole() && scan.end().revision() == linked.header().base()) {
+    // A header that was inferred does not say where its predecessor ends.
+    boolean isWhole = linked == null || scan.isWhole();
+    if (next != null && isWhole && scan.end().revision() == next.header().base()) {
       return true;
     }
     damage = damageAfter(i, scan, next);
@@ -142,12 +163,12 @@ final class LogRecovery {
   private @Nullable String damageAfter(int i, SegmentScan.Scanned scan, @Nullable FoundSegment next)
       throws IOException {
     if (next != null && next.problem() != null) {
+      claimed = Math.max(claimed, next.header().synced());
       return next.problem();
     }
     if (next == null && scan.isSealed()) {
       return "the segment after " + name(i) + " is missing.";
     }
-    long claimed = scan.claimed();
     for (int later = i + 1; later < found.size(); later++) {
       FoundSegment segment = found.get(later);
       claimed =

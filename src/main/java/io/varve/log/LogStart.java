@@ -3,8 +3,11 @@ package io.varve.log;
 /**
  * What a store knows of itself when it opens its log.
  *
- * @param flushed everything up to here is in the store as well
- * @param settled everything up to here was flushed and looked at by prune, so that damage to its
- *     records fails only reads of them; at most {@code flushed}
+ * @param flushed everything up to here is in SST files as well, so damage to its records fails only
+ *     reads of them
+ * @param isAllFlushed whether no record above {@code flushed} can exist, as after a clean stop
  */
-public record LogStart(long flushed, long settled) {}
+public record LogStart(long flushed, boolean isAllFlushed) {
+  /** A start that depends on every record. */
+  static final LogStart NOTHING_FLUSHED = new LogStart(0, false);
+}

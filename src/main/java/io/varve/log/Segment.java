@@ -1,6 +1,7 @@
 package io.varve.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.StoreErrors;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ final class Segment {
   /** The revision of the first record of the log while this is the oldest segment; 0: not known. */
   private volatile long firstOfLog;
 
+  private volatile boolean isDamaged;
+
   @GuardedBy("this")
   private @Nullable LogFile reading;
 
@@ -34,6 +37,9 @@ final class Segment {
 
   @GuardedBy("this")
   private boolean isRetired;
+
+  @GuardedBy("this")
+  private boolean isClosed;
 
   Segment(LogFiles files, SegmentHeader header, long fileBytes, LogPlace end) {
     this.files = files;
@@ -82,6 +88,15 @@ final class Segment {
     firstOfLog = revision;
   }
 
+  /** Whether a reader has met damage, so that the file must not be used again. */
+  boolean isDamaged() {
+    return isDamaged;
+  }
+
+  void noteDamage() {
+    isDamaged = true;
+  }
+
   void publish(long newEnd, long newLast, long newLastTimeMs) {
     last = newLast;
     lastTimeMs = newLastTimeMs;
@@ -90,9 +105,12 @@ final class Segment {
 
   /**
    * Pins the segment. Returns the file to read from until {@link #unpin}, or null if the segment
-   * was retired.
+   * was retired. Throws {@code STORE_UNAVAILABLE} once the log is closed.
    */
   synchronized @Nullable LogFile pin() throws IOException {
+    if (isClosed) {
+      throw StoreErrors.unavailable("The log is closed. Try again later.");
+    }
     if (isRetired) {
       return null;
     }
@@ -117,10 +135,18 @@ final class Segment {
     return pins > 0;
   }
 
+  /** Closes the file for good: a late reader, such as a call for the status, must not open it. */
+  synchronized void close() throws IOException {
+    isClosed = true;
+    closeReading();
+  }
+
+  /** Closes the file until the segment is pinned again. */
   synchronized void closeReading() throws IOException {
-    if (reading != null) {
-      reading.close();
-      reading = null;
+    LogFile open = reading;
+    reading = null;
+    if (open != null) {
+      open.close();
     }
   }
 }

@@ -104,13 +104,13 @@ final class SegmentPool {
       nextBytes = settings.segmentBytesAfter(nextBytes);
       return new Spare(file, name, bytes);
     } catch (IOException | RuntimeException | Error e) {
-      discard(file, name, e);
+      discard(files, file, name, e);
       throw e;
     }
   }
 
   /** Deletes a file that could not be written in full, to free its space. */
-  private void discard(LogFile file, String name, Throwable cause) {
+  static void discard(LogFiles files, LogFile file, String name, Throwable cause) {
     try {
       file.close();
       files.delete(name);
@@ -138,6 +138,7 @@ final class SegmentPool {
   synchronized void give(Segment segment) throws IOException {
     String name = segment.name();
     if (segment.fileBytes() == settings.segmentBytes()
+        && !segment.isDamaged()
         && ready == null
         && given.isEmpty()
         && !isClosed) {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,11 @@ final class SegmentRetirement {
     if (last != null) {
       throw LogFailures.of("remove a file of its log", last);
     }
+  }
+
+  /** The segments whose files are still to be given away. */
+  synchronized List<Segment> waiting() {
+    return List.copyOf(retired);
   }
 
   private synchronized void giveAway() {

@@ -2,11 +2,13 @@ package io.varve.log;
 
 import io.varve.model.StoreException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the groups of one segment at a start, up to the first place without a sound group. Then
- * looks behind that place for groups that show what was on stable storage.
+ * looks behind that place for groups that show what was on stable storage. Damage that touches only
+ * flushed records is passed.
  */
 final class SegmentScan {
   private final LogFiles files;
@@ -28,7 +30,7 @@ final class SegmentScan {
    * @param isWhole whether there are sound groups up to the limit
    * @param isSealed whether the segment says that another one follows it
    * @param claimed the newest revision that a sound group or the header says was on stable storage
-   * @param passedDamage whether there is damage below what is settled
+   * @param passedDamage whether flushed records are damaged or missing
    */
   record Scanned(
       LogPlace end,
@@ -61,8 +63,47 @@ final class SegmentScan {
         claimed = Math.max(claimed, later.synced());
         isSealed |= later.isSeal();
       }
+      if (end.revision() < start.flushed() && claimed <= start.flushed() && endsAtFlushed(groups)) {
+        passedDamage = true;
+        end = new LogPlace(end.position(), start.flushed(), end.timeMs());
+        settledEnd = end;
+      }
     }
     return new Scanned(end, settledEnd, end.position() == limit, isSealed, claimed, passedDamage);
+  }
+
+  /**
+   * Whether the damage in which the segment ends hides no record above the flushed revision: the
+   * store has none, or a sound group without records closes the segment there, or the damage lies
+   * within the last group, which ends there.
+   */
+  private boolean endsAtFlushed(GroupReader groups) throws IOException {
+    if (start.isAllFlushed()) {
+      return true;
+    }
+    Group later = groups.find(end.position(), limit);
+    if (later != null) {
+      return later.count() == 0 && later.synced() == start.flushed();
+    }
+    ByteBuffer damaged = groups.recordsOfDamagedEnd(end.position(), limit);
+    return damaged != null && lastRevision(new GroupCodec.Records(damaged)) == start.flushed();
+  }
+
+  /** The revision of the last record; 0 if the records are malformed or do not rise. */
+  private long lastRevision(GroupCodec.Records records) {
+    long last = end.revision();
+    try {
+      while (records.hasNext()) {
+        long revision = records.skip();
+        if (revision <= last) {
+          return 0;
+        }
+        last = revision;
+      }
+      return last;
+    } catch (StoreException _) {
+      return 0;
+    }
   }
 
   private void walk(GroupReader groups) throws IOException {
@@ -88,15 +129,15 @@ final class SegmentScan {
 
   /**
    * Returns the place after a group behind damage, or null if the log ends before it. Damage to
-   * flushed and pruned records only fails reads of them, so the log continues behind it.
+   * flushed records only fails reads of them, so the log continues behind it.
    */
   private @Nullable LogPlace placeAfterDamage(Group group) {
-    if (end.revision() >= start.settled() || group.count() == 0) {
+    if (end.revision() >= start.flushed() || group.count() == 0) {
       return null;
     }
     try {
       long previous = new GroupCodec.Records(group).nextHead().previous();
-      LogPlace place = previous <= start.settled() ? placeAfter(group, previous) : null;
+      LogPlace place = previous <= start.flushed() ? placeAfter(group, previous) : null;
       if (place != null) {
         passedDamage = true;
         settledEnd = new LogPlace(group.start(), previous, end.timeMs());

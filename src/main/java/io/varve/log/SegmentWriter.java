@@ -231,10 +231,16 @@ final class SegmentWriter {
         }
       }
     } finally {
-      for (LogFile open : unsynced) {
-        open.close();
+      closeFiles();
+    }
+  }
+
+  /** Closes every file, even if a disk that has failed refuses some. */
+  private void closeFiles() throws IOException {
+    if (!unsynced.isEmpty()) {
+      try (LogFile _ = unsynced.removeLast()) {
+        closeFiles();
       }
-      unsynced.clear();
     }
   }
 }

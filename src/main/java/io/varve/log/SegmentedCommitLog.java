@@ -4,6 +4,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -80,9 +81,24 @@ public final class SegmentedCommitLog implements CommitLog {
     return recovered == null ? null : recovered.damage();
   }
 
-  /** Whether settled records are damaged or missing; only reads of them fail. */
-  public boolean isDamagedBelowSettled() {
-    return recovered != null && recovered.passedDamage();
+  /** Describes damage that the start has passed, since no commit is lost by it; or null. */
+  public @Nullable String passedDamage() {
+    return recovered == null ? null : recovered.passedDamage();
+  }
+
+  /** The name of the file in which the log ends. */
+  public String lastSegment() {
+    return chain.last().name();
+  }
+
+  /** The base of the oldest segment in {@code files}, by its name; 0 if there is none. */
+  public static long baseOf(LogFiles files) throws IOException {
+    return files.list().stream()
+        .map(SegmentName::parse)
+        .filter(Objects::nonNull)
+        .mapToLong(SegmentName::base)
+        .min()
+        .orElse(0);
   }
 
   /**
@@ -102,7 +118,6 @@ public final class SegmentedCommitLog implements CommitLog {
       throw StoreErrors.corrupted(found.damage(), null);
     }
     try {
-      closeReading();
       WriteStart.Begun begun = new WriteStart(files, settings, found).run(base);
       chain = begun.chain();
       writeTo(begun.first());
@@ -156,7 +171,8 @@ public final class SegmentedCommitLog implements CommitLog {
       }
       return first == null ? 0 : first.revision();
     } catch (StoreException _) {
-      return oldest.header().base() + 1; // damaged; no record can be below
+      oldest.noteFirstOfLog(oldest.header().base() + 1); // damaged; no record can be below
+      return oldest.firstOfLog();
     }
   }
 
@@ -207,7 +223,7 @@ public final class SegmentedCommitLog implements CommitLog {
 
   @Override
   public LogCursor readAfter(long revision) {
-    return new SegmentedCursor(chain, retirement, revision);
+    return new SegmentedCursor(chain, retirement, settings.listener(), revision);
   }
 
   @Override
@@ -328,14 +344,17 @@ public final class SegmentedCommitLog implements CommitLog {
             "close the log");
       }
     } finally {
-      closeReading();
+      closeSegments();
     }
   }
 
-  private void closeReading() {
+  private void closeSegments() {
     try {
       for (Segment segment : chain.all()) {
-        segment.closeReading();
+        segment.close();
+      }
+      for (Segment segment : retirement.waiting()) {
+        segment.close();
       }
     } catch (IOException e) {
       throw LogFailures.of("close the log", e);

@@ -2,25 +2,34 @@ package io.varve.log;
 
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads segments forward. Each step pins a segment, reads one group into memory of its own, and
  * releases the segment. So a cursor that waits keeps no file from being removed.
+ *
+ * <p>A cursor passes over damage. It fails only if a record is missing that it has to return.
  */
 final class SegmentedCursor implements LogCursor {
   private final SegmentChain chain;
   private final SegmentRetirement retirement;
 
+  private final LogListener listener;
   private long after;
   private Segment segment;
   private long position;
   private @Nullable GroupReader reader;
   private GroupCodec.@Nullable Records records;
 
-  SegmentedCursor(SegmentChain chain, SegmentRetirement retirement, long after) {
+  private @Nullable StoreException failure;
+
+  SegmentedCursor(
+      SegmentChain chain, SegmentRetirement retirement, LogListener listener, long after) {
     this.chain = chain;
+    this.listener = listener;
     this.retirement = retirement;
     this.after = after;
     this.segment = holding();
@@ -33,6 +42,7 @@ final class SegmentedCursor implements LogCursor {
     this.chain = chain;
     this.retirement = retirement;
     this.after = place.revision();
+    this.listener = LogListener.NONE;
     this.segment = segment;
     this.position = place.position();
   }
@@ -101,6 +111,9 @@ final class SegmentedCursor implements LogCursor {
    * there is none.
    */
   private GroupCodec.@Nullable Records advance() {
+    if (failure != null) {
+      throw failure;
+    }
     while (true) {
       GroupCodec.Records ahead = records;
       while (ahead != null && ahead.hasNext()) {
@@ -124,7 +137,8 @@ final class SegmentedCursor implements LogCursor {
     // In this order: a segment that has a successor has its final end.
     Segment successor = chain.after(segment);
     long limit = segment.end();
-    Group group = position < limit ? read(limit) : null;
+    boolean hasMore = position < limit;
+    Group group = hasMore ? read(limit) : null;
     if (group != null) {
       records = new GroupCodec.Records(group);
       position = group.end();
@@ -135,9 +149,12 @@ final class SegmentedCursor implements LogCursor {
       return true;
     }
     if (successor == null) {
+      if (hasMore && segment.last() > after) {
+        throw missing(segment.last());
+      }
       return false;
     }
-    if (successor.header().base() > segment.last()) {
+    if (successor.header().base() > after) {
       throw missing(successor.header().base());
     }
     moveTo(successor);
@@ -150,7 +167,7 @@ final class SegmentedCursor implements LogCursor {
     reader = null;
   }
 
-  /** Reads the group at {@link #position}; null if the segment was trimmed. */
+  /** Reads the next sound group; null if there is none, or the segment was trimmed. */
   private @Nullable Group read(long limit) {
     LogFile file = null;
     try {
@@ -163,13 +180,16 @@ final class SegmentedCursor implements LogCursor {
       }
       Group group = reader.read(position, limit);
       if (group == null) {
-        throw StoreErrors.corrupted(
-            "segment " + segment.name() + " of the log, at byte " + position + ".", null);
+        segment.noteDamage();
+        group = reader.find(position + GroupCodec.ALIGNMENT, Math.min(limit, file.size()));
       }
-      if (group.count() > 0) {
-        segment.index().note(new GroupCodec.Records(group).nextHead().previous(), position);
+      if (group != null && group.count() > 0) {
+        segment.index().note(new GroupCodec.Records(group).nextHead().previous(), group.start());
       }
       return group;
+    } catch (NoSuchFileException _) {
+      segment.noteDamage();
+      return null;
     } catch (IOException e) {
       throw StoreErrors.io(
           "read segment " + segment.name() + " of the log", String.valueOf(e.getMessage()), e);
@@ -180,9 +200,11 @@ final class SegmentedCursor implements LogCursor {
     }
   }
 
-  private RuntimeException missing(long upTo) {
-    return StoreErrors.corrupted(
-        "the log records between revisions " + after + " and " + upTo + " are missing.", null);
+  private StoreException missing(long upTo) {
+    listener.damaged(segment.name(), after, upTo);
+    StoreException error = StoreErrors.commitsDamaged(segment.name(), after, upTo);
+    failure = error;
+    return error;
   }
 
   @Override

@@ -11,6 +11,9 @@ import java.util.List;
  * first segment replaces.
  */
 final class WriteStart {
+  /** The suffix of segments that were given up for damage. They stay for a rescue by hand. */
+  private static final String ABANDONED = ".abandoned";
+
   private final LogFiles files;
   private final LogSettings settings;
   private final LogRecovery.Recovered found;
@@ -48,10 +51,15 @@ final class WriteStart {
       segments.addAll(keptBefore(first.segment().header()));
     }
     segments.add(first.segment());
-    for (Segment segment : chain.all()) {
-      segment.closeReading();
+    try {
+      for (Segment segment : chain.all()) {
+        segment.closeReading();
+      }
+      removeAllBut(segments);
+    } catch (IOException | RuntimeException e) {
+      first.file().close();
+      throw e;
     }
-    removeAllBut(segments);
     return new Begun(new SegmentChain(segments), first);
   }
 
@@ -122,8 +130,13 @@ final class WriteStart {
   private void removeAllBut(List<Segment> kept) throws IOException {
     List<String> names = kept.stream().map(Segment::name).toList();
     for (String name : files.list()) {
-      boolean isOfLog = SegmentName.parse(name) != null || found.leftOver().contains(name);
-      if (isOfLog && !names.contains(name)) {
+      if (names.contains(name)) {
+        continue;
+      }
+      boolean isSegment = SegmentName.parse(name) != null;
+      if (isSegment && found.damage() != null) {
+        files.rename(name, name + ABANDONED);
+      } else if (isSegment || found.leftOver().contains(name)) {
         files.delete(name);
       }
     }

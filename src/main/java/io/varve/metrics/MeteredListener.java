@@ -75,6 +75,11 @@ public final class MeteredListener implements MvccListener {
   }
 
   @Override
+  public void passedDamage(String warning) {
+    next.passedDamage(warning);
+  }
+
+  @Override
   public void becameReadOnly(String reason, Throwable cause) {
     next.becameReadOnly(reason, cause);
   }

@@ -17,8 +17,12 @@ public final class StoreErrors {
   /** The context key of a remedy that is more specific than the one for the error code. */
   public static final String REMEDY = "remedy";
 
+  /** The remedy for a store that can do without what it has lost. */
+  public static final String ACCEPT_LOSS =
+      "accept the loss with varve.recovery.accept-data-loss=true";
+
   private static final String DAMAGED = "The store is damaged: ";
-  private static final String TO_DO = " Restore a checkpoint.";
+  private static final String TO_DO = " Restore a checkpoint";
 
   private static final String REMOUNT =
       "Look for disk errors in the system log, repair the file system, and mount it for writing.";
@@ -91,6 +95,16 @@ public final class StoreErrors {
                 + " changedSince do not need the log, and may still work.")
             .formatted(requested, oldest),
         context("requested", requested.value(), "oldestRevision", oldest.value()));
+  }
+
+  /** The log records above {@code after} and up to {@code upTo} are damaged or missing. */
+  public static StoreException commitsDamaged(String segment, long after, long upTo) {
+    return error(
+        ErrorCode.REVISION_PRUNED,
+        ("The log records of revisions %s to %s are damaged or missing, in or after segment %s. No"
+                + " data is lost: reads and changedSince do not need the log.")
+            .formatted(after + 1, upTo, segment),
+        context("requested", after, "oldestRevision", upTo + 1));
   }
 
   /**
@@ -369,14 +383,23 @@ public final class StoreErrors {
   /** A file of the store is damaged; {@code where} names it. */
   public static StoreException corrupted(String where, @Nullable Throwable cause) {
     return new StoreException(
-        ErrorCode.STORAGE_CORRUPTED, DAMAGED + where + TO_DO, Map.of(), cause);
+        ErrorCode.STORAGE_CORRUPTED, DAMAGED + where + TO_DO + ".", Map.of(), cause);
+  }
+
+  /** A file of the store is damaged, and {@code alternative} is a remedy that needs no restore. */
+  public static StoreException corruptedWithAlternative(String where, String alternative) {
+    return new StoreException(
+        ErrorCode.STORAGE_CORRUPTED,
+        DAMAGED + where + TO_DO + ", or " + alternative + ".",
+        Map.of(),
+        null);
   }
 
   /** Returns the damage that {@link #corrupted} was given, without the advice to restore. */
   public static String damage(StoreException corrupted) {
     String message = String.valueOf(corrupted.getMessage());
-    return message.startsWith(DAMAGED) && message.endsWith(TO_DO)
-        ? message.substring(DAMAGED.length(), message.length() - TO_DO.length())
+    return message.startsWith(DAMAGED) && message.contains(TO_DO)
+        ? message.substring(DAMAGED.length(), message.lastIndexOf(TO_DO))
         : message;
   }
 
@@ -387,6 +410,28 @@ public final class StoreErrors {
         "The store failed to " + operation + ": " + reason,
         Map.of("operation", ServerPaths.removeFrom(operation)),
         cause);
+  }
+
+  /** The disk is too full to open the store for writing; {@code cause} is the failed attempt. */
+  public static StoreException noRoomToOpen(StoreException cause) {
+    return new StoreException(
+        ErrorCode.STORAGE_IO,
+        "The disk has no room to open the store for writing. Free some space, or enlarge the"
+            + " volume.",
+        Map.of("operation", "open"),
+        cause);
+  }
+
+  /** It is not known whether an earlier start has restored checkpoint {@code id}. */
+  public static StoreException restoredUnknown(String file, String id) {
+    String remedy =
+        "Remove the setting varve.restore to keep the store, or delete that file to replace the"
+            + " store with the checkpoint.";
+    return error(
+        ErrorCode.STORAGE_CORRUPTED,
+        "File %s is damaged, so it is not known whether checkpoint %s was restored before. %s"
+            .formatted(file, id, remedy),
+        Map.of(REMEDY, remedy));
   }
 
   /** The native library of RocksDB could not be unpacked into {@code directory}, or loaded. */

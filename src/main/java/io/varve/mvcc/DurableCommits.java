@@ -19,15 +19,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DurableCommits {
   private final Overlay overlay;
+  private final OpenedLog opened;
   private final CommitLog log;
   private final Visibility visibility;
   private final Snapshots snapshots;
   private final LogPins pins;
 
   DurableCommits(
-      Overlay overlay, CommitLog log, Visibility visibility, Snapshots snapshots, LogPins pins) {
+      Overlay overlay, OpenedLog opened, Visibility visibility, Snapshots snapshots, LogPins pins) {
     this.overlay = overlay;
-    this.log = log;
+    this.opened = opened;
+    this.log = opened.log();
     this.visibility = visibility;
     this.snapshots = snapshots;
     this.pins = pins;
@@ -46,9 +48,9 @@ public final class DurableCommits {
     return visibility.settled();
   }
 
-  /** The revision above which commits are still in the log. */
+  /** The revision above which commits are still in the log, without known damage. */
   public long base() {
-    return log.bounds().base();
+    return opened.soundAbove();
   }
 
   /**
@@ -66,7 +68,7 @@ public final class DurableCommits {
    */
   public Reader after(Revision revision) {
     snapshots.requireReached(revision);
-    long base = base();
+    long base = log.bounds().base();
     if (revision.value() < base) {
       throw StoreErrors.commitTrimmed(revision, new Revision(base + 1));
     }

@@ -2,6 +2,7 @@ package io.varve.mvcc;
 
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
+import io.varve.log.VersionValueCodec;
 import io.varve.log.Write;
 import io.varve.model.Expiry;
 import io.varve.model.Key;
@@ -103,6 +104,28 @@ final class ExpiryTable {
       }
     }
     return flushed;
+  }
+
+  /** Writes the rows of all flushed versions above {@code revision} again. Reads every version. */
+  void rebuildAbove(long revision) {
+    StorageBatch rows = new StorageBatch();
+    try (StorageIterator versions = storage.iterate(ColumnFamily.VERSIONS)) {
+      for (versions.seek(VersionedKeyCodec.FIRST_VERSION); versions.valid(); versions.next()) {
+        byte[] version = versions.key();
+        long written = VersionedKeyCodec.revision(version);
+        long atMs =
+            written > revision ? VersionValueCodec.expiresAtMs(versions.value()) : Value.NEVER;
+        if (atMs != Value.NEVER) {
+          Expiry expiry = new Expiry(atMs, new Revision(written), VersionedKeyCodec.key(version));
+          rows.put(ColumnFamily.META, row(expiry), new byte[0]);
+        }
+        if (rows.mutations().size() == STEP_ROWS) {
+          write(rows);
+          rows = new StorageBatch();
+        }
+      }
+    }
+    write(rows);
   }
 
   /** Removes from the heap what {@link #addFlushed} returned. Called once the rows are written. */

@@ -8,7 +8,6 @@ import io.varve.log.LogBounds;
 import io.varve.log.LogDirectory;
 import io.varve.log.LogFiles;
 import io.varve.log.LogIdentity;
-import io.varve.log.LogListener;
 import io.varve.log.LogSettings;
 import io.varve.log.LogStart;
 import io.varve.log.LogThreads;
@@ -40,29 +39,32 @@ final class LogOpening {
   private final StoreLogs logs;
   private final MvccSettings settings;
   private final InstantSource clock;
-  private final LogListener listener;
+  private final LogEvents events;
   private final StoreId storeId;
   private final long flushed;
 
   /** Keeps the log for this store; released when the {@link OpenedLog} is closed. */
   private LogDirectory.Claim claim = () -> {};
 
-  /** Why the log that this one replaces is missing, or null. */
+  /** Why the log that this one replaces is missing, or else what the engine has lost; or null. */
   private @Nullable String missing;
+
+  /** The log that was read or made last; closed if the start fails. */
+  private @Nullable SegmentedCommitLog current;
 
   LogOpening(
       StorageService storage,
       StoreMeta meta,
       MvccSettings settings,
       InstantSource clock,
-      LogListener listener,
+      LogEvents events,
       StoreId storeId) {
     this.storage = storage;
     this.meta = meta;
     this.logs = settings.logs();
     this.settings = settings;
     this.clock = clock;
-    this.listener = listener;
+    this.events = events;
     this.storeId = storeId;
     this.flushed = VersionedKeyCodec.flushed(storage);
   }
@@ -72,25 +74,65 @@ final class LogOpening {
    *
    * @param synced the revision in the side file
    * @param before what the store that this one replaces has left, or null
+   * @param lostMetadata describes rows that the engine has lost, or null
+   * @param mayWrite whether files may be changed; if not, the log is only read
    */
-  OpenedLog open(long synced, @Nullable Survivors before) {
+  OpenedLog open(
+      long synced, @Nullable Survivors before, @Nullable String lostMetadata, boolean mayWrite) {
+    missing = lostMetadata;
     LogThreads threads = new LogThreads();
     boolean isOpen = false;
     try {
       StoreMeta.LogRow row = meta.log();
-      boolean mayBeMade = !row.isMade() || settings.acceptDataLoss();
+      boolean mayBeMade = mayWrite && (!row.isMade() || settings.acceptDataLoss());
       claim = logs.directory().claim(identity(row), mayBeMade);
-      OpenedLog opened = open(row, threads, synced, before);
+      OpenedLog opened =
+          mayWrite ? open(row, threads, synced, before) : openToRead(row, threads, synced, before);
       isOpen = true;
       return opened;
     } catch (IOException e) {
       throw StoreErrors.io("open the log", String.valueOf(e.getMessage()), e);
     } finally {
       if (!isOpen) {
-        threads.close();
-        claim.close();
+        closeAfterFailure(threads);
       }
     }
+  }
+
+  private void closeAfterFailure(LogThreads threads) {
+    try (LogDirectory.Claim _ = claim;
+        threads) {
+      if (current != null) {
+        current.close();
+      }
+    } catch (StoreException _) {
+      // The caller gets the failure to open instead.
+    }
+  }
+
+  private OpenedLog openToRead(
+      StoreMeta.LogRow row, LogThreads threads, long synced, @Nullable Survivors before)
+      throws IOException {
+    try {
+      SegmentedCommitLog log = read(row, threads);
+      RecoveryPlan plan = plan(log, damage(log, synced), synced, before);
+      return new OpenedLog(log, threads, claim, events, plan);
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
+        throw e;
+      }
+      return withoutLog(threads, row.isMade() ? whereMissing(e) : missing, synced, before);
+    }
+  }
+
+  private OpenedLog withoutLog(
+      LogThreads threads, @Nullable String damage, long synced, @Nullable Survivors before) {
+    CommitLog none = new MissingCommitLog(flushed, lastCommitMs());
+    return new OpenedLog(none, threads, claim, events, plan(none, damage, synced, before));
+  }
+
+  private String whereMissing(StoreException noLog) {
+    return StoreErrors.damage(noLog) + " It was looked for in " + logs.directory() + ".";
   }
 
   private OpenedLog open(
@@ -116,9 +158,7 @@ final class LogOpening {
       if (settings.acceptDataLoss()) {
         return replaced(row, threads, synced, before, StoreErrors.damage(e));
       }
-      CommitLog missing = new MissingCommitLog(flushed, lastCommitMs());
-      String damage = StoreErrors.damage(e) + " It was looked for in " + logs.directory() + ".";
-      return new OpenedLog(missing, threads, claim, plan(missing, damage, synced, before));
+      return withoutLog(threads, whereMissing(e), synced, before);
     }
     if (log.bounds().base() > flushed && settings.acceptDataLoss()) {
       // Continued, it would be read at no later start: its records follow others that are gone.
@@ -143,9 +183,10 @@ final class LogOpening {
   }
 
   private static String beginsAfterFlushed(SegmentedCommitLog log) {
-    return "The log begins after revision "
-        + log.bounds().base()
-        + ", and the store ends before it.";
+    return ("The log begins after revision %s, and the store ends before it: RocksDB's MANIFEST"
+            + " (db/MANIFEST-*) has lost its end, or the oldest segment of the log is damaged or"
+            + " missing.")
+        .formatted(log.bounds().base());
   }
 
   /**
@@ -164,7 +205,7 @@ final class LogOpening {
     }
     long handedOut = Math.max(end, meta.ceiling().revision());
     RecoveryPlan plan = new RecoveryPlan(end, end, handedOut, null, null, false);
-    return new OpenedLog(whole(log), threads, claim, plan);
+    return new OpenedLog(whole(log), threads, claim, events, plan);
   }
 
   private @Nullable SegmentedCommitLog readWhole(StoreMeta.LogRow row, LogThreads threads)
@@ -185,8 +226,16 @@ final class LogOpening {
   }
 
   private SegmentedCommitLog read(StoreMeta.LogRow row, LogThreads threads) throws IOException {
-    return SegmentedCommitLog.open(
-        files(row), settings(row, threads), new LogStart(flushed, Math.min(flushed, pruned())));
+    // A clean stop lowers the ceiling to the last revision. A cluster does not keep the ceiling.
+    boolean isAllFlushed = !isOfGroup() && flushed > 0 && meta.ceiling().revision() == flushed;
+    LogStart start = new LogStart(flushed, isAllFlushed);
+    SegmentedCommitLog log = SegmentedCommitLog.open(files(row), settings(row, threads), start);
+    current = log;
+    if (log.passedDamage() != null) {
+      events.passedDamage(
+          "Flushed records of the log in " + logs.directory() + " are gone: " + log.passedDamage());
+    }
+    return log;
   }
 
   /**
@@ -213,18 +262,31 @@ final class LogOpening {
   private OpenedLog opened(
       SegmentedCommitLog log, LogThreads threads, long synced, @Nullable Survivors before)
       throws IOException {
-    String damage =
-        log.bounds().base() > flushed
-            ? beginsAfterFlushed(log)
-            : missing == null ? log.damage() : missing;
-    RecoveryPlan plan = plan(log, damage, synced, before);
+    RecoveryPlan plan = plan(log, damage(log, synced), synced, before);
     if (plan.readOnlyReason() == null) {
       if (!log.isWriting()) {
+        if ((plan.isDamaged() || log.passedDamage() != null) && flushed > pruned()) {
+          // The log may now begin after records that prune has not looked at.
+          meta.writeFullPrune(StoreMeta.FullPrune.start(settings.retention()));
+        }
         log.startWriting(plan.onDisk(), settings.acceptDataLoss());
       }
       deleteReplaced();
     }
-    return new OpenedLog(whole(log), threads, claim, plan);
+    return new OpenedLog(whole(log), threads, claim, events, plan);
+  }
+
+  /** Describes which file lacks something that was on stable storage; null if none does. */
+  private @Nullable String damage(SegmentedCommitLog log, long synced) {
+    if (log.bounds().base() > flushed) {
+      return beginsAfterFlushed(log);
+    }
+    String damage = missing == null ? log.damage() : missing;
+    if (damage == null && log.bounds().last() < Math.max(flushed, synced)) {
+      return "segment %s of the log is damaged at its end, or the next one is missing."
+          .formatted(log.lastSegment());
+    }
+    return damage;
   }
 
   private CommitLog whole(SegmentedCommitLog log) {
@@ -250,12 +312,11 @@ final class LogOpening {
    */
   private void requireFlushed(long synced) {
     if (flushed < synced && !settings.acceptDataLoss()) {
-      throw StoreErrors.corrupted(
-          ("revision %s was on stable storage, but the store ends at revision %s and has no log."
-                  + " With varve.recovery.accept-data-loss=true it opens without the missing"
-                  + " commits.")
-              .formatted(synced, flushed),
-          null);
+      throw StoreErrors.corruptedWithAlternative(
+          ("revision %s was on stable storage, but the store ends at revision %s and has no log in"
+                  + " %s.")
+              .formatted(synced, flushed, logs.directory()),
+          StoreErrors.ACCEPT_LOSS);
     }
   }
 
@@ -263,6 +324,7 @@ final class LogOpening {
     logs.directory().delete(identity(row).directoryName());
     SegmentedCommitLog log =
         SegmentedCommitLog.create(files(row), settings(row, threads), flushed, lastCommitMs());
+    current = log;
     // What was written between the two is found by a scan of all keys.
     boolean skips = flushed > pruned();
     meta.logWasMade(row, skips ? StoreMeta.FullPrune.start(settings.retention()) : null);
@@ -303,7 +365,7 @@ final class LogOpening {
         new SecureRandom()::nextLong,
         threads.writer(),
         threads.preparer(),
-        listener);
+        events);
   }
 
   private RecoveryPlan plan(

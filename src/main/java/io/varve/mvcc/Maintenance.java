@@ -159,13 +159,13 @@ final class Maintenance {
     pruner.retryDeferred(run, tally);
     // A scan for what was skipped judges the keys of newer records too: these come after it.
     boolean scansFirst = skippedTo > 0 && meta.fullPrune() != null;
-    boolean complete = scansFirst || pruner.followLog(run, tally);
+    boolean complete = scansFirst || pruner.followLog(run, tally, this::orderScan);
     StoreMeta.FullPrune pending = meta.fullPrune();
     if (pending != null && !scanAllKeys(pending, request, giveWay, tally)) {
       return false;
     }
     return scansFirst
-        ? pruner.followLog(run(settings.retention(), request, giveWay), tally)
+        ? pruner.followLog(run(settings.retention(), request, giveWay), tally, this::orderScan)
         : complete;
   }
 
@@ -257,6 +257,12 @@ final class Maintenance {
     }
     skippedTo = Math.max(skippedTo, revision);
     pruner.leaveToScan(revision);
+  }
+
+  /** Begins a scan of all keys, in place of unreadable records up to {@code revision}. */
+  private void orderScan(long revision) {
+    meta.writeFullPrune(StoreMeta.FullPrune.start(settings.retention()));
+    skippedTo = Math.max(skippedTo, revision);
   }
 
   private PruneRun run(Retention rule, PruneRequest request, Runnable giveWay) {

@@ -17,6 +17,9 @@ public interface MvccListener {
   /** The log was synced, alone or after a write; that took {@code nanos}. */
   default void logSynced(long nanos) {}
 
+  /** Damage was found that loses no commit; {@code warning} describes it. */
+  default void passedDamage(String warning) {}
+
   /** Writes are refused from now on. */
   default void becameReadOnly(String reason, Throwable cause) {}
 

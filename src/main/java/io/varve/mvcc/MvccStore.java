@@ -27,6 +27,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +44,10 @@ public final class MvccStore implements AutoCloseable {
 
   private final StoreParts parts;
   private final Upkeep upkeep;
+  private final Supplier<@Nullable Survivors> survivors;
 
-  MvccStore(StoreParts parts, Upkeep upkeep) {
+  MvccStore(StoreParts parts, Upkeep upkeep, Supplier<@Nullable Survivors> survivors) {
+    this.survivors = survivors;
     this.parts = parts;
     this.upkeep = upkeep;
   }
@@ -79,13 +82,48 @@ public final class MvccStore implements AutoCloseable {
       @Nullable Survivors before) {
     try {
       MvccStore store =
-          StoreRecovery.open(storage, settings, clock, idOfNewStore, listener, before);
+          StoreRecovery.open(storage, settings, clock, idOfNewStore, listener, before, null);
       var _ = store.stopIfDamaged();
       return store;
     } catch (RuntimeException | Error e) {
       storage.close();
       throw e;
     }
+  }
+
+  /**
+   * Opens an existing store that is not a node of a cluster, and changes no file. The store is
+   * read-only. If it has lost commits, its {@link #stateReason} says so; otherwise it {@link
+   * #needsReopening}. On failure the storage is closed.
+   *
+   * @param before what an earlier store left, with no commits that are only in its heap; or null
+   * @param reason why the store cannot be opened for writing
+   */
+  public static MvccStore openReadOnly(
+      StorageService storage,
+      MvccSettings settings,
+      InstantSource clock,
+      MvccListener listener,
+      @Nullable Survivors before,
+      StoreException reason) {
+    try {
+      StoreId id = new StoreMeta(storage).storeId();
+      if (id == null) {
+        throw reason;
+      }
+      return StoreRecovery.open(storage, settings, clock, id, listener, before, reason);
+    } catch (RuntimeException | Error e) {
+      storage.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Whether the engine has lost synced writes that the log does not replay. It must then not be
+   * opened for writing, which deletes the SST files that it has lost track of. Only reads.
+   */
+  public static boolean hasLostWrites(StorageService storage, MvccSettings settings) {
+    return new DatabaseLoss(storage, settings).exists();
   }
 
   // Reading.
@@ -496,19 +534,12 @@ public final class MvccStore implements AutoCloseable {
     upkeep.abandon();
   }
 
-  /** What a store that was closed or abandoned leaves to the one that replaces it. */
-  public Survivors survivors() {
-    OverlayView view = parts.overlay.view();
-    List<OverlayGeneration> kept =
-        parts.settings.durability() == Durability.FLUSH_ONLY
-            ? view.unflushed().reversed()
-            : List.of();
-    return new Survivors(
-        parts.storeId,
-        parts.visibility.durable(),
-        parts.revisions.lastAssigned(),
-        parts.visibility.visible(),
-        kept);
+  /**
+   * What a store that was closed or abandoned leaves to the one that replaces it. A store that was
+   * opened read-only passes on what it got, which may be null.
+   */
+  public @Nullable Survivors survivors() {
+    return survivors.get();
   }
 
   /** The highest revision that was assigned. */

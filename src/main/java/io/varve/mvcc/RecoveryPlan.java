@@ -2,6 +2,7 @@ package io.varve.mvcc;
 
 import io.varve.model.LostRange;
 import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ record RecoveryPlan(
    * @param carried the last commit that a store before this one has left in the heap, or 0
    * @param synced the revision in the side file
    * @param ceiling up to where revisions were reserved, and whether readers saw them early
-   * @param damage why the log ends before something that was on stable storage, or null
+   * @param damage which file lacks something that was on stable storage, or null
    */
   record Found(
       long flushed,
@@ -65,16 +66,13 @@ record RecoveryPlan(
 
   private static String reason(Found found) {
     long expected = Math.max(found.synced(), found.flushed());
+    String cause = found.damage() == null ? "" : " Cause: " + found.damage();
     String what =
         found.logEnd() >= expected && found.damage() != null
             ? "Commits that were on stable storage are damaged or missing: " + found.damage()
-            : "Commits that were on stable storage are missing: revision "
-                + expected
-                + " was reached, and the log ends at "
-                + found.logEnd()
-                + ".";
-    return what
-        + " Restore a checkpoint, or accept the loss with"
-        + " varve.recovery.accept-data-loss=true.";
+            : ("Commits that were on stable storage are missing: revision %s was reached, and the"
+                    + " log ends at %s.%s")
+                .formatted(expected, found.logEnd(), cause);
+    return what + " Restore a checkpoint, or " + StoreErrors.ACCEPT_LOSS + ".";
   }
 }

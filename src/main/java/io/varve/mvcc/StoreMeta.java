@@ -133,6 +133,12 @@ record StoreMeta(StorageService storage) {
     return storeId(id);
   }
 
+  /** The id of the store; null before {@link #openOrCreate} has created it. */
+  @Nullable StoreId storeId() {
+    byte[] id = get(STORE_ID_KEY);
+    return id == null ? null : storeId(id);
+  }
+
   /** The id that the store had at first, which restores do not change. */
   StoreId lineageId() {
     byte[] first = get(LINEAGE_ID_KEY);

@@ -6,12 +6,15 @@ import io.varve.commit.RevisionSource;
 import io.varve.commit.Visibility;
 import io.varve.commit.WriteGate;
 import io.varve.log.Commit;
+import io.varve.model.Durability;
 import io.varve.model.FirstDamage;
 import io.varve.model.StoreId;
 import io.varve.overlay.Overlay;
+import io.varve.overlay.OverlayGeneration;
 import io.varve.storage.ReadOnlyStorage;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 
@@ -103,7 +106,7 @@ final class StoreParts {
             damage,
             clock);
     this.pins = new LogPins(clock);
-    this.durableCommits = new DurableCommits(overlay, log.log(), visibility, snapshots, pins);
+    this.durableCommits = new DurableCommits(overlay, log, visibility, snapshots, pins);
     this.observer = new Observer(format, deleted, outcomes, expiries, logTime, listener);
     this.commits =
         new CommitPipeline(
@@ -126,6 +129,16 @@ final class StoreParts {
   /** Whether the store is one of a group of replicas, one of which leads. */
   boolean isOfGroup() {
     return settings.logs().replication() != null;
+  }
+
+  /** What this store leaves to the one that replaces it. */
+  Survivors survivors() {
+    List<OverlayGeneration> kept =
+        settings.durability() == Durability.FLUSH_ONLY
+            ? overlay.view().unflushed().reversed()
+            : List.of();
+    return new Survivors(
+        storeId, visibility.durable(), revisions.lastAssigned(), visibility.visible(), kept);
   }
 
   private static LongConsumer reservation(StoreMeta meta, MvccSettings settings) {

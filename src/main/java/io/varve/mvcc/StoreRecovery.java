@@ -1,11 +1,14 @@
 package io.varve.mvcc;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.varve.commit.Visibility;
 import io.varve.commit.WriteGate;
 import io.varve.log.CommitLog;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.overlay.OverlayLimits;
 import io.varve.storage.StorageBatch;
@@ -56,37 +59,64 @@ final class StoreRecovery {
     this.applier = new CommitApplier(parts, this::flushIfLarge);
   }
 
-  /** Opens a store as {@link MvccStore#open} does; {@code storage} stays open on failure. */
+  /**
+   * Opens a store as {@link MvccStore#open} does; {@code storage} stays open on failure.
+   *
+   * @param unwritable why no file may be changed, or null if files may
+   */
   static MvccStore open(
       StorageService storage,
       MvccSettings settings,
       InstantSource clock,
       StoreId idOfNewStore,
       MvccListener listener,
-      @Nullable Survivors before) {
+      @Nullable Survivors before,
+      @Nullable StoreException unwritable) {
     StoreMeta meta = new StoreMeta(storage);
-    StoreId id = meta.openOrCreate(idOfNewStore);
+    DatabaseLoss loss = new DatabaseLoss(storage, settings);
+    StoreId id = meta.openOrCreate(requireNonNullElse(loss.formerStoreId(), idOfNewStore));
+    boolean isOfGroup = settings.logs().replication() != null;
+    String lostMetadata = loss.ofMetadata();
+    if (lostMetadata != null && isOfGroup && !settings.acceptDataLoss()) {
+      throw StoreErrors.corrupted(lostMetadata, null); // the node takes a copy from another
+    }
     boolean isOther = before == null || !before.storeId().equals(id);
     // In a group, the others have what this store promised, and what they lack was never seen.
-    Survivors left = isOther || settings.logs().replication() != null ? null : before;
-    if (left != null) {
+    Survivors left = isOther || isOfGroup ? null : before;
+    if (left != null && unwritable == null) {
       meta.probe(); // what has failed may fail again, and should do so here
     }
     SyncedFile synced = new SyncedFile(settings.directory(), id);
+    // After a restore, the side file is that of the store before.
+    Consumer<String> warning = meta.log().isMade() ? listener::passedDamage : _ -> {};
+    long vouchedFor = isOfGroup ? 0 : synced.read(warning); // a cluster has what it vouches for
     LogEvents events = new LogEvents(listener);
-    // A cluster has what the side file vouches for, so a damaged one must not stop its node.
-    long vouchedFor = settings.logs().replication() == null ? synced.read() : 0;
     OpenedLog log =
-        new LogOpening(storage, meta, settings, clock, events, id).open(vouchedFor, left);
+        new LogOpening(storage, meta, settings, clock, events, id)
+            .open(vouchedFor, left, lostMetadata, unwritable == null);
     try {
       StoreParts parts = new StoreParts(storage, meta, id, log, synced, settings, clock, listener);
       events.bind(parts.commits);
       Upkeep upkeep = new Upkeep(parts);
-      new StoreRecovery(parts, upkeep, left).recover();
-      return new MvccStore(parts, upkeep);
+      StoreRecovery recovery = new StoreRecovery(parts, upkeep, left);
+      if (unwritable == null) {
+        recovery.recover();
+      } else {
+        recovery.recoverReadOnly(unwritable, listener);
+      }
+      return new MvccStore(parts, upkeep, unwritable == null ? parts::survivors : () -> left);
     } catch (RuntimeException | Error e) {
       log.close();
       throw e;
+    }
+  }
+
+  /** Unless the operator has to decide on a loss, asks for a reopening, which may write again. */
+  private void recoverReadOnly(StoreException unwritable, MvccListener listener) {
+    boolean isPassing = plan.readOnlyReason() == null && gate.failed(unwritable.detail());
+    recover();
+    if (isPassing) {
+      listener.becameReadOnly(unwritable.detail(), unwritable);
     }
   }
 
@@ -95,12 +125,19 @@ final class StoreRecovery {
     parts.holds.load(); // a replay may flush
     // A floor above what was recovered belongs to a flush that did not get to drop anything.
     long floor = Math.min(parts.maintenance.floorOnDisk(), plan.recovered());
+    long metadataEnd = new TimeIndex(parts.storage).lastRevision();
+    if (metadataEnd < flushed) {
+      floor = Math.max(floor, flushed); // a read by time or by a hold could be wrong below it
+    }
     parts.registry.raiseFloor(floor);
     if (parts.isOfGroup()) {
       gate.follow();
     }
     if (plan.readOnlyReason() != null) {
       gate.becomeReadOnly(plan.readOnlyReason());
+    }
+    if (metadataEnd < flushed && gate.isOpen()) {
+      rebuildMetadata(metadataEnd, floor);
     }
     if (flushed > 0) {
       visibility.publish(flushed);
@@ -127,8 +164,25 @@ final class StoreRecovery {
     }
     if (gate.isOpen()) {
       parts.lost.settle();
+      extendTimeIndex();
     }
     parts.outcomes.noteLost(parts.lost.ranges());
+  }
+
+  /** Rebuilds what the store cannot do without of the rows above {@code end}, which are lost. */
+  private void rebuildMetadata(long end, long floor) {
+    parts.meta.writePrunedTo(floor);
+    parts.expiries.rebuildAbove(end);
+  }
+
+  /** Marks the loss of rows as accepted. Must come last: the next start will not see it. */
+  private void extendTimeIndex() {
+    if (new TimeIndex(parts.storage).lastRevision() >= flushed) {
+      return;
+    }
+    StorageBatch rows = new StorageBatch();
+    new TimeIndex(parts.storage).extendTo(rows, flushed, parts.clock.millis());
+    parts.meta.write(rows);
   }
 
   /**

@@ -24,6 +24,11 @@ public record Survivors(
     long handedOut,
     long visible,
     List<OverlayGeneration> unflushedOldestFirst) {
+  /** Whether the next store must write commits that are only in the heap. */
+  public boolean hasCommits() {
+    return lastCommit() > 0;
+  }
+
   /** The newest commit that can be taken over; 0 if none can. */
   long lastCommit() {
     LongAccumulator last = new LongAccumulator(Math::max, 0);

@@ -86,6 +86,24 @@ record TimeIndex(StorageService storage) {
     }
   }
 
+  /** The newest revision in the index; 0 if there is none. Its row is never removed by prune. */
+  long lastRevision() {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      rows.seekForPrev(key(Long.MAX_VALUE));
+      return isOnRow(rows) ? lastRevision(rows) : 0;
+    }
+  }
+
+  /** Adds the revisions up to {@code revision}, which the index has lost, at the present time. */
+  void extendTo(StorageBatch rows, long revision, long nowMs) {
+    long timeMs = Math.max(nowMs, timeOf(lastRevision()));
+    long second = timeMs / MS_PER_SECOND;
+    byte[] known = storage.get(ColumnFamily.META, key(second));
+    CommitSecond commits = known == null ? new CommitSecond() : CommitSecond.decode(known);
+    commits.add((int) (timeMs % MS_PER_SECOND), revision);
+    put(rows, new Row(second, commits));
+  }
+
   private static void put(StorageBatch rows, @Nullable Row row) {
     if (row != null) {
       rows.put(ColumnFamily.META, key(row.second()), row.commits().encode());

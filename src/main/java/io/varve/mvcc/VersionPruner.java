@@ -5,8 +5,10 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
+import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +42,8 @@ final class VersionPruner {
    * record that brought it. So a restart finds it again.
    *
    * A rule that became stricter finds what the old one left only by looking at everything: a full
-   * scan in key order, a bounded number of keys a step, whose position is stored.
+   * scan in key order, a bounded number of keys a step, whose position is stored. Such a scan also
+   * takes the place of records that cannot be read.
    */
   private static final int KEYS_PER_STEP = 20_000;
   private static final int RECORDS_PER_STEP = 200_000;
@@ -124,15 +128,19 @@ final class VersionPruner {
     }
   }
 
-  /** Continues through the log. Returns true if nothing is left that this run may look at. */
-  boolean followLog(PruneRun run, Tally tally) {
+  /**
+   * Continues through the log. Returns true if nothing is left that this run may look at.
+   *
+   * @param orderScan called with a revision up to which the log cannot be read in full
+   */
+  boolean followLog(PruneRun run, Tally tally, LongConsumer orderScan) {
     long limit = Math.min(run.cutoff(), run.flushed());
     while (scannedTo < limit) {
       if (!run.mayGoOn() || deferred.size() >= MAX_DEFERRED) {
         return false;
       }
       Map<Key, Long> candidates = new HashMap<>();
-      long reached = collect(limit, candidates);
+      long reached = collect(limit, candidates, orderScan);
       long partOf = rangesOf;
       rangesOf = 0; // should the step fail, the next one begins these ranges anew
       PruneStep.Outcome outcome = step.run(candidates.keySet(), run.rule(position()));
@@ -150,12 +158,13 @@ final class VersionPruner {
    * Adds the keys of the next records, each with its first record. Returns the last revision looked
    * at.
    */
-  private long collect(long limit, Map<Key, Long> candidates) {
+  private long collect(long limit, Map<Key, Long> candidates, LongConsumer orderScan) {
     // A scan of all keys finds what was trimmed before it was looked at.
     long reached = Math.max(scannedTo, log.bounds().base());
     int records = 0;
     try (LogCursor cursor = log.readAfter(reached)) {
-      for (LogRecord next = cursor.next(); next != null; next = cursor.next()) {
+      Runnable skipRest = () -> orderScan.accept(limit);
+      for (LogRecord next = read(cursor, skipRest); next != null; next = read(cursor, skipRest)) {
         if (next.revision() > limit) {
           return limit;
         }
@@ -174,6 +183,19 @@ final class VersionPruner {
       }
     }
     return limit;
+  }
+
+  /** Returns the next record. If that cannot be read, runs {@code otherwise} and returns null. */
+  private static @Nullable LogRecord read(LogCursor cursor, Runnable otherwise) {
+    try {
+      return cursor.next();
+    } catch (StoreException e) {
+      if (e.code() == ErrorCode.STORE_UNAVAILABLE || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      otherwise.run();
+      return null;
+    }
   }
 
   /** Adds the next keys of the ranges that a commit has deleted. Returns whether none are left. */

@@ -157,6 +157,11 @@ public final class StoreSessions implements AutoCloseable {
     }
 
     @Override
+    public void passedDamage(String warning) {
+      listener.passedDamage(warning);
+    }
+
+    @Override
     public void becameReadOnly(String reason, Throwable cause) {
       try {
         listener.becameReadOnly(reason, cause);

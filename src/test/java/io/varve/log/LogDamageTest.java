@@ -3,9 +3,11 @@ package io.varve.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.Value;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -230,45 +232,46 @@ final class LogDamageTest {
     assertThat(next.damage()).isNull();
     assertThat(next.bounds().last()).isEqualTo(1_000);
     assertThat(TestLog.read(next, 0)).hasSize((int) last + 1);
+    assertThat(disk.list()).as("kept for a rescue").anyMatch(name -> name.endsWith(".abandoned"));
   }
 
   @Test
   void recordsThatAreLost_beginTheLogAnew() {
     ModelDisk disk = synced();
-    SegmentedCommitLog log = open(disk, new LogStart(COMMITS + 50, COMMITS));
+    SegmentedCommitLog log = open(disk, new LogStart(COMMITS + 50, false));
     assertThat(log.bounds().last()).as("below what is flushed").isEqualTo(COMMITS);
 
     log.startWriting(COMMITS + 50, false);
     TestLog.append(log, TestLog.commits(COMMITS + 51, COMMITS + 52));
     disk.powerFailure();
 
-    SegmentedCommitLog next = open(disk, new LogStart(COMMITS + 50, COMMITS));
+    SegmentedCommitLog next = open(disk, new LogStart(COMMITS + 50, false));
     assertThat(next.bounds().base()).isEqualTo(COMMITS + 50);
     assertThat(TestLog.read(next, COMMITS + 50))
         .isEqualTo(TestLog.commits(COMMITS + 51, COMMITS + 52));
     assertThat(next.damage()).isNull();
   }
 
-  /** Whatever is settled can be damaged: those who read it hear so, and writes go on. */
+  /** Whatever is flushed can be damaged: those who read it hear so, and writes go on. */
   @Test
-  void damageBelowWhatIsSettled_failsReadsAlone() {
+  void flushedDamage_failsReadsAlone() {
     ModelDisk disk = synced();
     List<String> names = segments(disk);
     disk.damage(names.getFirst(), bytes -> bytes[SegmentHeader.BYTES + 1_000] ^= 1);
     long second = header(disk, names.get(1)).base();
-    SegmentedCommitLog log = open(disk, new LogStart(COMMITS - 10, COMMITS - 10));
+    SegmentedCommitLog log = open(disk, new LogStart(COMMITS - 10, false));
 
     assertThat(log.damage()).isNull();
     log.startWriting(COMMITS, false);
     TestLog.append(log, TestLog.commits(COMMITS + 1, COMMITS + 1));
     assertThat(TestLog.read(log, second)).hasSize((int) (COMMITS + 1 - second));
-    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> TestLog.read(log, 0));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> TestLog.read(log, 0));
   }
 
   /** The damage is in the first group, and in the one that ends at the settled revision. */
   @ParameterizedTest(name = "settled={0}")
   @ValueSource(longs = {20, 3})
-  void damageBelowWhatIsSettled_inTheSegmentThatIsScanned(long settled) {
+  void flushedDamage_inTheSegmentThatIsScanned(long settled) {
     ModelDisk disk = new ModelDisk(random);
     SegmentedCommitLog log = SegmentedCommitLog.create(disk, TestLog.settings(true, 1), 0, 0);
     for (int i = 0; i < 30; i += 3) {
@@ -277,15 +280,84 @@ final class LogDamageTest {
     disk.kill();
     disk.damage(segments(disk).getFirst(), bytes -> bytes[SegmentHeader.BYTES + 100] ^= 1);
 
-    SegmentedCommitLog next = open(disk, new LogStart(settled, settled));
+    SegmentedCommitLog next = open(disk, new LogStart(settled, false));
     assertThat(next.damage()).isNull();
-    assertThat(next.isDamagedBelowSettled()).isTrue();
+    assertThat(next.passedDamage()).isNotNull();
     assertThat(next.bounds().last()).isEqualTo(30);
     assertThat(open(disk).damage()).as("not settled").isNotNull();
 
     next.startWriting(30, false);
     TestLog.append(next, TestLog.commits(31, 31));
     assertThat(TestLog.read(next, settled)).hasSize((int) (31 - settled));
+  }
+
+  /** Any byte of a header or of a flushed group, be it the last one of its segment. */
+  @Test
+  void flippedByte_inAHeaderOrAFlushedGroup_costsNoLaterRecord() {
+    ModelDisk sound = synced();
+    long flushed = COMMITS - 3;
+    for (String name : segments(sound)) {
+      int end = end(sound, name) - (name.equals(segments(sound).getLast()) ? 600 : 0);
+      for (int at = 0; at < end; at += at < 100 ? 7 : 1 + random.nextInt(400)) {
+        int place = at;
+        ModelDisk disk = sound.copy(random);
+        disk.damage(name, bytes -> bytes[place] ^= 4);
+        SegmentedCommitLog log = open(disk, new LogStart(flushed, false));
+
+        assertThat(log.damage()).as("%s at %d", name, at).isNull();
+        log.startWriting(COMMITS, false);
+        assertThat(TestLog.read(open(disk, new LogStart(flushed, false)), flushed))
+            .isEqualTo(commits.subList((int) flushed, COMMITS));
+      }
+    }
+  }
+
+  @Test
+  void damagedHeaders_costNoRecord() {
+    ModelDisk disk = synced();
+    for (String name : segments(disk)) {
+      disk.damage(name, bytes -> Arrays.fill(bytes, 0, SegmentHeader.BYTES, (byte) 0));
+    }
+
+    SegmentedCommitLog log = open(disk);
+
+    assertThat(log.damage()).isNull();
+    assertThat(TestLog.read(log, 0)).isEqualTo(commits);
+  }
+
+  /** A flipped bit is seen to stay within the last group; zeros may hide later ones. */
+  @Test
+  void damagedEnd_isPassedOnlyIfItHidesNoLaterRecord() {
+    ModelDisk flipped = new ModelDisk(random);
+    SegmentedCommitLog log = SegmentedCommitLog.create(flipped, TestLog.settings(true, 1), 0, 0);
+    Write write = new Write(Key.of("key"), Value.of("a value without zeros"));
+    for (long revision = 1; revision <= 2; revision++) {
+      TestLog.append(
+          log, List.of(new Commit(revision, revision - 1, 1, null, null, List.of(write))));
+    }
+    flipped.kill();
+    ModelDisk zeroed = flipped.copy(random);
+    String name = segments(flipped).getLast();
+    int end = end(flipped, name);
+    flipped.damage(name, bytes -> bytes[end - 8] ^= 1);
+    zeroed.damage(name, bytes -> Arrays.fill(bytes, end - 8, end, (byte) 0));
+
+    assertThat(open(flipped, new LogStart(2, false)).bounds().last()).isEqualTo(2);
+    assertThat(open(zeroed, new LogStart(2, false)).bounds().last()).isEqualTo(1);
+    assertThat(open(zeroed, new LogStart(2, true)).bounds().last()).isEqualTo(2);
+  }
+
+  @Test
+  void closedLog_opensNoFileForALateReader() {
+    ModelDisk disk = synced();
+    SegmentedCommitLog log = open(disk);
+    LogCursor early = log.readAfter(0);
+
+    log.close();
+
+    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, early::next);
+    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, () -> TestLog.read(log, 0));
+    assertThat(log.bounds().last()).as("the status of a store still asks").isEqualTo(COMMITS);
   }
 
   /** The groups of an earlier use of a file never pass, wherever the new ones end. */
@@ -301,7 +373,7 @@ final class LogDamageTest {
     }
     disk.kill();
 
-    SegmentedCommitLog next = open(disk, new LogStart(500, 500));
+    SegmentedCommitLog next = open(disk, new LogStart(500, false));
     assertThat(next.damage()).isNull();
     assertThat(next.bounds().last()).isEqualTo(600);
     long base = next.bounds().base();
@@ -374,10 +446,10 @@ final class LogDamageTest {
     disk.failForceAfter(0);
     StoreFailure.expect(ErrorCode.STORAGE_IO, log::close);
     disk.kill();
-    open(disk, new LogStart(6, 6)).startWriting(6, false);
+    open(disk, new LogStart(6, false)).startWriting(6, false);
     disk.powerFailure();
 
-    SegmentedCommitLog next = open(disk, new LogStart(6, 6));
+    SegmentedCommitLog next = open(disk, new LogStart(6, false));
     assertThat(TestLog.read(next, 0)).isEqualTo(commits.subList(0, 6));
   }
 
@@ -397,7 +469,7 @@ final class LogDamageTest {
     int base = last - 1;
     disk.powerFailure();
 
-    SegmentedCommitLog next = open(disk, new LogStart(base, base));
+    SegmentedCommitLog next = open(disk, new LogStart(base, false));
     assertThat(next.damage()).isNull();
     assertThat(TestLog.read(next, 0))
         .startsWith(commits.subList(0, base).toArray(LogRecord[]::new));
@@ -419,7 +491,7 @@ final class LogDamageTest {
   void startsWithoutWrites_leaveNoFilesBehind() {
     ModelDisk disk = synced();
     for (int i = 0; i < 5; i++) {
-      SegmentedCommitLog log = open(disk, new LogStart(COMMITS, COMMITS));
+      SegmentedCommitLog log = open(disk, new LogStart(COMMITS, false));
       int before = segments(disk).size();
       log.startWriting(COMMITS, false);
       assertThat(segments(disk).size()).isEqualTo(i == 0 ? before + 1 : before);

@@ -161,10 +161,10 @@ final class LogSimulation {
     disk.makeRoom();
     isFull = false;
     hasFailed = false;
-    log = SegmentedCommitLog.open(disk, settings, new LogStart(flushed, settled));
+    log = SegmentedCommitLog.open(disk, settings, new LogStart(flushed, false));
     LogBounds found = log.bounds();
     assertThat(log.damage()).isNull();
-    assertThat(log.isDamagedBelowSettled()).isFalse();
+    assertThat(log.passedDamage()).isNull();
     assertThat(found.base()).isLessThanOrEqualTo(settled);
     assertThat(found.last()).isBetween(promised, last());
     model.removeIf(logged -> logged.revision() > found.last());

@@ -68,7 +68,7 @@ final class SegmentedCommitLogTest extends CommitLogContract {
       assertThat(TestLog.append(log, commits.subList(0, 400)).durable()).isEqualTo(400);
     }
     try (SegmentedCommitLog log =
-        SegmentedCommitLog.open(files, settings(true), new LogStart(250, 250))) {
+        SegmentedCommitLog.open(files, settings(true), new LogStart(250, false))) {
       assertThat(log.damage()).isNull();
       assertThat(TestLog.read(log, 0)).isEqualTo(commits.subList(0, 400));
       log.startWriting(400, false);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 final class TestLog {
   static final LogIdentity IDENTITY = new LogIdentity(new StoreId("00000000000000ab"), 0xCDL);
   static final long SEGMENT_BYTES = 16 << 10;
-  static final LogStart NOTHING_FLUSHED = new LogStart(0, 0);
+  static final LogStart NOTHING_FLUSHED = LogStart.NOTHING_FLUSHED;
 
   private TestLog() {}
 

@@ -261,7 +261,7 @@ abstract class MvccStoreContract extends CrashFixture {
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, lost::flush);
     StoreFailure.expect(
         ErrorCode.STORE_UNAVAILABLE, () -> lost.prune(PruneRequest.scheduled(BUDGET)));
-    assertThat(new SyncedFile(directory, ID).read()).as("it is still known").isEqualTo(9);
+    assertThat(new SyncedFile(directory, ID).read(_ -> {})).as("it is still known").isEqualTo(9);
     reopen(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().status().state()).isEqualTo(StoreState.READ_ONLY);
 

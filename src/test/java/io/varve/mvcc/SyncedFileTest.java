@@ -8,6 +8,8 @@ import io.varve.model.StoreId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +21,8 @@ final class SyncedFileTest {
 
   @TempDir Path directory;
 
+  private final List<String> warnings = new ArrayList<>();
+
   private SyncedFile file() {
     return new SyncedFile(directory, ID);
   }
@@ -27,9 +31,9 @@ final class SyncedFileTest {
   void raiseTo_goldenContent() throws IOException {
     file().raiseTo(258);
 
-    assertThat(directory.resolve("SYNCED")).hasContent("00000000000000ab\n258\n");
+    assertThat(directory.resolve("SYNCED")).hasContent("73e8acf249110d81\n258\n");
     assertThat(directory.resolve("SYNCED.tmp")).doesNotExist();
-    assertThat(file().read()).isEqualTo(258);
+    assertThat(file().read(warnings::add)).isEqualTo(258);
   }
 
   @Test
@@ -37,10 +41,10 @@ final class SyncedFileTest {
     file().raiseTo(123_456);
     SyncedFile next = file();
     next.raiseTo(7);
-    assertThat(next.read()).as("of another run").isEqualTo(7);
+    assertThat(next.read(warnings::add)).as("of another run").isEqualTo(7);
     next.raiseTo(6);
 
-    assertThat(next.read()).isEqualTo(7);
+    assertThat(next.read(warnings::add)).isEqualTo(7);
   }
 
   @Test
@@ -48,7 +52,7 @@ final class SyncedFileTest {
     Files.writeString(directory.resolve("SYNCED.tmp"), "a longer text that a crash left behind\n");
     file().raiseTo(7);
 
-    assertThat(file().read()).isEqualTo(7);
+    assertThat(file().read(warnings::add)).isEqualTo(7);
   }
 
   @Test
@@ -59,15 +63,23 @@ final class SyncedFileTest {
   }
 
   @Test
+  void read_fileOfVersion020() throws IOException {
+    Files.writeString(directory.resolve("SYNCED"), "00000000000000ab\n258\n");
+
+    assertThat(file().read(warnings::add)).isEqualTo(258);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
   void read_noFile() {
-    assertThat(file().read()).isZero();
+    assertThat(file().read(warnings::add)).isZero();
   }
 
   @Test
   void read_fileOfAnotherStore() {
     new SyncedFile(directory, StoreId.of(1)).raiseTo(258);
 
-    assertThat(file().read()).isZero();
+    assertThat(file().read(warnings::add)).isZero();
   }
 
   @ParameterizedTest
@@ -77,6 +89,7 @@ final class SyncedFileTest {
         "00000000000000ab",
         "00000000000000ab\n",
         "00000000000000ab\n25", // cut short: it may have been 258
+        "73e8acf249110d81\n259\n", // one bit differs
         "00000000000000ab\n-1\n",
         "00000000000000ab\nabc\n",
         "00000000000000ab\n99999999999999999999\n",
@@ -87,6 +100,7 @@ final class SyncedFileTest {
   void read_damagedFile(String content) throws IOException {
     Files.writeString(directory.resolve("SYNCED"), content);
 
-    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> file().read());
+    assertThat(file().read(warnings::add)).isZero();
+    assertThat(warnings).singleElement().asString().contains("SYNCED is damaged");
   }
 }

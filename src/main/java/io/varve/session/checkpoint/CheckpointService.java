@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -441,7 +442,26 @@ public final class CheckpointService {
 
   private boolean wasRestored(String id) {
     String mark = restorer.mark();
-    return mark != null && mark.lines().anyMatch(id::equals);
+    if (mark == null || mark.lines().anyMatch(id::equals)) {
+      return mark != null;
+    }
+    // A setting that was left in place would otherwise replace a sound store.
+    if (mark.isEmpty() || mark.lines().anyMatch(line -> mayBeDamaged(line, id))) {
+      throw StoreErrors.restoredUnknown(restorer.markFile().toString(), id);
+    }
+    return false;
+  }
+
+  /** Whether a line of the file RESTORED is no id, or is {@code id} cut short or with one error. */
+  private boolean mayBeDamaged(String line, String id) {
+    CheckpointId other = CheckpointId.parse(line);
+    if (other == null || Disk.isDirectory(pathOf(other))) {
+      return other == null;
+    }
+    return id.startsWith(line)
+        || (line.length() == id.length()
+            && IntStream.range(0, id.length()).filter(i -> line.charAt(i) != id.charAt(i)).count()
+                == 1);
   }
 
   private <T> T exclusively(Supplier<T> work) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -107,6 +108,25 @@ final class RocksDbChecksums {
       return null;
     } catch (RocksDBException _) {
       return last;
+    }
+  }
+
+  /**
+   * Opens each SST file in a directory, which reads only its footer, properties and index. RocksDB
+   * blames the MANIFEST for some damage there, without the name of the file.
+   */
+  static void requireSstsOpen(Path directory) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.sst");
+        Options options = new Options()) {
+      for (Path file : files) {
+        try (SstFileReader reader = new SstFileReader(options)) {
+          reader.open(file.toString());
+        } catch (RocksDBException e) {
+          throw RocksDbErrors.reading(file, e);
+        }
+      }
+    } catch (IOException e) {
+      throw failed(directory, e);
     }
   }
 

@@ -1,9 +1,11 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +54,10 @@ record RocksDbDirectory(Path path) {
   /**
    * Checks the content of the directory. Returns whether RocksDB may create what is missing. Throws
    * {@code DATA_DIRECTORY_NOT_WRITABLE}, {@code NOT_A_VARVE_STORE} or {@code STORAGE_CORRUPTED}.
+   *
+   * @param acceptsLoss whether a damaged write-ahead log may end at its damage
    */
-  boolean prepare() {
+  boolean prepare(boolean acceptsLoss) {
     try {
       if (!Files.isWritable(path)) {
         throw StoreErrors.notWritable(path.toString(), null);
@@ -61,24 +65,49 @@ record RocksDbDirectory(Path path) {
       if (!Files.exists(path.resolve("CURRENT"))) {
         return checkUnfinished();
       }
+      new Manifest(path).requireWhole();
       boolean isUnfinished = checkFamilies();
-      WriteAheadLogs.requireWhole(path);
+      if (!acceptsLoss) {
+        requireWholeLogs();
+      }
       return isUnfinished;
-    } catch (IOException e) {
+    } catch (AccessDeniedException e) {
       throw StoreErrors.notWritable(path.toString(), e);
+    } catch (IOException e) {
+      throw StoreErrors.io("check the files in " + path, e.toString(), e);
     }
   }
 
-  /** Throws {@code STORAGE_CORRUPTED} if there is no store; RocksDB would create a directory. */
+  private void requireWholeLogs() throws IOException {
+    try {
+      WriteAheadLogs.requireWhole(path);
+    } catch (StoreException e) {
+      throw StoreErrors.corruptedWithAlternative(StoreErrors.damage(e), StoreErrors.ACCEPT_LOSS);
+    }
+  }
+
+  /**
+   * Throws {@code STORAGE_CORRUPTED} if there is no store, for which RocksDB would create a
+   * directory, or if its MANIFEST or write-ahead log is damaged.
+   */
   void requireStore() {
     if (!Files.exists(path.resolve("CURRENT"))) {
       throw StoreErrors.corrupted("directory " + path + " has no file CURRENT.", null);
+    }
+    try {
+      new Manifest(path).requireWhole();
+      requireWholeLogs();
+    } catch (IOException e) {
+      throw StoreErrors.io("check the files in " + path, e.toString(), e);
     }
   }
 
   private boolean checkUnfinished() throws IOException {
     for (Path file : list(path)) {
       if (!UNFINISHED.matcher(file.getFileName().toString()).matches()) {
+        if (Files.exists(staging())) { // only a Varve store has it, so CURRENT was lost
+          new Manifest(path).requireWhole();
+        }
         throw StoreErrors.notAVarveStore(
             path.toString(),
             "it has no file CURRENT, but other files, such as " + file.getFileName() + ".");

@@ -14,10 +14,16 @@ import org.rocksdb.RocksDBException;
 final class RocksDbHandles {
   private final Deque<AbstractNativeReference> newestFirst = new ArrayDeque<>();
   private OpenStores.@Nullable Claim claim;
+  private @Nullable RocksDbLock lock;
 
   /** Takes ownership of the claim on the directory of the store. */
   void own(OpenStores.Claim directory) {
     claim = directory;
+  }
+
+  /** Takes ownership of the lock of a store, which a read-only database does not take itself. */
+  void own(RocksDbLock store) {
+    lock = store;
   }
 
   /** Takes ownership of {@code handle} and returns it. */
@@ -41,6 +47,9 @@ final class RocksDbHandles {
     }
     if (claim != null) {
       claim.close();
+    }
+    if (lock != null) {
+      lock.close();
     }
     if (failure != null) {
       throw failure;

@@ -52,6 +52,7 @@ public final class RocksDbStorageService implements StorageService {
 
   private final RocksDbHandles handles;
   private final RocksDbDirectory directory;
+  private final Manifest manifest;
   private final RocksDbOptionsFactory options;
   private final OperationGate gate = new OperationGate();
   private final FirstDamage damage = new FirstDamage();
@@ -83,9 +84,43 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   /**
+   * Opens a store like {@link #open(RocksDbSettings)}, but gives up what follows damage in its
+   * write-ahead log.
+   */
+  public static RocksDbStorageService openAcceptingLoss(RocksDbSettings settings) {
+    return open(settings, true, _ -> {});
+  }
+
+  /**
+   * Checks and locks a store like {@link #open(RocksDbSettings)}, and opens it like {@link
+   * #openReadOnly}. Returns null if the store is still to be created.
+   */
+  public static @Nullable RocksDbStorageService openUnchanged(RocksDbSettings settings) {
+    RocksDbLibrary.load();
+    var directory = new RocksDbDirectory(settings.directory());
+    try (RocksDbLock _ = RocksDbLock.take(directory.path())) {
+      if (!Files.isDirectory(directory.path()) || directory.prepare(false)) {
+        return null;
+      }
+    }
+    return open(
+        settings,
+        (options, handles) -> {
+          handles.own(RocksDbLock.take(directory.path()));
+          DBOptions dbOptions = options.readOnlyDatabase(directory.path());
+          return new RocksDbStorageService(directory, options, handles, dbOptions, true);
+        });
+  }
+
+  /**
    * Opens a store like {@link #open(RocksDbSettings)}; lets a test change the options of RocksDB.
    */
   static RocksDbStorageService open(RocksDbSettings settings, Consumer<DBOptions> watch) {
+    return open(settings, false, watch);
+  }
+
+  private static RocksDbStorageService open(
+      RocksDbSettings settings, boolean acceptsLoss, Consumer<DBOptions> watch) {
     RocksDbLibrary.load();
     var directory = new RocksDbDirectory(settings.directory());
     directory.create();
@@ -93,7 +128,7 @@ public final class RocksDbStorageService implements StorageService {
         settings,
         (options, handles) -> {
           handles.own(OpenStores.claim(directory.path()));
-          boolean createMissing = directory.prepare();
+          boolean createMissing = directory.prepare(acceptsLoss);
           DBOptions dbOptions = options.database(createMissing);
           watch.accept(dbOptions);
           StoreException known = new DamageMarker(directory.path()).recheck();
@@ -103,6 +138,7 @@ public final class RocksDbStorageService implements StorageService {
             var _ = store.damage.note(known);
           }
           directory.clearStaging();
+          store.manifest.noteLength();
           return store;
         });
   }
@@ -161,7 +197,11 @@ public final class RocksDbStorageService implements StorageService {
       opened = true;
       return store;
     } catch (RocksDBException e) {
-      throw RocksDbErrors.opening(settings.directory(), e);
+      StoreException failure = RocksDbErrors.opening(settings.directory(), e);
+      if (failure.code() == ErrorCode.STORAGE_CORRUPTED && !failure.detail().contains(".sst")) {
+        RocksDbChecksums.requireSstsOpen(settings.directory());
+      }
+      throw failure;
     } finally {
       if (!opened) {
         closeQuietly(handles);
@@ -185,6 +225,7 @@ public final class RocksDbStorageService implements StorageService {
     this.readOnly = readOnly;
     this.handles = handles;
     this.directory = directory;
+    this.manifest = new Manifest(directory.path());
     this.options = options;
     this.synced = options.write();
     ReadOptions pointRead = options.pointRead(); // before the database, so closed after it
@@ -204,6 +245,7 @@ public final class RocksDbStorageService implements StorageService {
             try (var encoded = new WriteBatch(encoder.encode(batch))) {
               db.write(synced, encoded);
             }
+            manifest.noteLength();
           }
         });
   }
@@ -380,6 +422,9 @@ public final class RocksDbStorageService implements StorageService {
 
   private void shutDown() throws RocksDBException {
     db.cancelAllBackgroundWork(true);
+    if (!readOnly) {
+      manifest.noteLength();
+    }
     handles.close();
   }
 

@@ -60,8 +60,16 @@ final class WriteAheadLogs {
     }
   }
 
+  /**
+   * Whether a log or a manifest has a valid record after its {@link #validBytes}, which no crash
+   * explains.
+   */
+  static boolean continuesAfter(byte[] content, int validBytes) {
+    return holdsRecord(ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN), validBytes);
+  }
+
   /** Returns the logs, oldest first. Their numbers have six digits or more. */
-  private static List<Path> files(Path directory) throws IOException {
+  static List<Path> files(Path directory) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(file -> NAME.matcher(file.getFileName().toString()).matches())
           .sorted(Comparator.comparingLong(WriteAheadLogs::number))

@@ -1,0 +1,138 @@
+package io.varve.storage.rocksdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** Checks RocksDB's MANIFEST, and the file CURRENT that names it, before a start. Thread-safe. */
+final class Manifest {
+  /*
+   * RocksDB takes a record that it cannot read for the end of the MANIFEST, and deletes the SST
+   * files that only later records name. A valid record after an invalid one shows such damage.
+   *
+   * A MANIFEST that was cut short looks sound. If it has lost an ingestion, the commit log replays
+   * that or shows the loss. If it has lost the flush of a memtable, nothing would, since the
+   * write-ahead log of that memtable is deleted. So the side file SYNCED has a lower bound of its
+   * length, which is raised after a write-ahead log was deleted:
+   *
+   *   name of the MANIFEST | space | bytes | space | CRC-32C of the two, in decimal | line feed
+   *
+   * The side file is not synced, and is ignored if it is damaged: a lower bound may be missing.
+   */
+
+  private static final String CURRENT = "CURRENT";
+  private static final String SYNCED = "SYNCED";
+  private static final String NAME = "MANIFEST-[0-9]{6,19}";
+  private static final Pattern SYNCED_LINE = Pattern.compile("(" + NAME + ") ([0-9]{1,10}) .*\n");
+
+  private final Path directory;
+
+  /** The oldest write-ahead log when the length was last noted; null if it was never noted. */
+  private volatile @Nullable Path oldestLog;
+
+  Manifest(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Throws {@code STORAGE_CORRUPTED} unless all that was synced to the MANIFEST can be read. */
+  void requireWhole() throws IOException {
+    String name = currentName();
+    if (name == null || !Files.exists(directory.resolve(name))) {
+      throw notFound(name);
+    }
+    byte[] content = Files.readAllBytes(directory.resolve(name));
+    int valid = WriteAheadLogs.validBytes(content);
+    if (WriteAheadLogs.continuesAfter(content, valid) || valid < syncedBytes(name)) {
+      throw StoreErrors.corrupted(
+          "File %s is damaged or cut short at byte %s.".formatted(name, valid), null);
+    }
+  }
+
+  /** The name in the file CURRENT; null if that is missing or damaged. */
+  private @Nullable String currentName() throws IOException {
+    String line = read(CURRENT);
+    return line.matches(NAME + "\n") ? line.strip() : null;
+  }
+
+  private String read(String file) throws IOException {
+    try {
+      return Files.readString(directory.resolve(file), ISO_8859_1);
+    } catch (NoSuchFileException _) {
+      return "";
+    }
+  }
+
+  /** A second MANIFEST is one that a crash has interrupted, so only a single one is offered. */
+  private StoreException notFound(@Nullable String named) throws IOException {
+    List<String> present;
+    try (Stream<Path> files = Files.list(directory)) {
+      present = files.map(f -> f.getFileName().toString()).filter(n -> n.matches(NAME)).toList();
+    }
+    String damage =
+        named == null
+            ? "File CURRENT is damaged or missing."
+            : "File CURRENT is damaged: it names " + named + ", which does not exist.";
+    if (present.size() == 1) {
+      return StoreErrors.corruptedWithAlternative(
+          damage, "replace it with the one line " + present.getFirst());
+    }
+    return StoreErrors.corrupted(named == null ? damage : "File " + named + " is missing.", null);
+  }
+
+  private long syncedBytes(String name) throws IOException {
+    String noted = read(SYNCED);
+    Matcher fields = SYNCED_LINE.matcher(noted);
+    long bytes = fields.matches() ? Long.parseLong(fields.group(2)) : 0;
+    return noted.equals(line(name, bytes)) ? bytes : 0;
+  }
+
+  private static String line(String name, long bytes) {
+    String fields = name + " " + bytes;
+    CRC32C crc = new CRC32C();
+    crc.update(ByteBuffer.wrap(fields.getBytes(ISO_8859_1)));
+    return fields + " " + crc.getValue() + "\n";
+  }
+
+  /**
+   * Notes the length of the MANIFEST, unless no write-ahead log was deleted since the last time.
+   */
+  void noteLength() {
+    Path known = oldestLog;
+    if (known == null || !Files.exists(known)) {
+      try {
+        writeLength();
+      } catch (IOException _) {
+        // The old bound still holds, and the next call tries again.
+      }
+    }
+  }
+
+  private synchronized void writeLength() throws IOException {
+    List<Path> logs = WriteAheadLogs.files(directory);
+    String name = currentName();
+    if (name == null || logs.isEmpty()) {
+      return;
+    }
+    Path manifest = directory.resolve(name);
+    int valid = WriteAheadLogs.validBytes(Files.readAllBytes(manifest));
+    try (FileChannel channel = FileChannel.open(manifest, StandardOpenOption.READ)) {
+      channel.force(false); // RocksDB may be between a write and its sync
+    }
+    Files.writeString(directory.resolve(SYNCED), line(name, valid), ISO_8859_1);
+    oldestLog = logs.getFirst();
+  }
+}
