@@ -42,7 +42,7 @@ final class DamageSweepTest {
   void all() {
     int stride = Integer.getInteger("varve.damage.stride", 1);
     for (History history : History.values()) {
-      sweep(history, 5, stride);
+      sweep(history, 6, stride);
     }
 
     counts.forEach((what, count) -> log.info("sweep: {} {}", what, count));

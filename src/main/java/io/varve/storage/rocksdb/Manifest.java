@@ -56,7 +56,7 @@ final class Manifest {
     }
     byte[] content = Files.readAllBytes(directory.resolve(name));
     int valid = WriteAheadLogs.validBytes(content);
-    if (WriteAheadLogs.continuesAfter(content, valid) || valid < syncedBytes(name)) {
+    if (WriteAheadLogs.isDamagedAt(content, valid) || valid < syncedBytes(name)) {
       throw StoreErrors.corrupted(
           "File %s is damaged or cut short at byte %s.".formatted(name, valid), null);
     }

@@ -67,7 +67,9 @@ record RocksDbDirectory(Path path) {
       }
       new Manifest(path).requireWhole();
       boolean isUnfinished = checkFamilies();
-      if (!acceptsLoss) {
+      if (acceptsLoss) {
+        WriteAheadLogs.acceptDamage(path);
+      } else {
         requireWholeLogs();
       }
       return isUnfinished;

@@ -1,8 +1,8 @@
 package io.varve.storage.rocksdb;
 
+import io.varve.model.StoreException;
 import io.varve.storage.ColumnFamily;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,9 @@ public final class RocksDbMetadata {
    *     database repairs an unfinished one and explains any other failure
    */
   public static byte @Nullable [] find(Path directory, byte[] key) {
-    if (!Files.exists(directory.resolve("CURRENT"))) {
+    try {
+      new RocksDbDirectory(directory).requireStore(); // RocksDB must not read unchecked files
+    } catch (StoreException _) {
       return null;
     }
     RocksDbLibrary.load();

@@ -4,10 +4,13 @@ import io.varve.model.StoreErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -35,21 +38,26 @@ final class WriteAheadLogs {
   /** Records of a lower type are whole writes; those of a higher one go on with one. */
   private static final int FIRST = 2;
 
+  private static final byte FULL = 1;
+
+  /** The record types of files that RocksDB reuses. It reuses none here. */
+  private static final Set<Integer> RECYCLABLE = Set.of(5, 6, 7, 8, 11, 131);
+
   private static final int CRC_ROTATION = 15;
   private static final int CRC_OFFSET = 0xa282ead8;
 
   private WriteAheadLogs() {}
 
   /**
-   * Throws STORAGE_CORRUPTED if there is a valid record after an invalid one. Damage at the very
-   * end looks like the effect of a crash and is not detected.
+   * Throws STORAGE_CORRUPTED if an invalid record is damage that no crash explains. Other damage at
+   * the very end looks like the effect of a crash and is not detected.
    */
   static void requireWhole(Path directory) throws IOException {
     Path broken = null;
     for (Path file : files(directory)) {
       ByteBuffer log = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
       int end = broken == null ? end(log) : 0;
-      if (holdsRecord(log, end)) {
+      if (isDamagedAt(log, end)) {
         throw StoreErrors.corrupted(
             "File "
                 + (broken == null ? file : broken).getFileName()
@@ -60,12 +68,34 @@ final class WriteAheadLogs {
     }
   }
 
+  /** Whether what follows the {@link #validBytes} of a log or a manifest is not due to a crash. */
+  static boolean isDamagedAt(byte[] content, int validBytes) {
+    return isDamagedAt(ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN), validBytes);
+  }
+
+  private static boolean isDamagedAt(ByteBuffer log, int at) {
+    return hasForeignType(log, at) || holdsRecord(log, at);
+  }
+
+  private static boolean hasForeignType(ByteBuffer log, int at) {
+    return at + HEAD_BYTES <= log.capacity()
+        && RECYCLABLE.contains(Byte.toUnsignedInt(log.get(at + TYPE_AT)));
+  }
+
   /**
-   * Whether a log or a manifest has a valid record after its {@link #validBytes}, which no crash
-   * explains.
+   * Prepares damaged logs to be read up to their damage. A record of a foreign type gets an
+   * ordinary one, so that its checksum decides.
    */
-  static boolean continuesAfter(byte[] content, int validBytes) {
-    return holdsRecord(ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN), validBytes);
+  static void acceptDamage(Path directory) throws IOException {
+    for (Path file : files(directory)) {
+      ByteBuffer log = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
+      for (int end = end(log); hasForeignType(log, end); end = end(log)) {
+        log.put(end + TYPE_AT, FULL);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+          channel.write(log.slice(end + TYPE_AT, 1), end + TYPE_AT);
+        }
+      }
+    }
   }
 
   /** Returns the logs, oldest first. Their numbers have six digits or more. */
