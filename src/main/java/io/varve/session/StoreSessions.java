@@ -251,11 +251,11 @@ public final class StoreSessions implements AutoCloseable {
     if (closed || !needsReopening()) {
       return;
     }
-    if (standing.outage() == null && isDamaged(standing.session().store())) {
-      return;
-    }
     if (!mayReopenNow()) {
       schedule(settings.firstPause());
+      return;
+    }
+    if (standing.outage() == null && isDamaged(standing.session().store())) {
       return;
     }
     if (standing.outage() == null) {

@@ -319,7 +319,7 @@ public final class RocksDbStorageService implements StorageService {
     try {
       if (file.name().endsWith(".sst")) {
         RocksDbChecksums.verifySst(path, file.bytes());
-      } else {
+      } else if (!mayEndInTornWrite()) {
         RocksDbChecksums.verifyManifest(path, file.bytes());
         verifyWriteAheadLogs();
       }
@@ -328,6 +328,15 @@ public final class RocksDbStorageService implements StorageService {
         throw damage.note(e);
       }
     }
+  }
+
+  /**
+   * Whether this is a store as a crash may have left it; its opening has checked the manifest then.
+   * An opening for writing begins a new manifest, and a copy, which has no staging directory, is
+   * complete.
+   */
+  private boolean mayEndInTornWrite() {
+    return readOnly && Files.exists(directory.staging());
   }
 
   /** The memtable has all that a write-ahead log has, so a flush replaces a damaged one. */

@@ -18,6 +18,7 @@ import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -240,6 +241,19 @@ final class RocksDbDamageTest {
       StorageFile file = storage.files().getLast();
       Files.delete(directory.resolve(file.name()));
       assertThatDamaged(() -> storage.verify(file), file.name());
+    }
+  }
+
+  @Test
+  void verify_takesATornEndOfTheManifestOfAStoreForNoDamage() throws Exception {
+    Path directory = temporary.resolve("db");
+    byte[] torn = {1, 2, 3, 4, 100, 0, 1, 5};
+    Files.write(closedStoreWithManifest(directory), torn, StandardOpenOption.APPEND);
+
+    try (StorageService storage =
+        RocksDbStorageService.openReadOnly(RocksDbTestStore.settings(directory), temporary)) {
+      storage.files().forEach(storage::verify);
+      assertThat(storage.damage()).isNull();
     }
   }
 
