@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # The scenarios of the drill. They run at the same time, each on its own servers. The file "run" has their functions and variables.
-scenarios=(engine disk quota group readers small slow follower watchers clients checkpoint prune compaction tokens jwt clock healthy)
+scenarios=(engine disk quota group readers small slow follower watchers clients checkpoint damage prune compaction tokens jwt clock healthy)
 
 # No alert may fire here.
 healthy() {
@@ -196,6 +196,23 @@ prune() {
   fault 'hang *:varve-prune*'
   remedy 'The disk answers'
   fault
+}
+
+damage() {
+  use damage 8017
+  start --varve.scrub.interval=10s
+  put large @data/megabyte
+  admin flush
+  settle
+  local file
+  file=$(find data/damage/db -name '*.sst' -size +1k | head -1)
+  cp "$file" data/damage.sst
+  cause 'Bytes of an SST file change' StoreDamaged.{warning,critical} EngineNotOpen.critical
+  printf damage | dd conv=notrunc status=none of="$file"
+  remedy 'An intact copy replaces the file, and the server is restarted'
+  crash
+  cp data/damage.sst "$file"
+  start --varve.scrub.interval=10s
 }
 
 checkpoint() {

@@ -1,5 +1,6 @@
 package io.varve;
 
+import io.varve.check.CheckCommand;
 import io.varve.cli.Cli;
 import io.varve.process.Carriers;
 import io.varve.process.NameCache;
@@ -41,7 +42,7 @@ public final class VarveApplication {
 
   public static void main(String[] args) {
     if (Cli.isCommand(args)) {
-      System.exit(Cli.run(args));
+      System.exit(Cli.run(args, new CheckCommand()));
     }
     Carriers.setUp(Runtime.getRuntime().availableProcessors());
     NameCache.setUp();

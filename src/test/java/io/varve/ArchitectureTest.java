@@ -189,6 +189,16 @@ final class ArchitectureTest {
               Set.of("model", "log", "txn", "evm.crypto", "evm.model", "evm.machine", "evm.trie")),
           Map.entry("client", Set.of()),
           Map.entry("cli", Set.of("client")),
+          Map.entry(
+              "check",
+              Set.of(
+                  "model",
+                  "storage",
+                  "storage.rocksdb",
+                  "log",
+                  "mvcc",
+                  "session.checkpoint",
+                  "cli")),
           Map.entry("process", Set.of()));
 
   /** Wires everything, so it may use everything; nothing may use it. */

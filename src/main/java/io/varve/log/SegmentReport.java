@@ -1,6 +1,5 @@
 package io.varve.log;
 
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +21,7 @@ public record SegmentReport(long bytes, List<Damage> damage) {
     @Override
     public String toString() {
       return above == upTo
-          ? "byte %s begins a damaged part without records.".formatted(position)
+          ? "a header at byte %s is damaged, but no record.".formatted(position)
           : "revisions %s to %s cannot be read, from byte %s on."
               .formatted(above + 1, upTo, position);
     }
@@ -35,13 +34,15 @@ public record SegmentReport(long bytes, List<Damage> damage) {
     ByteBuffer first = ByteBuffer.allocate(SegmentHeader.BYTES);
     try (LogFile file = files.openToRead(segment.name())) {
       file.read(first, 0);
-      if (header.equals(SegmentHeader.decode(first.flip()))) {
-        return new SegmentReport(end, walk(new GroupReader(file, header.nonce()), segment, end));
+      List<Damage> damage = new ArrayList<>();
+      if (!header.equals(SegmentHeader.decode(first.flip()))) {
+        damage.add(new Damage(0, header.base(), header.base()));
       }
-    } catch (NoSuchFileException | FileNotFoundException _) {
-      // A missing file costs as much as one without a header.
+      damage.addAll(walk(new GroupReader(file, header.nonce()), segment, end));
+      return new SegmentReport(end, damage);
+    } catch (NoSuchFileException _) {
+      return new SegmentReport(0, List.of(new Damage(0, header.base(), segment.last())));
     }
-    return new SegmentReport(0, List.of(new Damage(0, header.base(), segment.last())));
   }
 
   private static List<Damage> walk(GroupReader groups, Segment segment, long end)

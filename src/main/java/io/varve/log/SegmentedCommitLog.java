@@ -276,11 +276,18 @@ public final class SegmentedCommitLog implements CommitLog {
   public SegmentReport verify(String name) {
     Segment segment =
         chain.all().stream().filter(each -> each.name().equals(name)).findAny().orElse(null);
+    if (segment == null) {
+      return SegmentReport.NONE;
+    }
     try {
-      SegmentReport report =
-          segment == null ? SegmentReport.NONE : SegmentReport.of(files, segment);
-      // The file is not pinned, so it may have been trimmed and reused meanwhile.
-      return segment != null && chain.has(segment) && !isClosed.get() ? report : SegmentReport.NONE;
+      SegmentReport report = SegmentReport.of(files, segment);
+      if (!chain.has(segment) || isClosed.get()) {
+        return SegmentReport.NONE; // the file was not pinned, so it may have been reused
+      }
+      if (!report.damage().isEmpty()) {
+        segment.noteDamage();
+      }
+      return report;
     } catch (IOException e) {
       throw LogFailures.of("read segment " + name + " of the log", e);
     }

@@ -1,5 +1,7 @@
 package io.varve.mvcc;
 
+import static java.util.stream.Collectors.joining;
+
 import io.varve.commit.CommitPipeline;
 import io.varve.log.SegmentReport;
 import io.varve.model.CommitRecord;
@@ -499,9 +501,12 @@ public final class MvccStore implements AutoCloseable {
   private long verifySegment(String segment) {
     SegmentReport report = parts.log.log().verify(segment);
     if (!report.damage().isEmpty()) {
-      var _ = flush(); // the heap has the only intact copy of an unflushed record
-      throw StoreErrors.corrupted(
-          "segment %s of the log: %s".formatted(segment, report.damage().getFirst()), null);
+      if (parts.gate.isLive()) {
+        var _ = flush(); // the heap has the only intact copy of an unflushed record
+      }
+      String damage =
+          report.damage().stream().limit(10).map(Object::toString).collect(joining(" "));
+      throw StoreErrors.corrupted("segment %s of the log: %s".formatted(segment, damage), null);
     }
     return report.bytes();
   }

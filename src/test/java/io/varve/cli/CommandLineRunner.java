@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.check.CheckCommand;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -26,6 +27,7 @@ record CommandLineRunner(Map<String, String> environment, boolean isTerminal) {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 isTerminal,
                 environment),
+            new CheckCommand(),
             arguments);
     return new Ended(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

@@ -129,6 +129,7 @@ final class CommandsIT {
           sync pause nothing                   | 1 | ''
           top --times 1                        | 0 | *
           status --output json                 | 0 | *
+          check nothing                        | 2 | ''
           completion                           | 0 | *
           get                                  | 2 | ''
           get users/1 --nothing                | 2 | ''

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.varve.FreePorts;
 import io.varve.ServerProcess;
+import io.varve.check.CheckCommand;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
@@ -85,7 +86,8 @@ final class NginxIT {
         var messages = new PrintStream(err, true, UTF_8);
         var shell =
             new Shell(InputStream.nullInputStream(), killing(server), messages, false, environment);
-        assertThat(Cli.run(shell, "export")).isEqualTo(ExitCode.UNAVAILABLE.code);
+        assertThat(Cli.run(shell, new CheckCommand(), "export"))
+            .isEqualTo(ExitCode.UNAVAILABLE.code);
         assertThat(err.toString(UTF_8)).contains("is incomplete", "without its end mark");
       } finally {
         nginx.destroyForcibly().onExit().join();

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.varve.check.CheckCommand;
 import io.varve.cluster.TestGroup.Node;
 import io.varve.jobs.ScrubJob;
 import io.varve.log.Commit;
@@ -29,9 +30,12 @@ import io.varve.mvcc.Snapshot;
 import io.varve.txn.KeyExpiry;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.WriteView;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -213,7 +217,12 @@ final class RepairTest {
 
       awaitRepaired(bad);
       assertHealthy(group, bad);
-      bad.sessions().store().verifyFiles();
+      bad.kill();
+      Path home = directory.resolve(bad.asMember().id());
+      var report = new ByteArrayOutputStream();
+      var out = new PrintStream(report, true, StandardCharsets.UTF_8);
+      boolean isIntact = new CheckCommand().run(home, home.resolve("log"), directory, out);
+      assertThat(isIntact).as(report.toString(StandardCharsets.UTF_8)).isTrue();
     }
   }
 

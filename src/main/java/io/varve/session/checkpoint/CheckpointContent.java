@@ -9,15 +9,21 @@ import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the databases of checkpoints and stores without changing them. Thread-safe. */
 public final class CheckpointContent {
-  private final CheckpointEngine engine;
+  /** Does what {@link CheckpointEngine#openReadOnly} does. */
+  private final BiFunction<Path, Path, StorageService> opening;
 
   public CheckpointContent(CheckpointEngine engine) {
-    this.engine = engine;
+    this(engine::openReadOnly);
+  }
+
+  CheckpointContent(BiFunction<Path, Path, StorageService> opening) {
+    this.opening = opening;
   }
 
   /**
@@ -59,7 +65,7 @@ public final class CheckpointContent {
 
   private <T extends @Nullable Object> T reading(Path database, Function<StorageService, T> work) {
     Path infoLogs = newTemporaryDirectory();
-    try (StorageService storage = engine.openReadOnly(database, infoLogs)) {
+    try (StorageService storage = opening.apply(database, infoLogs)) {
       return work.apply(storage);
     } finally {
       Disk.REAL.deleteTreeQuietly(infoLogs);

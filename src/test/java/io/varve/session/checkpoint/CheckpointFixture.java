@@ -250,7 +250,7 @@ public final class CheckpointFixture implements StoreSwap {
   }
 
   /** Every file and directory below {@code root}, with all bytes. */
-  static Map<String, String> bytes(Path root) {
+  public static Map<String, String> bytes(Path root) {
     Map<String, String> content = new TreeMap<>();
     try (Stream<Path> paths = Files.walk(root)) {
       for (Path path : paths.toList()) {
@@ -268,7 +268,7 @@ public final class CheckpointFixture implements StoreSwap {
     return Disk.list(directory).stream().map(Disk::name).toList();
   }
 
-  static void copy(Path from, Path to) {
+  public static void copy(Path from, Path to) {
     try (Stream<Path> paths = Files.walk(from)) {
       for (Path path : paths.toList()) {
         Files.copy(path, to.resolve(from.relativize(path).toString()));

@@ -22,6 +22,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IFactory;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
@@ -54,9 +55,11 @@ public final class Cli {
   private static final Set<String> OPTIONS = Set.of("-h", "--help", "--version");
 
   private final Session session;
+  private final DirectoryCheck check;
 
-  private Cli(Session session) {
+  private Cli(Session session, DirectoryCheck check) {
     this.session = session;
+    this.check = check;
   }
 
   /** Whether these arguments of the jar are a command, and not settings of the server. */
@@ -70,10 +73,11 @@ public final class Cli {
 
   /** Runs a command in this process, and returns its exit code. */
   @SuppressWarnings("SystemOut") // commands print to it
-  public static int run(String[] arguments) {
+  public static int run(String[] arguments, DirectoryCheck check) {
     // System.out would hide that a pipe is closed.
     var out = new FileOutputStream(FileDescriptor.out);
-    return run(new Shell(System.in, out, System.err, isTerminal(), System.getenv()), arguments);
+    return run(
+        new Shell(System.in, out, System.err, isTerminal(), System.getenv()), check, arguments);
   }
 
   /** Whether standard error is a terminal. The JDK can tell this only for input and output. */
@@ -87,7 +91,7 @@ public final class Cli {
     }
   }
 
-  static int run(Shell shell, String... arguments) {
+  static int run(Shell shell, DirectoryCheck check, String... arguments) {
     if (String.join("", arguments).indexOf(UNREADABLE) >= 0) {
       shell
           .err()
@@ -99,7 +103,8 @@ public final class Cli {
     String first = arguments.length == 0 ? "--help" : arguments[0];
     try (Session session = new Session(shell)) {
       // Setting up all commands takes longer than running most of them.
-      CommandLine root = commandLine(session, name -> first.startsWith("-") || name.equals(first));
+      CommandLine root =
+          commandLine(session, check, name -> first.startsWith("-") || name.equals(first));
       root.setOut(new PrintWriter(shell.out(), true, StandardCharsets.UTF_8));
       root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
       root.setCaseInsensitiveEnumValuesAllowed(true);
@@ -111,7 +116,8 @@ public final class Cli {
     }
   }
 
-  private static CommandLine commandLine(Session session, Predicate<String> names) {
+  private static CommandLine commandLine(
+      Session session, DirectoryCheck check, Predicate<String> names) {
     IFactory factory =
         new IFactory() {
           @Override
@@ -121,7 +127,7 @@ public final class Cli {
                 : CommandLine.defaultFactory().create(type);
           }
         };
-    CommandLine root = withVersion(withHelp(new CommandLine(new Cli(session), factory)));
+    CommandLine root = withVersion(withHelp(new CommandLine(new Cli(session, check), factory)));
     for (Class<?> group : COMMANDS) {
       for (Method method : CommandLine.getCommandMethods(group, null)) {
         String name = method.getAnnotation(Command.class).name();
@@ -198,10 +204,32 @@ public final class Cli {
   }
 
   @Command(
+      name = "check",
+      description = "Verifies the files of a stopped server, or a checkpoint, and changes nothing.")
+  ExitCode check(
+      @Parameters(paramLabel = "DIR", description = "A data directory, or a checkpoint.")
+          Path directory,
+      @Option(names = "--log-dir", paramLabel = "DIR", description = "As varve.log.dir.")
+          @Nullable Path logs,
+      @Option(
+              names = "--checkpoint-dir",
+              paramLabel = "DIR",
+              description = "As varve.checkpoint.dir.")
+          @Nullable Path checkpoints) {
+    boolean isIntact =
+        check.run(
+            directory,
+            logs == null ? directory.resolve("log") : logs,
+            checkpoints == null ? directory.resolve("checkpoints") : checkpoints,
+            new PrintStream(session.shell().out(), true, StandardCharsets.UTF_8));
+    return isIntact ? ExitCode.OK : ExitCode.CONFLICT;
+  }
+
+  @Command(
       name = "completion",
       description = "Prints the completion for bash, which zsh loads too.")
   void completion() {
-    String script = AutoComplete.bash("varve", commandLine(session, _ -> true));
+    String script = AutoComplete.bash("varve", commandLine(session, check, _ -> true));
     session.printer().raw(script.getBytes(StandardCharsets.UTF_8));
   }
 

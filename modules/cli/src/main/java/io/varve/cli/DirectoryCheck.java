@@ -1,0 +1,18 @@
+package io.varve.cli;
+
+import java.io.PrintStream;
+import java.nio.file.Path;
+
+/** Does the work of the command {@code check}, which needs the storage engine of the server. */
+@FunctionalInterface
+public interface DirectoryCheck {
+
+  /**
+   * Verifies a data directory or a checkpoint, and prints the findings to {@code out}.
+   *
+   * @param logs the directory of the commit logs
+   * @param checkpoints the directory of the checkpoints
+   * @return whether no damage was found
+   */
+  boolean run(Path directory, Path logs, Path checkpoints, PrintStream out);
+}
