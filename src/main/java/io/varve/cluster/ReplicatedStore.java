@@ -12,6 +12,7 @@ import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Replica;
 import io.varve.session.StoreSessions;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -147,6 +148,11 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   public boolean allRead(int storeFormat) {
     Peers others = peers;
     return others != null && others.allRead(storeFormat);
+  }
+
+  @Override
+  public long revisionAt(byte[] noted) {
+    return Position.read(ByteBuffer.wrap(noted)).revision();
   }
 
   @Override

@@ -16,6 +16,11 @@ public interface LogReplication {
     return true;
   }
 
+  /** The revision that the store had flushed when it noted {@code position}; 0 if not known. */
+  default long revisionAt(byte[] position) {
+    return 0;
+  }
+
   /** Whether every member is known to read this version of the on-disk format. */
   default boolean allRead(int storeFormat) {
     return false;

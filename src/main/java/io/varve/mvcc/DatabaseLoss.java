@@ -1,6 +1,9 @@
 package io.varve.mvcc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.varve.log.LogIdentity;
+import io.varve.log.LogReplication;
 import io.varve.log.SegmentedCommitLog;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
@@ -17,26 +20,50 @@ import org.jspecify.annotations.Nullable;
 record DatabaseLoss(StorageService storage, MvccSettings settings) {
   /** Implements {@link MvccStore#hasLostWrites}. */
   boolean exists() {
-    StoreMeta meta = new StoreMeta(storage);
-    StoreId id = meta.storeId();
-    if (id == null) {
+    if (new StoreMeta(storage).storeId() == null) {
       return false;
     }
     StoreFormat.require(storage.get(ColumnFamily.META, StoreFormat.key()));
-    if (ofMetadata() != null) {
-      return true;
+    return ofMetadata() != null || ofVersions() != null;
+  }
+
+  /** Throws {@code STORAGE_CORRUPTED} if there is a loss. */
+  void refuse() {
+    String metadata = ofMetadata();
+    String loss = metadata == null ? ofVersions() : metadata;
+    if (loss != null) {
+      throw StoreErrors.corrupted(loss, null);
     }
-    // A node of a cluster makes its log anew, and gets what it lacks from the other nodes.
-    if (settings.logs().replication() != null || !meta.log().isMade()) {
-      return false;
+  }
+
+  /** Describes the loss of flushed versions that no log can replay, or returns null. */
+  private @Nullable String ofVersions() {
+    StoreMeta meta = new StoreMeta(storage);
+    long flushed = VersionedKeyCodec.flushed(storage);
+    LogReplication cluster = settings.logs().replication();
+    byte[] position = meta.position();
+    if (cluster != null && (position == null || cluster.revisionAt(position) <= flushed)) {
+      return null; // the Raft log has all that follows
     }
+    long base = meta.log().isMade() ? baseOfLog(meta) : 0;
+    return base > flushed ? beginsAfterFlushed(base) : null;
+  }
+
+  private long baseOfLog(StoreMeta meta) {
     try {
-      LogIdentity log = new LogIdentity(id, meta.log().id());
-      return SegmentedCommitLog.baseOf(settings.logs().directory().open(log))
-          > VersionedKeyCodec.flushed(storage);
+      LogIdentity log = new LogIdentity(requireNonNull(meta.storeId()), meta.log().id());
+      return SegmentedCommitLog.baseOf(settings.logs().directory().open(log));
     } catch (IOException e) {
       throw StoreErrors.io("open the log", String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** Describes a log whose records follow revision {@code base}, which is not flushed. */
+  static String beginsAfterFlushed(long base) {
+    return ("The log begins after revision %s, and the store ends before it: RocksDB's MANIFEST"
+            + " (db/MANIFEST-*) has lost its end, or the oldest segment of the log is damaged or"
+            + " missing.")
+        .formatted(base);
   }
 
   /**

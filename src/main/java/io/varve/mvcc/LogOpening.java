@@ -183,10 +183,7 @@ final class LogOpening {
   }
 
   private static String beginsAfterFlushed(SegmentedCommitLog log) {
-    return ("The log begins after revision %s, and the store ends before it: RocksDB's MANIFEST"
-            + " (db/MANIFEST-*) has lost its end, or the oldest segment of the log is damaged or"
-            + " missing.")
-        .formatted(log.bounds().base());
+    return DatabaseLoss.beginsAfterFlushed(log.bounds().base());
   }
 
   /**

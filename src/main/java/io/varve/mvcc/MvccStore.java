@@ -94,9 +94,10 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Opens an existing store that is not a node of a cluster, and changes no file. The store is
-   * read-only. If it has lost commits, its {@link #stateReason} says so; otherwise it {@link
-   * #needsReopening}. On failure the storage is closed.
+   * Opens an existing store, and changes no file. A node of a cluster comes here only to be refused
+   * for {@link #hasLostWrites lost writes}. The store is read-only. If it has lost commits, its
+   * {@link #stateReason} says so; otherwise it {@link #needsReopening}. On failure the storage is
+   * closed.
    *
    * @param before what an earlier store left, with no commits that are only in its heap; or null
    * @param reason why the store cannot be opened for writing

@@ -77,8 +77,8 @@ final class StoreRecovery {
     StoreId id = meta.openOrCreate(requireNonNullElse(loss.formerStoreId(), idOfNewStore));
     boolean isOfGroup = settings.logs().replication() != null;
     String lostMetadata = loss.ofMetadata();
-    if (lostMetadata != null && isOfGroup && !settings.acceptDataLoss()) {
-      throw StoreErrors.corrupted(lostMetadata, null); // the node takes a copy from another
+    if (isOfGroup && !settings.acceptDataLoss()) {
+      loss.refuse(); // the node takes a copy from another
     }
     boolean isOther = before == null || !before.storeId().equals(id);
     // In a group, the others have what this store promised, and what they lack was never seen.

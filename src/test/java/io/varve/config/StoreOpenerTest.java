@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.log.CommitLog;
 import io.varve.log.DiskLogDirectory;
 import io.varve.log.HookedLogs;
+import io.varve.log.LogReplication;
 import io.varve.log.Write;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
@@ -16,6 +18,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.PruneRequest;
 import io.varve.mvcc.Snapshot;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.StoreLogs;
@@ -24,13 +27,15 @@ import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests for a start on a full disk; {@link DamageSweepTest} has those on a damaged one. */
+/** Tests for {@link StoreOpener}, beside those of {@link DamageSweepTest}. */
 @ExtendWith(NoLeaks.class)
 final class StoreOpenerTest {
   private static final Write WRITE = new Write(Key.of("a"), Value.of("1"));
@@ -79,6 +84,49 @@ final class StoreOpenerTest {
       assertThat(sessions.store().status().revisions().lost())
           .as("what the crash may have taken back")
           .hasSize(1);
+    }
+  }
+
+  /** Its Raft log is trimmed up to the position, and its own log as well. */
+  @Test
+  void nodeWhoseManifestHasLostFlushes_isRefused_andKeepsItsSstFiles() throws IOException {
+    LogReplication cluster =
+        new LogReplication() {
+          @Override
+          public CommitLog over(CommitLog own) {
+            return own;
+          }
+
+          @Override
+          public long revisionAt(byte[] position) {
+            return position[0];
+          }
+        };
+    StoreOpener alone = opener(Durability.SYNC_ON_COMMIT);
+    MvccSettings settings = alone.settings().with(alone.settings().logs().with(cluster));
+    StoreOpener opener = new StoreOpener(alone.engine(), settings, alone.clock());
+    MvccStore node = opener.open(MvccListener.NONE, null);
+    Path database = directory.resolve("db");
+    Path manifest = database.resolve(Files.readString(database.resolve("CURRENT")).strip());
+    byte[] beforeTheFlush = Files.readAllBytes(manifest);
+    assertThat(node.replica().lead()).isTrue();
+    for (int i = 0; i < 3; i++) {
+      StoreCommits.commit(node, new Write(WRITE.key(), Value.of("x".repeat(40_000))));
+    }
+    node.flush();
+    node.replica().notePosition(new byte[] {3});
+    node.prune(PruneRequest.makingRoom(Duration.ofMinutes(1)));
+    node.close();
+    byte[] whole = Files.readAllBytes(manifest);
+    Files.write(manifest, beforeTheFlush);
+
+    assertThatExceptionOfType(StoreException.class)
+        .isThrownBy(() -> opener.open(MvccListener.NONE, null))
+        .withMessageContaining("MANIFEST");
+
+    Files.write(manifest, whole);
+    try (MvccStore mended = opener.open(MvccListener.NONE, null)) {
+      assertThat(mended.replica().flushed().value()).isEqualTo(3);
     }
   }
 
