@@ -57,8 +57,8 @@ record Remedies(List<OfflineVerifier.Result> intact, boolean isOfCluster) {
     }
     return isReadable
         ? replace()
-            + " Before that, or instead, start as usual and save the other keys with varve export,"
-            + " --start and --end."
+            + " Before that, or instead, start as usual and save the other keys: varve export with"
+            + " --end below the affected keys, and again with --start above them."
         : replace();
   }
 

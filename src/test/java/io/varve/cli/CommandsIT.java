@@ -340,6 +340,15 @@ final class CommandsIT {
   }
 
   @Test
+  void exportOfARange_hasOnlyItsKeys() {
+    assertThat(shell.run("export", "--start", "users/2", "--end", "users/3").out())
+        .contains("users/2", "\"entries\":1}");
+    assertThat(shell.run("scan", "--start", "users/2", "--end", "users/3", "--keys-only").out())
+        .isEqualToIgnoringNewLines("users/2");
+    assertThat(shell.run("export", "--prefix", "users/", "--end", "users/3").code()).isEqualTo(2);
+  }
+
+  @Test
   void exportToAnUnknownFormat_isRefused() {
     Ended ended = shell.run("export", temp.resolve("all.parquet").toString());
     assertThat(ended.code()).isEqualTo(2);

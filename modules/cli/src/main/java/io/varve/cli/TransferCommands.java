@@ -51,6 +51,7 @@ final class TransferCommands {
           @Nullable Path file,
       @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin so.")
           @Nullable VarveKey prefix,
+      @Mixin Bounds bounds,
       @Option(names = "--format", paramLabel = "FORMAT", description = "ndjson or csv.")
           @Nullable EntryFormat chosen)
       throws IOException {
@@ -63,7 +64,7 @@ final class TransferCommands {
     if (format == EntryFormat.ETCD || format == EntryFormat.CONSUL) {
       throw new Failure(ExitCode.USAGE, "The format must be ndjson or csv.");
     }
-    Scan scan = prefix == null ? Scan.all() : Scan.prefix(prefix);
+    Scan scan = bounds.scan(prefix);
     try (Stream<VarveEntry> found = RangeCommands.entries(session.client(), moment, scan)) {
       if (file == null) {
         var _ = write(found.iterator(), format, session.shell().out(), session.shell());
