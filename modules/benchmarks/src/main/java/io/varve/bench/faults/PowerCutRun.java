@@ -57,12 +57,12 @@ public final class PowerCutRun {
   }
 
   /**
-   * Runs a plan in a {@link Sandbox}, up to the first broken promise.
+   * Runs a plan in a {@link Sandbox}, up to the first broken promise or failed mount.
    *
    * @param directory receives the logs, {@code report.txt} after each round, and after a failure
    *     the images of the disks
    * @param progress receives a line for each cut
-   * @throws IOException if a disk cannot be created or mounted
+   * @throws IOException if a disk cannot be created
    */
   public static PowerCutReport run(PowerCutPlan plan, Path directory, Consumer<String> progress)
       throws IOException {
@@ -88,7 +88,7 @@ public final class PowerCutRun {
         }
         Files.writeString(reportFile, report.toText());
       }
-    } catch (BrokenPromise e) {
+    } catch (BrokenPromise | IOException e) {
       report.fail(String.valueOf(e.getMessage()));
       for (VolatileDisk disk : machines.disks()) {
         disk.saveLastCut();
