@@ -32,7 +32,8 @@ public final class CheckCommand implements DirectoryCheck {
     try (RocksDbLock _ = RocksDbLock.take(database)) {
       List<OfflineVerifier.Result> verified = verifier.verifyAll(checkpoints);
       var intact = verified.stream().filter(result -> result.problems().isEmpty()).toList();
-      Remedies remedies = new Remedies(intact, Files.isDirectory(directory.resolve("raft")));
+      Remedies remedies =
+          new Remedies(intact, database, Files.isDirectory(directory.resolve("raft")));
       List<Finding> findings = new StoreCheck(directory, database, logs, remedies).run();
       findings.addAll(ofCheckpoints(verified));
       intact.forEach(result -> out.println("Intact checkpoint: " + name(result)));

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Words what an operator can do about damage to a store.
  *
  * @param intact the checkpoints that can be restored, newest first
+ * @param database the directory of the damaged database
  */
-record Remedies(List<OfflineVerifier.Result> intact, boolean isOfCluster) {
+record Remedies(List<OfflineVerifier.Result> intact, Path database, boolean isOfCluster) {
 
   /** The footer of an SST file, which has a random number that no other file has. */
   private static final int FOOTER_BYTES = 53;
@@ -34,7 +35,18 @@ record Remedies(List<OfflineVerifier.Result> intact, boolean isOfCluster) {
         ? "No checkpoint here is intact. Copy one from a backup to the directory of the"
             + " checkpoints, and start once with --varve.restore= and its name."
         : "Start once with --varve.restore=%s. Commits above revision %s are lost then."
-            .formatted(newest.id(), newest.revision());
+                .formatted(newest.id(), newest.revision())
+            + (wasRestored(newest.id())
+                ? " Delete the file db/RESTORED first: a start has restored this checkpoint before."
+                : "");
+  }
+
+  private boolean wasRestored(String id) {
+    try {
+      return Files.readAllLines(database.resolve("RESTORED")).contains(id);
+    } catch (IOException _) {
+      return false; // there is none, or the start explains what is wrong with it
+    }
   }
 
   /**
@@ -57,8 +69,8 @@ record Remedies(List<OfflineVerifier.Result> intact, boolean isOfCluster) {
     }
     return isReadable
         ? replace()
-            + " Before that, or instead, start as usual and save the other keys: varve export with"
-            + " --end below the affected keys, and again with --start above them."
+            + " Before that, or instead, start as usual and save the keys with varve export. If"
+            + " some are affected, run it with --end below them, and again with --start above them."
         : replace();
   }
 

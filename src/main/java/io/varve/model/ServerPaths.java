@@ -14,10 +14,14 @@ public final class ServerPaths {
           "(?<![^\\s'\"(\\[=])(?!/v1/|/actuator/)(?:\\.{1,2}|[A-Za-z]:)?[/\\\\](?:(?!db[/\\\\][0-9A-Z][^/\\\\\\s]*(?:\\s|$))[^/\\\\:(\\n"
               + "]*[^/\\\\:(\\s][/\\\\])*");
 
+  /** What precedes the database, a log or a checkpoint in a relative path. */
+  private static final Pattern RELATIVE_DIRECTORIES =
+      Pattern.compile("(?<![^\\s'\"(\\[=])(?:[\\w.-]+/)+(?=(?:db|log|checkpoints)/[0-9A-Za-f])");
+
   private ServerPaths() {}
 
   /** Shortens each path in {@code text} to the name of its file, such as {@code db/000012.sst}. */
   public static String removeFrom(String text) {
-    return DIRECTORIES.matcher(text).replaceAll("");
+    return RELATIVE_DIRECTORIES.matcher(DIRECTORIES.matcher(text).replaceAll("")).replaceAll("");
   }
 }

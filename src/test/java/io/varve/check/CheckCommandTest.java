@@ -210,6 +210,10 @@ final class CheckCommandTest {
       assertThat(now.get(Key.of("old"))).isNotNull();
       store.verifyFiles();
     }
+
+    assertThat(report).doesNotContain("RESTORED");
+    Files.writeString(data.resolve("db/CURRENT"), "damaged again");
+    assertThat(check(data, false)).contains("Delete the file db/RESTORED first");
   }
 
   @Test

@@ -18,6 +18,7 @@ final class ServerPathsTest {
           write /srv/db/my data/SYNCED: Input/output error  | write SYNCED: Input/output error
           link ./data/db/1.sst to /mnt/a b/x.tmp/db/1.sst   | link db/1.sst to db/1.sst
           /srv/varve/log/a-1/7.log (Read-only file system)  | 7.log (Read-only file system)
+          mismatch in data/a/db/000028.sst offset 0         | mismatch in db/000028.sst offset 0
           open C:\\varve\\SYNCED.                           | open SYNCED.
           read /srv/db/varve/SYNCED                         | read SYNCED
           Call POST /v1/admin/flush, I/O and db/LOG         | Call POST /v1/admin/flush, I/O and db/LOG

@@ -138,7 +138,11 @@ final class CheckpointRestorer {
     try {
       return content.logOf(database);
     } catch (StoreException e) {
-      log.warn("The log of the store that is replaced is not known and stays: {}", e.detail());
+      log.warn(
+          "The log of the store that is replaced stays, since its name cannot be read. After this"
+              + " start, delete each directory of the log that is not named after the new store's"
+              + " id. {}",
+          StoreErrors.damage(e));
       return null;
     }
   }

@@ -136,7 +136,9 @@ final class RocksDbChecksums {
     try {
       String named = Files.readString(current, StandardCharsets.ISO_8859_1);
       if (!CURRENT.matcher(named).matches() || !Files.exists(file.resolveSibling(named.strip()))) {
-        throw damaged(current, "it does not name the manifest.");
+        throw StoreErrors.corruptedWithAlternative(
+            "File CURRENT: it does not name the manifest.",
+            "stop the service and run varve check, which names a repair without loss");
       }
     } catch (IOException e) {
       throw failed(current, e);
