@@ -1,15 +1,13 @@
 #!/usr/bin/env python3
 """Measures the throughput that a scrub costs at its default rate, and its processor time. Needs wrk and Linux.
 
-Two servers get the same data. One scrubs without a pause between passes, the other never. They take turns under the
-same load, four reads to one write, and the one that waits is stopped.
+One server is under a load of four reads to one write. Its scrub runs for about 10 s and then rests as long, and the seconds
+of both kinds are compared. Two servers would differ by more than the scrub costs.
 """
 import argparse
 import json
 import os
 import re
-import shutil
-import signal
 import statistics
 import subprocess
 import tempfile
@@ -17,6 +15,7 @@ import time
 import urllib.request
 from pathlib import Path
 
+KEYS = 16_000
 VALUE_BYTES = 4000
 KEYS_PER_REQUEST = 500
 
@@ -29,9 +28,11 @@ end
 
 
 class Server:
-    def __init__(self, command, directory, port, interval):
+    def __init__(self, command, directory, port):
         self.url = f"http://127.0.0.1:{port}"
-        settings = [f"--varve.data-dir={directory}", f"--server.port={port}", f"--varve.scrub.interval={interval}"]
+        settings = [f"--varve.data-dir={directory}", f"--server.port={port}", "--varve.scrub.interval=20s",
+                    "--varve.rocksdb.sst-target-size=8MB", "--varve.log.keep-bytes=8MB", "--varve.log.segment-bytes=4MB",
+                    "--varve.prune.keep-age=1s"]  # small files, so that each second of a pass reads some
         self.process = subprocess.Popen(command + settings, stdout=subprocess.DEVNULL)
 
     def await_start(self):
@@ -60,16 +61,13 @@ class Server:
         return read, sum(cpu_seconds(thread) for thread in threads)
 
     def run(self, script, seconds):
-        """Continues the server for one round, and returns its requests per second."""
-        self.process.send_signal(signal.SIGCONT)
+        """Returns the requests per second."""
         said = subprocess.check_output(["wrk", "-t1", "-c16", f"-d{seconds}s", "-s", script, self.url], text=True)
-        self.process.send_signal(signal.SIGSTOP)
         if "Non-2xx" in said:
             raise SystemExit(said)
         return float(re.search(r"Requests/sec:\s+(\S+)", said)[1])
 
     def stop(self):
-        self.process.send_signal(signal.SIGCONT)
         self.process.terminate()
         self.process.wait()
 
@@ -82,53 +80,39 @@ def cpu_seconds(thread):
         return 0
 
 
-def compare(off, on, script, options):
-    for server in off, on:
-        server.await_start()
-    on.process.send_signal(signal.SIGSTOP)
-    for server in off, on:
-        server.run(script, options.warmup)
-    on.process.send_signal(signal.SIGCONT)
-    before = on.scrub_totals()
-    on.process.send_signal(signal.SIGSTOP)
-    rates = {off: [], on: []}
-    for turn in range(options.rounds):
-        for server in (off, on) if turn % 2 == 0 else (on, off):
-            rates[server].append(server.run(script, options.seconds))
-        print(f"round {turn + 1}: {rates[off][-1]:.0f}/s without, {rates[on][-1]:.0f}/s with a scrub", flush=True)
-    on.process.send_signal(signal.SIGCONT)
-    read, cpu = ((after - first) / (options.rounds * options.seconds) for after, first in zip(on.scrub_totals(), before))
-    print(f"cost: {100 * (1 - statistics.mean(rates[on]) / statistics.mean(rates[off])):.1f} % of the throughput")
+def compare(server, script, seconds):
+    rates = {False: [], True: []}
+    first = before = server.scrub_totals()
+    for _ in range(seconds):
+        rate = server.run(script, 1)
+        after = server.scrub_totals()
+        rates[after[0] > before[0]].append(rate)
+        before = after
+    off, on = (statistics.mean(rates[is_on]) for is_on in (False, True))
+    error = sum(statistics.variance(some) / len(some) for some in rates.values()) ** 0.5
+    read, cpu = ((end - start) / len(rates[True]) for end, start in zip(before, first))
+    print(f"{off:.0f}/s in {len(rates[False])} s without, {on:.0f}/s in {len(rates[True])} s with a scrub")
+    print(f"cost: {100 * (1 - on / off):.1f} % of the throughput, standard error {100 * error / off:.1f}")
     print(f"scrub: {read / 2**20:.1f} MiB/s, {cpu:.4f} processor seconds per second")
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--megabytes", type=int, default=400)
-    parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--seconds", type=int, default=16)
-    parser.add_argument("--warmup", type=int, default=30)
+    parser.add_argument("--seconds", type=int, default=120)
+    parser.add_argument("--warmup", type=int, default=70)
     parser.add_argument("--port", type=int, default=18480)
     parser.add_argument("command", nargs="+", help="starts a server, such as: -- java -jar varve.jar")
     options = parser.parse_args()
-    keys = options.megabytes * 1_000_000 // VALUE_BYTES
-    servers = []
     with tempfile.TemporaryDirectory() as work:
+        server = Server(options.command, f"{work}/data", options.port)
         try:
-            servers.append(Server(options.command, f"{work}/off", options.port, "0s"))
-            servers[0].await_start()
-            servers[0].fill(keys)
-            servers[0].call("/v1/admin/flush", b"{}")
-            servers.pop().stop()
-            shutil.copytree(f"{work}/off", f"{work}/on")
-            os.sync()
-            Path(work, "load.lua").write_text(LOAD % keys)
-            servers.append(Server(options.command, f"{work}/off", options.port, "0s"))
-            servers.append(Server(options.command, f"{work}/on", options.port + 1, "1ms"))
-            compare(*servers, f"{work}/load.lua", options)
+            server.await_start()
+            server.fill(KEYS)
+            Path(work, "load.lua").write_text(LOAD % KEYS)
+            server.run(f"{work}/load.lua", options.warmup)
+            compare(server, f"{work}/load.lua", options.seconds)
         finally:
-            for server in servers:
-                server.stop()
+            server.stop()
 
 
 main()
