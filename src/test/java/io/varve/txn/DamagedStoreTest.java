@@ -244,6 +244,11 @@ final class DamagedStoreTest {
         flip(damaged, random);
         try (TestManager store = TestManager.open(copy, settings(copy))) {
           List<StoreException> errors = compareEverything(store);
+          if (store.store().stateReason().contains("write-ahead log (db/*.log)")) {
+            assertThat(damaged.getParent()).isEqualTo(db(copy));
+            errors.removeIf(
+                error -> error.code() == ErrorCode.REVISION_PRUNED); // the floor is lost
+          }
           errors.forEach(error -> assertNames(error, damaged));
           failedReads += errors.isEmpty() ? 0 : 1;
         } catch (StoreException e) {
