@@ -131,7 +131,7 @@ final class HeldViewsTest extends CrashFixture {
   private static String read(Snapshot snapshot) {
     try (snapshot) {
       Entry entry = snapshot.get(Key.of("k"));
-      return entry == null ? "" : entry.value().utf8();
+      return entry == null ? "" : String.valueOf(entry.value().utf8());
     }
   }
 

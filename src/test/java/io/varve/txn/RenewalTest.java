@@ -23,6 +23,7 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -164,7 +165,7 @@ final class RenewalTest {
         case 2, 3 -> prune();
         case 4 -> {
           if (holds.size() < 3) {
-            String id = "%016x".formatted(random.nextLong());
+            String id = HexFormat.of().toHexDigits(random.nextLong());
             var _ = store.holds().add(id, null, Duration.ofHours(1), null);
           } else {
             store.holds().release(holds.get(random.nextInt(holds.size())).id());

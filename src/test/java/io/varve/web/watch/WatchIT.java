@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -119,11 +120,13 @@ final class WatchIT {
   void watch_sendsRenewalsWithoutTheirValues() {
     String large = "x".repeat(1 << 20);
     long before = api.put("/v1/kv/renewed", large).revision();
-    String touch = "{\"success\":[{\"touch\":{\"key\":\"renewed\",\"expiresAt\":\"%s\"}}]}";
     try (var watch = WatchedLines.current(port, "key=renewed&previous=true")) {
       for (int month = 1; month <= 12; month++) {
-        String until = "2090-%02d-01T00:00:00Z".formatted(month);
-        long revision = api.txn(touch.formatted(until)).revision();
+        String until = YearMonth.of(2090, month) + "-01T00:00:00Z";
+        String touch =
+            "{\"success\":[{\"touch\":{\"key\":\"renewed\",\"expiresAt\":\"%s\"}}]}"
+                .formatted(until);
+        long revision = api.txn(touch).revision();
         JsonNode commit = watch.event();
         assertThat(commit.toString()).hasSizeLessThan(300);
         assertThat(commit.get("changes")).isEmpty();
