@@ -132,7 +132,11 @@ final class LogSimulation {
   }
 
   private void trim() {
-    log.trimBelow(settled, new LogRetention(Duration.ofDays(1), random.nextInt(60_000)));
+    try {
+      log.trimBelow(settled, new LogRetention(Duration.ofDays(1), random.nextInt(60_000)));
+    } catch (StoreException e) {
+      assertThat(e).hasMessageContaining("remove a file").hasMessageContaining("The disk");
+    }
     assertThat(log.bounds().base()).isLessThanOrEqualTo(settled);
   }
 
