@@ -1,37 +1,34 @@
-# A store that matters. Change what is marked; README.md, "Production", makes the Secrets.
-#   helm install varve helm/varve -n varve -f helm/varve/values-production.yaml
-image:
-  # Change: your registry, and the digest of the image that you have tested.
-  registry: registry.example.com
-  repository: varve
+# A store that matters: three nodes in different zones, with TLS. Put your own values into a second file; what they
+# usually are is marked here. It needs the Prometheus Operator, unless serviceMonitor and prometheusRule are turned off.
+#   helm install varve helm/varve -f helm/varve/values-production.yaml -f my-values.yaml --wait
+# Yours: image.registry, and image.digest of the image that you have tested.
+replicaCount: 3
 
 security:
-  mode: token
-  # The hashes; what each token may do is here.
-  existingSecret: varve-tokens
   tokens:
-    # Change: who uses the store, and which keys. A token for each application.
+    # Yours: a token for each application, and its keys. The chart generates it, into the Secret varve-token-app.
     app:
       roles: [writer]
       prefixes: [app/]
-    prometheus:
-      roles: [metrics]
-    smoke-test:
-      roles: [writer]
-      prefixes: [varve-smoke-test/]
-  testTokenSecret:
-    name: varve-client
-    key: smoke-test
 
 tls:
+  # Yours, in place of the generated certificate: tls.existingSecret, or tls.certManager.
   enabled: true
-  # Change: with cert-manager, tls.certManager.enabled and an issuer instead.
-  existingSecret: varve-tls
 
 persistence:
-  # Change: a class with allowVolumeExpansion, on disks whose syncs take milliseconds.
-  storageClass: fast-ssd
+  # Yours: a storageClass with allowVolumeExpansion, on disks whose syncs take milliseconds.
   size: 100Gi
+
+topologySpreadConstraints:
+  # A preference, because nodes without a zone would otherwise get no pod.
+  - maxSkew: 1
+    topologyKey: topology.kubernetes.io/zone
+    whenUnsatisfiable: ScheduleAnyway
+  # Two pods share a host only if every host that they may use has one.
+  - maxSkew: 1
+    topologyKey: kubernetes.io/hostname
+    whenUnsatisfiable: DoNotSchedule
+    nodeTaintsPolicy: Honor
 
 disk:
   reserve: 4GB
@@ -48,20 +45,13 @@ checkpoints:
   # Copy them elsewhere: see docs/operations.md, "Backup and restore".
   interval: 6h
   keep: 8
-  volume:
-    enabled: true
-    storageClass: fast-ssd
-    size: 200Gi
 
 metrics:
   serviceMonitor:
     enabled: true
-    # Change: what your Prometheus selects by.
+    # Yours: what your Prometheus selects by.
     labels:
       release: kube-prometheus-stack
-    tokenSecret:
-      name: varve-client
-      key: prometheus
   prometheusRule:
     enabled: true
     labels:
@@ -71,7 +61,7 @@ metrics:
 
 networkPolicy:
   enabled: true
-  # Change: who may use the store.
+  # Yours: who may use the store.
   clients:
     - podSelector:
         matchLabels:

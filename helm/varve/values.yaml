@@ -1,8 +1,8 @@
 # The comments that begin with "--" are the table of values in README.md; a test holds the two together.
 
-# -- Replaces the name of the chart in the names of objects.
+# -- Replaces the name of the chart in the names of objects. Fixed at the installation.
 nameOverride: ""
-# -- Replaces the whole name of objects; at most 40 characters count.
+# -- Replaces the whole name of objects; at most 40 characters count. Fixed at the installation.
 fullnameOverride: ""
 # -- Labels of every object and of the pods.
 commonLabels: {}
@@ -11,11 +11,10 @@ commonAnnotations: {}
 # -- Domain of the cluster, for the names in a certificate.
 clusterDomain: cluster.local
 
-# -- Pods: 1 for a single store, 3 or 5 for a group that goes on without one or two of them. See "A group of nodes"
-# before you change it.
+# -- Pods: 1 for a single store, 3 or 5 for a cluster that keeps working without one or two of them. See "Scale".
 replicaCount: 1
 # -- `RollingUpdate`: an update replaces the pods one after the other. `OnDelete`: it replaces each pod when you delete it.
-# See "Update a group with a pod down".
+# See "Upgrade with a pod down".
 updateStrategy: RollingUpdate
 
 image:
@@ -39,10 +38,10 @@ security:
   # -- In mode `none`: confirm that anonymous access is intended. Otherwise the service refuses to start.
   allowAnonymous: false
   # -- In mode `token`: Secret whose keys are settings, `varve.security.tokens.<name>.sha256` with the hashes, and `.roles`
-  # of those that are not in `tokens`. Needed unless `tokens` has every hash.
+  # of those that are not in `tokens`. If it is empty, the chart generates tokens: see "Tokens".
   existingSecret: ""
   # -- In mode `token`: by the name of a token its `roles`, some of `reader`, `writer`, `operator`, `admin` and `metrics`, and if it is
-  # limited `prefixes`, `writePrefixes` and `expiresAt`. Its hash is here as `sha256`, a list of them while it is exchanged, or in the Secret.
+  # limited `prefixes`, `writePrefixes` and `expiresAt`. Its hash is here as `sha256`, a list of them during a rotation, or in the Secret; otherwise it is generated.
   # With `certificateSubject`, a client certificate identifies the caller too, and the hash may be left out.
   tokens: {}
   # In mode jwt. What is empty is left to the service's own default.
@@ -74,29 +73,29 @@ security:
   # -- In mode `jwt`: further issuers by name, each with the values of `security.jwt`. All issuers then need an `issuerUri`.
   issuers: {}
   testTokenSecret:
-    # -- Secret with a token for `helm test`, unless the mode is `none`; without it there is no test to run. It needs
+    # -- Secret with a token for `helm test`, unless the mode is `none`; empty for the generated admin token. It needs
     # the role `writer`, for keys that begin with `varve-smoke-test/`.
     name: ""
     # -- Key of the token in it.
     key: token
 
 tls:
-  # -- HTTPS on the port of the API, and TLS between the nodes of a group. The port of metrics stays plain HTTP.
+  # -- HTTPS on the port of the API. The nodes always use TLS between them; the port of metrics and probes stays plain HTTP.
   enabled: false
-  # -- Secret of type `kubernetes.io/tls`. A new certificate in it is taken without a restart. For a group it needs the
-  # names of the pods: see "Certificates of a group".
+  # -- Secret of type `kubernetes.io/tls` for the nodes and the API; generated if neither this nor `certManager` is set.
+  # See "Certificates".
   existingSecret: ""
   ca:
-    # -- Secret with the certificate authority, for the pods of `helm test` and of the CronJob, and for the nodes of a
-    # group; the one of TLS if it is empty.
+    # -- Secret with the certificate authority, for the pods of `helm test` and of the CronJob, and for the
+    # nodes; the one of TLS if it is empty.
     existingSecret: ""
     # -- Key of the certificate authority in it.
     key: ca.crt
   clients:
-    # -- PEM file with the authorities of client certificates, and in a group that of the nodes; mount it by `extraVolumes`.
+    # -- PEM file with the authorities of client certificates, and in a cluster that of the nodes; mount it by `extraVolumes`.
     # With it the API asks clients for a certificate, but does not require one.
     caLocation: ""
-    # -- In a group whose callers have certificates: the subject of the nodes' certificate, such as `CN=varve-nodes`.
+    # -- In a cluster whose callers have certificates: the subject of the nodes' certificate, such as `CN=varve-nodes`.
     # cert-manager is asked for this subject.
     nodeSubject: ""
   certManager:
@@ -140,7 +139,7 @@ prune:
 disk:
   # -- What must stay free on the volume, but never more than an eighth of it; below it writes get 507.
   reserve: ""
-  # -- How large the store may become before writes get 507.
+  # -- How large the store may become before writes get 507. Without persistence the default is a third of `sizeLimit`.
   maxStoreBytes: ""
 perCaller:
   # -- Requests per second of each caller on each pod; 0 for no limit.
@@ -174,7 +173,8 @@ evm:
     interval: ""
     # -- Gas limit of a block; 0 for the service's own default.
     gasLimit: 0
-# -- Any settings of the service, as in `application.yml`; they win over those above. No secrets: it is a ConfigMap.
+# -- Any settings of the service, as in `application.yml`; they win over those above. No secrets: they are an
+# annotation of the pod.
 config: {}
 # -- `text`, or `json` for logs in the Elastic Common Schema.
 logFormat: text
@@ -233,7 +233,7 @@ checkpoints:
     # -- Failed runs that are remembered.
     failedJobsHistoryLimit: 3
     tokenSecret:
-      # -- Secret with a token of the role `admin`, needed unless the mode is `none`.
+      # -- Secret with a token of the role `admin`; empty for the generated admin token.
       name: ""
       # -- Key of the token in it.
       key: token
@@ -255,7 +255,7 @@ persistence:
   # -- Access modes. `ReadWriteOncePod` also keeps pods of others on the same node away.
   accessModes:
     - ReadWriteOnce
-  # -- Size. A StatefulSet cannot change it later: see "A larger volume".
+  # -- Size. A StatefulSet cannot change it later: see "Grow a volume".
   size: 10Gi
   # -- Annotations of the claim; as fixed as the size.
   annotations: {}
@@ -267,7 +267,7 @@ persistence:
     # -- What happens to it when the StatefulSet is scaled down.
     whenScaled: Retain
   emptyDir:
-    # -- Bound of the `emptyDir`; a pod that exceeds it is evicted.
+    # -- Bound of the `emptyDir`; a pod that exceeds it is evicted, so writes get 507 well before.
     sizeLimit: 2Gi
     # -- `Memory` for a RAM disk, which counts against the memory limit.
     medium: ""
@@ -318,7 +318,7 @@ metrics:
     # -- How long a scrape may take.
     scrapeTimeout: 10s
     tokenSecret:
-      # -- Secret with a token of the role `metrics`, needed unless the mode is `none`.
+      # -- Secret with a token of the role `metrics`; empty for a generated one.
       name: ""
       # -- Key of the token in it.
       key: token
@@ -374,7 +374,7 @@ networkPolicy:
   extraEgress: []
 
 podDisruptionBudget:
-  # -- Allow drains to evict one pod at a time: never a second node of a group, and always a single store.
+  # -- Allow drains to evict one pod at a time: never a second node of a cluster, and always a single store.
   enabled: true
 
 serviceAccount:
@@ -417,31 +417,37 @@ containerSecurityContext:
 
 # -- Times of the startup probe. Nothing listens before the log is replayed: ten minutes for that.
 startupProbe:
-  periodSeconds: 5
+  periodSeconds: 1
   timeoutSeconds: 3
-  failureThreshold: 120
-# -- Times of the liveness probe. It says nothing about the store: a restart makes no room on a disk.
+  failureThreshold: 600
+  terminationGracePeriodSeconds: 15
+# -- Times of the liveness probe. It says nothing about the store: a restart makes no room on a disk. Its own grace
+# period keeps a hung container from using that of the pod.
 livenessProbe:
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
+  terminationGracePeriodSeconds: 15
 # -- Times of the readiness probe.
 readinessProbe:
-  periodSeconds: 5
+  periodSeconds: 1
   timeoutSeconds: 3
-  failureThreshold: 3
+  failureThreshold: 15
 
 shutdown:
+  # -- Seconds that a stopping node keeps working at most, until the others have a majority without it.
+  stopTimeoutSeconds: 900
   # -- Seconds for each of three phases: running requests, jobs, the last flush.
   phaseTimeoutSeconds: 20
   # -- Seconds that the pod still serves after it is taken out of the Services, before it is told to stop.
   preStopSleepSeconds: 5
-# -- Seconds until a stopping pod is killed; above three phases and the sleep before them.
+# -- Seconds for the stop itself; above three phases and the sleep before them. The grace period of the pod is this
+# plus `shutdown.stopTimeoutSeconds`.
 terminationGracePeriodSeconds: 75
 
 # -- Size of the `emptyDir` at /tmp.
 tmpSizeLimit: 64Mi
-# -- Run `sleep` instead of the service, without probes, to look at a volume.
+# -- Run `sleep` instead of the service, to look at a volume. See "Inspect a pod that does not start".
 diagnosticMode: false
 
 # -- Nodes to run on.
@@ -450,8 +456,11 @@ nodeSelector: {}
 tolerations: []
 # -- Affinity of the pod.
 affinity: {}
-# -- Spread over the cluster. The pods of a group are spread over hosts if this is empty.
-topologySpreadConstraints: []
+# -- Spread of the pods; by default over hosts. A constraint without `labelSelector` selects the pods of the release.
+topologySpreadConstraints:
+  - maxSkew: 1
+    topologyKey: kubernetes.io/hostname
+    whenUnsatisfiable: ScheduleAnyway
 # -- Priority of the pod.
 priorityClassName: ""
 # -- Annotations of the pod.
@@ -476,7 +485,7 @@ extraDeploy: []
 tests:
   # -- The pod of `helm test`.
   enabled: true
-  # -- Resources of that pod.
+  # -- Resources of that pod, and of the one that checks a rollback.
   resources:
     requests:
       cpu: 10m

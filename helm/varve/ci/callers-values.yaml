@@ -1,4 +1,4 @@
-# A group whose callers have client certificates, and limits of their own.
+# A cluster whose callers have client certificates, and limits of their own.
 replicaCount: 3
 security:
   tokens:

@@ -1,3 +1,3 @@
-# The least that installs: a Secret with hashes of tokens.
+# A Secret with hashes of tokens.
 security:
   existingSecret: varve-tokens

@@ -10,10 +10,10 @@ profiles:
   active: {{ ternary (printf "%s,json-logs" .Values.durability.profile) .Values.durability.profile (eq .Values.logFormat "json") }}
 lifecycle:
   timeout-per-shutdown-phase: {{ printf "%ds" (int .Values.shutdown.phaseTimeoutSeconds) }}
-{{- if .Values.tls.enabled }}
 ssl:
   bundle:
     pem:
+      {{- if .Values.tls.enabled }}
       server:
         reload-on-update: true
         keystore:
@@ -23,7 +23,7 @@ ssl:
         truststore:
           certificate: {{ printf "file:%s" . | quote }}
         {{- end }}
-      {{- if include "varve.isGroup" . }}
+      {{- end }}
       # Apart from the one of the API, whose truststore may have authorities of clients.
       nodes:
         reload-on-update: true
@@ -32,8 +32,18 @@ ssl:
           private-key: file:/etc/varve-tls/tls.key
         truststore:
           certificate: file:/etc/varve-ca/ca.crt
-      {{- end }}
-{{- end }}
+{{- end -}}
+
+{{/*
+An emptyDir shows the free space of the node, and its pod is evicted above sizeLimit. The other two thirds are for the
+commit log and for a compaction, which writes files anew before it deletes the old ones.
+*/}}
+{{- define "varve.config.maxStoreBytes" -}}
+{{- if .Values.disk.maxStoreBytes -}}
+{{- .Values.disk.maxStoreBytes -}}
+{{- else if and (not .Values.persistence.enabled) .Values.persistence.emptyDir.sizeLimit -}}
+{{- div (include "varve.bytes" .Values.persistence.emptyDir.sizeLimit) (mul 3 1024) }}KB
+{{- end -}}
 {{- end -}}
 
 {{- define "varve.config.issuer" }}
@@ -73,7 +83,7 @@ security:
   forwarders:
     nodes: {{ toJson . }}
   {{- end }}
-  {{- with .Values.security.tokens }}
+  {{- with include "varve.tokens" . | fromYaml }}
   tokens:
     {{- range $name, $token := . }}
     {{ $name | quote }}:
@@ -107,7 +117,7 @@ prune:
   {{- include "varve.setting" (dict "name" "keep-versions" "value" (int64 .Values.prune.keepVersions)) | indent 2 }}
 disk:
   {{- include "varve.setting" (dict "name" "reserve" "value" .Values.disk.reserve) | indent 2 }}
-  {{- include "varve.setting" (dict "name" "max-store-bytes" "value" .Values.disk.maxStoreBytes) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "max-store-bytes" "value" (include "varve.config.maxStoreBytes" .)) | indent 2 }}
 {{- with .Values.perCaller }}
 {{- if or .requestsPerSecond .bytesPerSecond }}
 limits:

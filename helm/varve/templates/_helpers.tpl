@@ -68,12 +68,12 @@ annotations:
 {{- printf "%s://%s.%s.svc:%d" (ternary "https" "http" .Values.tls.enabled) (include "varve.fullname" .) .Release.Namespace (int .Values.service.port) -}}
 {{- end -}}
 
-{{/* Something if there is more than one pod: they are the nodes of a group. */}}
-{{- define "varve.isGroup" -}}
+{{/* Something if there is more than one pod: they are the nodes of a cluster. */}}
+{{- define "varve.isCluster" -}}
 {{- if gt (int .Values.replicaCount) 1 }}true{{ end -}}
 {{- end -}}
 
-{{/* The setting varve.cluster.members. Pod 0 is the first, which begins the group with the store that it has. */}}
+{{/* The content of varve.cluster.members-file. Pod 0 is the first, which begins the cluster with the store that it has. */}}
 {{- define "varve.members" -}}
 {{- $name := include "varve.fullname" . -}}
 {{- range $i := until (int .Values.replicaCount) -}}
@@ -82,8 +82,61 @@ annotations:
 {{- end -}}
 {{- end -}}
 
+{{/* The largest replicaCount that the schema allows. */}}
+{{- define "varve.maxReplicas" -}}5{{- end -}}
+
+{{/* Named after the release alone, so that no value gives it another name. */}}
+{{- define "varve.identityName" -}}
+{{- printf "%s-varve-identity" .Release.Name -}}
+{{- end -}}
+
+{{- define "varve.identity" -}}
+statefulSet: {{ include "varve.fullname" . | quote }}
+name: {{ include "varve.name" . | quote }}
+{{- if not .Values.persistence.enabled }}
+volume: an emptyDir
+{{- else if .Values.persistence.existingClaim }}
+volume: the claim {{ .Values.persistence.existingClaim }}
+{{- else }}
+volume: a claim for each pod
+{{- end }}
+{{- end -}}
+
+{{/* The Secret with the certificate of the nodes, and with tls.enabled of the API. */}}
 {{- define "varve.tlsSecret" -}}
-{{- default (printf "%s-tls" (include "varve.fullname" .)) .Values.tls.existingSecret -}}
+{{- $suffix := ternary "tls" "certificate" .Values.tls.certManager.enabled -}}
+{{- default (printf "%s-%s" (include "varve.fullname" .) $suffix) .Values.tls.existingSecret -}}
+{{- end -}}
+
+{{- define "varve.caSecret" -}}
+{{- default (include "varve.tlsSecret" .) .Values.tls.ca.existingSecret -}}
+{{- end -}}
+
+{{/* The names in a certificate, as a list. It has those of all possible pods, so it outlasts a change of replicaCount. */}}
+{{- define "varve.dnsNames" -}}
+{{- $name := include "varve.fullname" . -}}
+{{- $hosts := list $name -}}
+{{- range $i := until (int (include "varve.maxReplicas" .)) -}}
+{{- $hosts = append $hosts (printf "%s-%d.%s-headless" $name $i $name) -}}
+{{- end -}}
+- localhost
+{{- range $host := $hosts }}
+- {{ $host }}
+{{- range $suffix := list "" ".svc" (printf ".svc.%s" $.Values.clusterDomain) }}
+- {{ printf "%s.%s%s" $host $.Release.Namespace $suffix }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* A quantity of Kubernetes, such as 1.5Gi, in bytes. */}}
+{{- define "varve.bytes" -}}
+{{- $unit := regexFind "[A-Za-z]+$" (toString .) -}}
+{{- $bytes := trimSuffix $unit (toString .) | float64 -}}
+{{- if eq $unit "m" }}{{ $bytes = divf $bytes 1000 }}{{ end -}}
+{{- range until (get (dict "k" 1 "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trimSuffix "i" $unit) | default 0) -}}
+{{- $bytes = mulf $bytes (ternary 1024 1000 (hasSuffix "i" $unit)) -}}
+{{- end -}}
+{{- int64 $bytes -}}
 {{- end -}}
 
 {{- define "varve.checkpointClaim" -}}
@@ -98,9 +151,67 @@ storageClassName: {{ . | quote }}
 {{- end -}}
 {{- end -}}
 
-{{/* Something if tokens come from a Secret, which is mounted then. */}}
+{{/* security.tokens, and without security.existingSecret those that the operator and the ServiceMonitor need. */}}
+{{- define "varve.tokens" -}}
+{{- $tokens := deepCopy .Values.security.tokens -}}
+{{- if not .Values.security.existingSecret -}}
+{{- $roles := list -}}
+{{- range $tokens }}{{ $roles = concat $roles (default list .roles) }}{{ end -}}
+{{- if not (or (has "admin" $roles) (hasKey $tokens "admin")) -}}
+{{- /* The role admin alone reads no key. */ -}}
+{{- $_ := set $tokens "admin" (dict "roles" (list "admin" "writer")) -}}
+{{- end -}}
+{{- $monitor := .Values.metrics.serviceMonitor -}}
+{{- if and $monitor.enabled (not $monitor.tokenSecret.name) (not (hasKey $tokens "metrics")) -}}
+{{- $_ := set $tokens "metrics" (dict "roles" (list "metrics")) -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $tokens -}}
+{{- end -}}
+
+{{/* The Secret of each token that the chart generates, by the name of the token. */}}
+{{- define "varve.generatedTokens" -}}
+{{- if and (eq .Values.security.mode "token") (not .Values.security.existingSecret) -}}
+{{- range $name, $token := include "varve.tokens" . | fromYaml -}}
+{{- if not (or $token.sha256 $token.certificateSubject) }}
+{{ quote $name }}: {{ include "varve.fullname" $ }}-token-{{ $name }}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Something if hashes of tokens come from Secrets, which are mounted then. */}}
 {{- define "varve.hasTokenSecret" -}}
-{{- if and (eq .Values.security.mode "token") .Values.security.existingSecret }}true{{ end -}}
+{{- if or (include "varve.generatedTokens" .) (and (eq .Values.security.mode "token") .Values.security.existingSecret) }}true{{ end -}}
+{{- end -}}
+
+{{/*
+Where a client of the chart finds its token, as name and key: in the given Secret, or else in that of a generated token
+that has the role. Nothing if there is neither. Arguments: root, given, token, role.
+*/}}
+{{- define "varve.clientToken" -}}
+{{- $secret := get (include "varve.generatedTokens" .root | fromYaml) .token -}}
+{{- if .given.name -}}
+{{- toYaml .given -}}
+{{- else if and $secret (has .role (dig .token "roles" list (include "varve.tokens" .root | fromYaml))) -}}
+{{- toYaml (dict "name" $secret "key" "token") -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "varve.testToken" -}}
+{{- include "varve.clientToken" (dict "root" . "given" .Values.security.testTokenSecret "token" "admin" "role" "writer") -}}
+{{- end -}}
+
+{{- define "varve.checkpointToken" -}}
+{{- include "varve.clientToken" (dict "root" . "given" .Values.checkpoints.cronJob.tokenSecret "token" "admin" "role" "admin") -}}
+{{- end -}}
+
+{{/* A ServiceMonitor reads Secrets only in its own namespace. */}}
+{{- define "varve.metricsToken" -}}
+{{- $monitor := .Values.metrics.serviceMonitor -}}
+{{- if or $monitor.tokenSecret.name (has $monitor.namespace (list "" .Release.Namespace)) -}}
+{{- include "varve.clientToken" (dict "root" . "given" $monitor.tokenSecret "token" "metrics" "role" "metrics") -}}
+{{- end -}}
 {{- end -}}
 
 {{/* For pods that call the service: the token and how to trust it. Arguments: root, token (a map of name and key). */}}
@@ -141,7 +252,7 @@ storageClassName: {{ . | quote }}
 {{- define "varve.caVolume" -}}
 - name: ca
   secret:
-    secretName: {{ default (include "varve.tlsSecret" .) .Values.tls.ca.existingSecret }}
+    secretName: {{ include "varve.caSecret" . }}
     defaultMode: 0440
     items:
       - key: {{ .Values.tls.ca.key }}
@@ -174,11 +285,10 @@ priorityClassName: {{ . }}
 {{- end }}
 {{- end -}}
 
-{{/* One probe. Arguments: root, path, times. Always on the port of the API: that is the one clients need. */}}
+{{/* One probe. Arguments: path, times. The management port is plain HTTP, and has threads of its own. */}}
 {{- define "varve.probe" -}}
 httpGet:
   path: {{ .path }}
-  port: http
-  scheme: {{ ternary "HTTPS" "HTTP" .root.Values.tls.enabled }}
+  port: metrics
 {{ toYaml .times }}
 {{- end -}}

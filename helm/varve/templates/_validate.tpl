@@ -3,8 +3,8 @@
 {{- include "varve.validate.security" . -}}
 {{- include "varve.validate.tls" . -}}
 {{- include "varve.validate.shutdown" . -}}
-{{- if include "varve.isGroup" . -}}
-{{- include "varve.validate.group" . -}}
+{{- if include "varve.isCluster" . -}}
+{{- include "varve.validate.cluster" . -}}
 {{- end -}}
 {{- if and .Values.metrics.serviceMonitor.enabled (not .Values.metrics.enabled) -}}
 {{- fail "metrics.serviceMonitor needs the Service of metrics: set metrics.enabled=true." -}}
@@ -21,28 +21,21 @@
 {{- else if eq $mode "jwt" -}}
 {{- include "varve.validate.jwt" .Values.security -}}
 {{- else if not .Values.security.allowAnonymous -}}
-{{- fail "\n\nWith security.mode=none every client that reaches the Service can read and write everything. The service refuses to\nstart unless this is intended. Either\n\n  1. use tokens: security.mode=token and security.existingSecret=NAME,\n  2. or confirm it: security.allowAnonymous=true.\n" -}}
+{{- fail "\n\nWith security.mode=none every client that reaches the Service can read and write everything. The service refuses to\nstart unless this is intended. Either\n\n  1. use tokens: --set security.mode=token,\n  2. or confirm it: --set security.allowAnonymous=true.\n" -}}
 {{- end -}}
-{{- if and (ne $mode "none") .Values.metrics.serviceMonitor.enabled (not .Values.metrics.serviceMonitor.tokenSecret.name) -}}
+{{- if and (ne $mode "none") .Values.metrics.serviceMonitor.enabled (not (include "varve.metricsToken" .)) -}}
 {{- fail (printf "With security.mode=%s a scrape needs a token too: set metrics.serviceMonitor.tokenSecret.name to a Secret with one of the role metrics." $mode) -}}
 {{- end -}}
-{{- if and (ne $mode "none") .Values.checkpoints.cronJob.enabled (not .Values.checkpoints.cronJob.tokenSecret.name) -}}
+{{- if and (ne $mode "none") .Values.checkpoints.cronJob.enabled (not (include "varve.checkpointToken" .)) -}}
 {{- fail (printf "With security.mode=%s the CronJob needs a token too: set checkpoints.cronJob.tokenSecret.name to a Secret with one of the role admin." $mode) -}}
 {{- end -}}
 {{- end -}}
 
-{{/* A token without a role is refused by the service; so is one without a hash. What the Secret has cannot be seen here. */}}
+{{/* The service refuses a token without a role. What a Secret has cannot be seen here. */}}
 {{- define "varve.validate.tokens" -}}
-{{- if and (not .existingSecret) (not .tokens) -}}
-{{- fail "\n\nVarve needs access control. Either\n\n  1. make a token, keep its hash and its roles in a Secret, and name the Secret:\n\n     TOKEN=$(openssl rand -hex 32)\n     kubectl create secret generic varve-tokens \\\n       --from-literal=varve.security.tokens.app.sha256=$(printf %s \"$TOKEN\" | sha256sum | cut -d' ' -f1) \\\n       --from-literal=varve.security.tokens.app.roles=writer\n     helm install ... --set security.existingSecret=varve-tokens\n\n  2. or give every client that reaches the Service full access, for development only:\n\n     helm install ... --set security.mode=none --set security.allowAnonymous=true\n" -}}
-{{- end -}}
-{{- $secret := .existingSecret -}}
 {{- range $name, $token := .tokens -}}
 {{- if not $token.roles -}}
 {{- fail (printf "security.tokens.%s names no role, so the token could do nothing: set its roles to some of reader, writer, operator, admin and metrics." $name) -}}
-{{- end -}}
-{{- if and (not $token.sha256) (not $token.certificateSubject) (not $secret) -}}
-{{- fail (printf "security.tokens.%s has no hash: set its sha256, or name a Secret that has varve.security.tokens.%s.sha256 by security.existingSecret." $name $name) -}}
 {{- end -}}
 {{- if and $token.writePrefixes (not (has "writer" $token.roles)) -}}
 {{- fail (printf "security.tokens.%s has writePrefixes, but is no writer: add the role writer, or remove them." $name) -}}
@@ -74,23 +67,22 @@
 {{- if and $token.certificateSubject (not (and $.Values.tls.enabled $.Values.tls.clients.caLocation)) -}}
 {{- fail (printf "security.tokens.%s has a certificateSubject: set tls.enabled=true and tls.clients.caLocation." $name) -}}
 {{- end -}}
-{{- if and $token.certificateSubject (include "varve.isGroup" $) (not $.Values.tls.clients.nodeSubject) -}}
-{{- fail (printf "security.tokens.%s has a certificateSubject, so a group needs tls.clients.nodeSubject." $name) -}}
+{{- if and $token.certificateSubject (include "varve.isCluster" $) (not $.Values.tls.clients.nodeSubject) -}}
+{{- fail (printf "security.tokens.%s has a certificateSubject, so a cluster needs tls.clients.nodeSubject." $name) -}}
 {{- end -}}
-{{- end -}}
-{{- if .Values.tls.enabled -}}
-{{- if and (not .Values.tls.existingSecret) (not .Values.tls.certManager.enabled) -}}
-{{- fail "tls.enabled needs a certificate: set tls.existingSecret to a Secret of type kubernetes.io/tls, or tls.certManager.enabled=true." -}}
 {{- end -}}
 {{- if and .Values.tls.certManager.enabled (not .Values.tls.certManager.issuerRef.name) -}}
 {{- fail "tls.certManager.enabled needs tls.certManager.issuerRef.name." -}}
 {{- end -}}
-{{- else if .Values.tls.certManager.enabled -}}
-{{- fail "tls.certManager.enabled makes a certificate that is not used: set tls.enabled=true too." -}}
+{{- if not (or .Values.tls.existingSecret .Values.tls.certManager.enabled .Values.tls.ca.existingSecret (eq .Values.tls.ca.key "ca.crt")) -}}
+{{- fail "The generated certificate has its authority under the key ca.crt: leave tls.ca.key at that, or set tls.ca.existingSecret." -}}
 {{- end -}}
 {{- end -}}
 
-{{- define "varve.validate.group" -}}
+{{- define "varve.validate.cluster" -}}
+{{- if and .Values.diagnosticMode (ne .Values.updateStrategy "OnDelete") -}}
+{{- fail "With replicaCount above 1, diagnosticMode needs --set updateStrategy=OnDelete. Then only the pod that you delete sleeps, and the others keep the majority." -}}
+{{- end -}}
 {{- if or (not .Values.persistence.enabled) .Values.persistence.existingClaim -}}
 {{- fail "With replicaCount above 1 each pod needs a claim of its own, which outlives it: set persistence.enabled=true and leave persistence.existingClaim empty." -}}
 {{- end -}}
@@ -103,6 +95,7 @@
 {{- end -}}
 
 {{- define "varve.validate.shutdown" -}}
+{{- $_ := required "shutdown.stopTimeoutSeconds is not set. After --reuse-values the defaults of this chart are missing: use --reset-then-reuse-values." .Values.shutdown.stopTimeoutSeconds -}}
 {{- $least := add (mul 3 (int .Values.shutdown.phaseTimeoutSeconds)) (int .Values.shutdown.preStopSleepSeconds) -}}
 {{- if le (int .Values.terminationGracePeriodSeconds) (int $least) -}}
 {{- fail (printf "terminationGracePeriodSeconds is %d, but a stop may take %d seconds: preStopSleepSeconds and three times phaseTimeoutSeconds. Raise it above that, or the last flush is killed." (int .Values.terminationGracePeriodSeconds) (int $least)) -}}

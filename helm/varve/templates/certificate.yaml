@@ -1,5 +1,4 @@
 {{- if .Values.tls.certManager.enabled -}}
-{{- $name := include "varve.fullname" . -}}
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -20,25 +19,10 @@ spec:
   usages:
     - digital signature
     - server auth
-    {{- if include "varve.isGroup" . }}
     # A node is a client of the others.
     - client auth
-    {{- end }}
   dnsNames:
-    {{- $hosts := list $name }}
-    {{- range $i := until (int .Values.replicaCount) }}
-    {{- $pod := printf "%s-%d.%s-headless" $name $i $name }}
-    {{- $hosts = append $hosts $pod }}
-    # As the nodes of a group call it.
-    - {{ $pod }}
-    {{- end }}
-    {{- range $host := $hosts }}
-    {{- range $suffix := list "" ".svc" (printf ".svc.%s" $.Values.clusterDomain) }}
-    - {{ printf "%s.%s%s" $host $.Release.Namespace $suffix }}
-    {{- end }}
-    {{- end }}
-    - {{ $name }}
-    - localhost
+    {{- include "varve.dnsNames" . | nindent 4 }}
     {{- with .Values.tls.certManager.dnsNames }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

@@ -62,7 +62,7 @@ spec:
                   value: {{ include "varve.url" $ }}
                 - name: KEEP
                   value: {{ .keep | quote }}
-                {{- with include "varve.clientEnv" (dict "root" $ "token" .tokenSecret) | trim }}
+                {{- with include "varve.clientEnv" (dict "root" $ "token" (include "varve.checkpointToken" $ | fromYaml)) | trim }}
                 {{- . | nindent 16 }}
                 {{- end }}
               {{- with $.Values.containerSecurityContext }}

@@ -23,7 +23,7 @@ spec:
       ports:
         - port: http
           protocol: TCP
-    {{- if include "varve.isGroup" . }}
+    # Also for a single store: after a change to replicaCount=1 the other nodes need a minute to leave.
     - from:
         - podSelector:
             matchLabels:
@@ -31,7 +31,6 @@ spec:
       ports:
         - port: peers
           protocol: TCP
-    {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - from:
         {{- toYaml . | nindent 8 }}
@@ -52,8 +51,7 @@ spec:
       to:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-    {{- if include "varve.isGroup" . }}
-    # The log of the group, and requests that the leader answers.
+    # The Raft log, and requests that are forwarded to the leader.
     - ports:
         - port: 9600
           protocol: TCP
@@ -63,7 +61,6 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "varve.selectorLabels" (dict "root" . "component" "server") | nindent 14 }}
-    {{- end }}
     {{- with .Values.tracing.endpoint }}
     {{- $url := urlParse . }}
     {{- $port := regexFind "[0-9]+$" (regexFind ":[0-9]+$" $url.host) | default (ternary "443" "80" (eq $url.scheme "https")) }}

@@ -1,4 +1,4 @@
-# Gives each pod a name of its own, also while it is not ready: the nodes of a group find each other by it.
+# Gives each pod a name of its own, also while it is not ready: the nodes of a cluster find each other by it.
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,10 +15,8 @@ spec:
       targetPort: http
       protocol: TCP
       appProtocol: {{ ternary "https" "http" .Values.tls.enabled }}
-    {{- if include "varve.isGroup" . }}
     - name: peers
       port: 9600
       targetPort: peers
       protocol: TCP
       appProtocol: grpc
-    {{- end }}

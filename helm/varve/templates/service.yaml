@@ -16,6 +16,10 @@ spec:
   {{- end }}
   selector:
     {{- include "varve.selectorLabels" (dict "root" . "component" "server") | nindent 4 }}
+    {{- if not (include "varve.isCluster" .) }}
+    # Never a pod that "kubectl scale" adds.
+    statefulset.kubernetes.io/pod-name: {{ include "varve.fullname" . }}-0
+    {{- end }}
   ports:
     - name: http
       port: {{ .Values.service.port }}

@@ -22,7 +22,7 @@ spec:
       authorization:
         type: Bearer
         credentials:
-          {{- toYaml .Values.metrics.serviceMonitor.tokenSecret | nindent 10 }}
+          {{- include "varve.metricsToken" . | nindent 10 }}
       {{- end }}
       relabelings:
         # The name of the pod survives a restart, its address does not. So the series continue, and VarveRestarted works.
@@ -30,7 +30,7 @@ spec:
             - __meta_kubernetes_pod_name
           targetLabel: instance
           action: replace
-        # A separate job for each release: the alerts treat the instances of one job as one group. VarveDown finds the job
+        # A separate job for each release: the alerts treat the instances of one job as one cluster. VarveDown finds the job
         # by "varve" in its name.
         - targetLabel: job
           replacement: {{ ternary $name (printf "varve/%s" $name) (contains "varve" $name) }}

@@ -1,5 +1,5 @@
-{{- $token := .Values.security.testTokenSecret }}
-{{- if and .Values.tests.enabled (or $token.name (eq .Values.security.mode "none")) -}}
+{{- $token := include "varve.testToken" . | fromYaml }}
+{{- if .Values.tests.enabled -}}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -13,6 +13,7 @@ spec:
     - name: smoke-test
       image: {{ include "varve.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
+      {{- if or $token (eq .Values.security.mode "none") }}
       command:
         - /opt/varve/bin/smoke-test
       args:
@@ -20,6 +21,14 @@ spec:
       {{- with include "varve.clientEnv" (dict "root" . "token" $token) | trim }}
       env:
         {{- . | nindent 8 }}
+      {{- end }}
+      {{- else }}
+      # Without a test, "helm test" would report success.
+      command:
+        - bash
+        - -c
+      args:
+        - echo "The test needs a token. Name its Secret in security.testTokenSecret.name."; exit 1
       {{- end }}
       {{- with .Values.containerSecurityContext }}
       securityContext:

@@ -1,4 +1,4 @@
-# Three nodes of a group, and a policy that lets only them reach each other.
+# Three nodes of a cluster, and a policy that lets only them reach each other.
 replicaCount: 3
 security:
   existingSecret: varve-tokens

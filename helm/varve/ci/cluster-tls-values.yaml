@@ -1,4 +1,4 @@
-# Three nodes of a group that show each other certificates, made by cert-manager.
+# Three nodes of a cluster that show each other certificates, made by cert-manager.
 replicaCount: 3
 security:
   existingSecret: varve-tokens

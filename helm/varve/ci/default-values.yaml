@@ -1,0 +1,2 @@
+# No values: the chart generates the admin token and the certificate.
+{}
