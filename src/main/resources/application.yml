@@ -24,7 +24,7 @@ spring:
 server:
   # Loopback only. Another address requires a decision about access: see docs/deployment.md.
   address: 127.0.0.1
-  # Port of the API, the console and, unless management.server.port is set, the Actuator.
+  # Port of the API, the console and, unless management.server.port is set, the Actuator. Both ports have the probes.
   port: 8080
   # A stopping server finishes running requests.
   shutdown: graceful

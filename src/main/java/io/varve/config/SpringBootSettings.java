@@ -36,7 +36,7 @@ final class SpringBootSettings implements EnvironmentPostProcessor {
           entry("spring.threads.virtual.enabled", "true"),
           // Varve compresses by itself, with entity tags and flushed streams.
           entry("server.compression.enabled", "false"),
-          // Deadlines, probes and forwarding rely on the framing of HTTP/1.1.
+          // Deadlines and forwarding rely on the framing of HTTP/1.1.
           entry("server.http2.enabled", "false"),
           entry("server.tomcat.uri-encoding", "UTF-8"),
           // These would consume a body that is a value, or change its content type.

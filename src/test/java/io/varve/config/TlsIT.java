@@ -96,7 +96,8 @@ final class TlsIT {
     TestCertificate server = install("first");
     TestCertificate stranger = TestCertificate.make(temp, "stranger");
     try (var service = start()) {
-      for (URI uri : List.of(api(service), actuator(service))) {
+      URI probe = actuator(service).resolve("/readyz");
+      for (URI uri : List.of(api(service), actuator(service), probe)) {
         HttpResponse<String> answer = get(uri, server, null);
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.headers().allValues("Strict-Transport-Security"))

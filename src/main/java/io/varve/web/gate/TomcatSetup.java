@@ -37,7 +37,6 @@ final class TomcatSetup implements WebServerFactoryCustomizer<TomcatServletWebSe
   @Override
   public void customize(TomcatServletWebServerFactory server) {
     setDirectories(server);
-    server.setProtocol(ProbeProtocol.class.getName());
     server.addConnectorCustomizers(TomcatSetup::setUp);
     server.addContextCustomizers(
         context -> {
@@ -48,7 +47,6 @@ final class TomcatSetup implements WebServerFactoryCustomizer<TomcatServletWebSe
           var host = context.getParent();
           host.getPipeline().addValve(new ProblemValve(problems, safety, context.getPath()));
           // Outside of the valve for problems, since an error is an answer too.
-          host.getParent().getPipeline().addValve(new ProbeClose());
           host.getParent().getPipeline().addValve(new UnreadBody(edge.bodyTimeout()));
           // Inside of UnreadBody, which needs the answer sent, and which a stop does not wait for.
           host.getParent().getPipeline().addValve(new SentAnswer(context));

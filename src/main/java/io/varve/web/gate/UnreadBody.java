@@ -55,7 +55,7 @@ final class UnreadBody extends ValveBase {
    * may never do so.
    */
   private boolean readAway(org.apache.coyote.Request request, long maxBytes) {
-    if (request.hasExpectation() && request.getBytesRead() == 0) {
+    if (maxBytes == 0 || (request.hasExpectation() && request.getBytesRead() == 0)) {
       return false;
     }
     Discarded discarded = new Discarded();

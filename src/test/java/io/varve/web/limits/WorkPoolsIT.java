@@ -6,12 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
 import io.varve.web.Api.Answer;
-import io.varve.web.RawHttp;
 import io.varve.web.VarveServer;
-import io.varve.web.gate.ProbeProtocol;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
@@ -19,8 +16,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -210,92 +205,5 @@ final class WorkPoolsIT {
     assertThat(api.put("/v1/kv/pool/keyed", large, "Idempotency-Key", "pool-1").body())
         .contains("\"created\":true");
     assertThat(watch.uses()).isEmpty();
-  }
-
-  /** As native calls that hang would, or computations that never wait. */
-  @Test
-  void carriersThatAreTaken_holdUpNoProbe() throws Exception {
-    AtomicBoolean over = new AtomicBoolean();
-    AtomicInteger spinning = new AtomicInteger();
-    int carriers =
-        Integer.getInteger(
-            "jdk.virtualThreadScheduler.parallelism", Runtime.getRuntime().availableProcessors());
-    List<Thread> takers = new ArrayList<>();
-    try {
-      for (int i = 0; i < carriers; i++) {
-        takers.add(
-            Thread.ofVirtual()
-                .start(
-                    () -> {
-                      spinning.incrementAndGet();
-                      while (!over.get()) {
-                        Thread.onSpinWait();
-                      }
-                    }));
-      }
-      await().atMost(PATIENCE).until(() -> spinning.get() == carriers);
-      AtomicBoolean began = new AtomicBoolean();
-      takers.add(Thread.ofVirtual().start(() -> began.set(true)));
-      for (String probe :
-          List.of(
-              "/livez",
-              "/readyz",
-              "/startupz",
-              "/actuator/health",
-              "/actuator/health/readiness",
-              "/livez?why")) {
-        assertThat(RawHttp.get(port, probe).status()).as(probe).isEqualTo(200);
-      }
-      assertThat(began).as("no carrier is free").isFalse();
-    } finally {
-      over.set(true);
-      for (Thread taker : takers) {
-        taker.join();
-      }
-    }
-  }
-
-  @Test
-  void requestBehindAProbe_doesNotRunOnItsThread() throws Exception {
-    Answer answer =
-        RawHttp.send(
-            port,
-            String.join(
-                "\r\n",
-                "GET /livez HTTP/1.1",
-                "Host: localhost",
-                "",
-                "DELETE /v1/kv/pool/behind HTTP/1.1",
-                "Host: localhost",
-                "",
-                ""));
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("Connection")).isEqualTo("close");
-    assertThat(answer.body()).as("one answer").doesNotContain("HTTP/1.1");
-  }
-
-  @Test
-  void probe_isKnownByItsFirstBytes() {
-    for (String probe :
-        List.of(
-            "GET /livez HTTP/1.1",
-            "HEAD /readyz HTTP/1.1",
-            "GET /startupz HTTP/1.1",
-            "GET /readyz?verbose HTTP",
-            "GET /actuator/health HTT",
-            "GET /actuator/health/liv")) {
-      assertThat(ProbeProtocol.isProbe(probe)).as(probe).isTrue();
-    }
-    for (String other :
-        List.of(
-            "",
-            "GET /livezz HTTP/1.1",
-            "GET /v1/kv/livez HTTP/1.",
-            "POST /livez HTTP/1.1",
-            "GET /actuator/healthy HT",
-            "GET /actuator/prometheus",
-            "GET /v1/entries HTTP/1.1")) {
-      assertThat(ProbeProtocol.isProbe(other)).as(other).isFalse();
-    }
   }
 }

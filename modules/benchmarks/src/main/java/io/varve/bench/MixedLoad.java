@@ -53,10 +53,11 @@ final class MixedLoad {
       threads.add(Thread.ofPlatform().start(() -> repeat(puts, 0, () -> target.put(path, value))));
     }
     threads.add(
-        Thread.ofPlatform().start(() -> repeat(live, PROBE_PAUSE_MS, () -> target.get("/livez"))));
+        Thread.ofPlatform()
+            .start(() -> repeat(live, PROBE_PAUSE_MS, () -> target.probe("liveness"))));
     threads.add(
         Thread.ofPlatform()
-            .start(() -> repeat(ready, PROBE_PAUSE_MS, () -> target.get("/readyz"))));
+            .start(() -> repeat(ready, PROBE_PAUSE_MS, () -> target.probe("readiness"))));
     for (int i = 0; i < readers && kind != MixedReader.NONE; i++) {
       threads.add(Thread.ofPlatform().start(this::read));
     }

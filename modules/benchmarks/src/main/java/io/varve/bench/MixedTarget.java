@@ -27,30 +27,35 @@ final class MixedTarget implements AutoCloseable {
   private final String label;
   private final Process process;
   private final int port;
+  private final int managementPort;
 
-  private MixedTarget(String label, Process process, int port) {
+  private MixedTarget(String label, Process process, int port, int managementPort) {
     this.label = label;
     this.process = process;
     this.port = port;
+    this.managementPort = managementPort;
   }
 
   /** Starts {@code jar}. Prune does not run: it would take away what is to be read. */
   static MixedTarget start(String label, Path jar, Path store, List<String> jvmOptions)
       throws IOException, InterruptedException {
     int port = freePort();
+    int managementPort = freePort();
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvmOptions);
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-jar", jar.toString(), "--server.port=" + port));
     command.addAll(List.of("--varve.data-dir=" + store, "--varve.prune.interval=24h"));
+    command.add("--management.server.address=127.0.0.1");
+    command.add("--management.server.port=" + managementPort);
     Process process =
         new ProcessBuilder(command)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-    MixedTarget target = new MixedTarget(label, process, port);
+    MixedTarget target = new MixedTarget(label, process, port, managementPort);
     target.awaitReady();
     return target;
   }
@@ -69,7 +74,7 @@ final class MixedTarget implements AutoCloseable {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (true) {
       try {
-        get("/readyz");
+        probe("readiness");
         return;
       } catch (IOException e) {
         if (System.nanoTime() > deadline || !process.isAlive()) {
@@ -131,6 +136,10 @@ final class MixedTarget implements AutoCloseable {
   }
 
   HttpURLConnection connect(String path) throws IOException {
+    return connect(port, path);
+  }
+
+  private static HttpURLConnection connect(int port, String path) throws IOException {
     var connection =
         (HttpURLConnection) URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
     connection.setConnectTimeout(TIMEOUT_MS);
@@ -138,9 +147,13 @@ final class MixedTarget implements AutoCloseable {
     return connection;
   }
 
-  /** Throws unless the answer is 200. */
-  void get(String path) throws IOException {
-    HttpURLConnection connection = connect(path);
+  /**
+   * Asks the management port for a health group, by the path that every build has there. Throws
+   * unless the response is 200.
+   */
+  void probe(String group) throws IOException {
+    String path = "/actuator/health/" + group;
+    HttpURLConnection connection = connect(managementPort, path);
     var _ = readAll(connection);
     if (connection.getResponseCode() != OK) {
       throw new IOException(path + " is answered with " + connection.getResponseCode());
