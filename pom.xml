@@ -148,7 +148,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>@{argLine} ${varve.jvm-args} -Xmx1g -XX:+UseSerialGC</argLine>
+          <!-- Host names are cached for a second, as in the server. -->
+          <argLine>@{argLine} ${varve.jvm-args} -Xmx1g -XX:+UseSerialGC -Dsun.net.inetaddr.ttl=1</argLine>
           <includes><include>**/*Test.java</include></includes>
           <groups>${varve.tags}</groups>
           <reportNameSuffix>${varve.tier}</reportNameSuffix>

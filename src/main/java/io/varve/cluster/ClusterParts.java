@@ -38,7 +38,10 @@ record ClusterParts(
                             () -> node.campaign(term), CallExecutors.BLOCKING))));
     node.serve(
         others.service(
-            () -> node.greeting().with(lifecycle.state(), store.oldestRead()), node::awaitGroup));
+            () ->
+                node.greeting().with(lifecycle.state(), lifecycle.stopPhase(), store.oldestRead()),
+            node::awaitGroup,
+            peers::noteCall));
     return new ClusterParts(
         node,
         peers,

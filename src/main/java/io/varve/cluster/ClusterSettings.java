@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param group the name of the group, the same on all members
  * @param nodeId the id of this node, one of {@code members}
  * @param members the nodes that the group begins with; the same on all of them
+ * @param membersFile lists the nodes that the leader makes the members; null if they are changed by
+ *     calls of the API alone
  * @param port the port on which this node listens for the others, which reach it at its address in
  *     {@code members}
  * @param directory the directory for the log of the group, which is in a subdirectory of its own
@@ -32,6 +34,7 @@ public record ClusterSettings(
     String group,
     String nodeId,
     List<Member> members,
+    @Nullable MembersFile membersFile,
     int port,
     Path directory,
     Duration electionTimeout,
@@ -62,6 +65,11 @@ public record ClusterSettings(
     if (members.stream().noneMatch(member -> member.id().equals(nodeId))) {
       throw new IllegalArgumentException("node " + nodeId + " is not among the members");
     }
+  }
+
+  /** Returns the members as the settings list them now. This node may have been taken out. */
+  List<Member> listed() {
+    return membersFile == null ? members : membersFile.members();
   }
 
   Member self() {

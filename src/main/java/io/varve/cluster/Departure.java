@@ -72,13 +72,17 @@ public final class Departure {
     } catch (IOException e) {
       throw cannotRead(e);
     }
-    boolean isLast = members.getPeersCount() <= 1 && members.getOldPeersCount() <= 1;
-    if (!isLast && !isForced) {
+    if (!isLastMember() && !isForced) {
       throw StoreErrors.unavailable(
           "This store belongs to a group, and other nodes may have newer writes. Start it with"
               + " varve.cluster.enabled=true. If the other nodes are lost, or this store shall"
               + " leave them, start it with varve.recovery.leave-group=true.");
     }
+  }
+
+  /** Whether the log has no other members, which could have newer writes. */
+  public boolean isLastMember() {
+    return members.getPeersCount() <= 1 && members.getOldPeersCount() <= 1;
   }
 
   private <T> Stream<T> files(Function<Path, @Nullable T> match) throws IOException {

@@ -6,9 +6,14 @@ import io.varve.model.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.SequencedSet;
 import org.apache.ratis.protocol.RaftPeer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,12 +40,20 @@ final class Formation {
    */
   private static final String UNFINISHED = "FORMING";
 
+  /** A node that waits for long greets the others less often: each greeting is a handshake. */
+  private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
   private final ClusterSettings settings;
   private final RaftNode node;
   private final OtherNodes others;
   private final ReplicatedStore store;
   private final Path unfinished;
+  private final long createdNanos = System.nanoTime();
+  private long nextAttemptNanos = createdNanos;
   private String told = "";
+
+  /** The nodes that had a cluster when they last responded, even if they are no longer listed. */
+  private final SequencedSet<String> inCluster = new LinkedHashSet<>();
 
   Formation(ClusterSettings settings, RaftNode node, OtherNodes others, ReplicatedStore store) {
     this.settings = settings;
@@ -58,7 +71,11 @@ final class Formation {
   /** Takes the next step of a node that has no members yet. */
   void join() {
     if (node.division() == null) {
-      begin();
+      if (System.nanoTime() - nextAttemptNanos >= 0) {
+        begin();
+        long now = System.nanoTime();
+        nextAttemptNanos = now + Math.min((now - createdNanos) / 10, MAX_PAUSE_NANOS);
+      }
     } else if (isVoid()) {
       node.forget(); // and begin it anew
     }
@@ -66,34 +83,39 @@ final class Formation {
 
   /** Begins the group if this node is the first member, and all others answer and fit. */
   private void begin() {
-    boolean isFirst = settings.members().getFirst().id().equals(settings.nodeId());
-    for (Member other : others()) {
-      try {
-        Greeting greeting = others.greet(other);
-        String objection = greeting.objection(other, node.greeting());
-        if (objection != null) {
-          tell(objection);
-          return;
-        }
-        if (isFirst && greeting.isInGroup()) {
-          tell(
-              "This node has no group, and node "
-                  + other.id()
-                  + " has: if it has lost its disk, remove it from the members and add it again");
-          return;
-        }
-      } catch (IOException e) {
-        log.debug("Node {} does not answer", other.id(), e);
-        if (isFirst) {
-          tell("The group begins when all of its members answer; node " + other.id() + " does not");
-          return;
-        }
-      }
-    }
-    if (isFirst) {
-      found();
-    } else {
+    boolean isFirst = settings.listed().getFirst().id().equals(settings.nodeId());
+    // All are greeted in any case: they learn the address of this node from that.
+    List<String> obstacles =
+        others().stream().map(other -> obstacle(other, isFirst)).filter(Objects::nonNull).toList();
+    if (!obstacles.isEmpty()) {
+      tell(obstacles.getFirst());
+    } else if (!isFirst) {
       tell("This node is in no group yet, and waits until it is made a member");
+    } else if (!inCluster.isEmpty()) {
+      tell(
+          "This node has no group, and node "
+              + inCluster.getFirst()
+              + " has: if it has lost its disk, it must be added again");
+    } else {
+      found();
+    }
+  }
+
+  private @Nullable String obstacle(Member other, boolean isFirst) {
+    try {
+      Greeting greeting = others.greet(other);
+      String objection = greeting.objection(other, node.greeting());
+      if (greeting.isInGroup()) {
+        inCluster.add(other.id());
+      } else if (objection == null) {
+        inCluster.remove(other.id());
+      }
+      return objection;
+    } catch (IOException e) {
+      log.debug("Node {} does not answer", other.id(), e);
+      return isFirst
+          ? "The group begins when all of its members answer; node " + other.id() + " does not"
+          : null;
     }
   }
 
@@ -120,9 +142,7 @@ final class Formation {
   }
 
   private List<Member> others() {
-    return settings.members().stream()
-        .filter(each -> !each.id().equals(settings.nodeId()))
-        .toList();
+    return settings.listed().stream().filter(each -> !each.id().equals(settings.nodeId())).toList();
   }
 
   private void tell(String state) {

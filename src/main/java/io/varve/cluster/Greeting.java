@@ -7,7 +7,9 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param state its state; null if its version does not tell, or tells one that is unknown here
  * @param oldestRead the oldest revision that it reads, or may begin to read
  * @param storeFormat the newest version of the on-disk format that it reads
+ * @param stopPhase whether it was told to stop
  */
 record Greeting(
     int format,
@@ -39,7 +42,8 @@ record Greeting(
     long aheadMs,
     @Nullable MemberState state,
     long oldestRead,
-    int storeFormat) {
+    int storeFormat,
+    StopPhase stopPhase) {
   /** Raised with every change that another version of Varve could not read. */
   static final int FORMAT = 1;
 
@@ -48,7 +52,33 @@ record Greeting(
 
   private static final String BETWEEN = " ";
 
-  Greeting with(MemberState now, long oldestReadNow) {
+  /** Returns the greeting of a node that has neither a cluster nor a Raft server. */
+  static Greeting outsideOfCluster(ClusterSettings settings) {
+    return of(settings, "", "", null);
+  }
+
+  /** {@code members} has the Ratis ids of the members; null if the node is in no cluster. */
+  static Greeting of(
+      ClusterSettings settings,
+      String incarnation,
+      String process,
+      @Nullable List<String> members) {
+    return new Greeting(
+        FORMAT,
+        settings.group(),
+        settings.nodeId(),
+        incarnation,
+        process,
+        members != null,
+        members != null ? members : settings.listed().stream().map(Member::id).toList(),
+        0,
+        null,
+        Long.MAX_VALUE,
+        StoreFormat.NEWEST,
+        StopPhase.RUNNING);
+  }
+
+  Greeting with(MemberState now, StopPhase stopPhaseNow, long oldestReadNow) {
     return new Greeting(
         format,
         group,
@@ -60,7 +90,12 @@ record Greeting(
         aheadMs,
         now,
         oldestReadNow,
-        storeFormat);
+        storeFormat,
+        stopPhaseNow);
+  }
+
+  RaftPeerId peerId() {
+    return Member.peerId(nodeId, incarnation);
   }
 
   /** Encodes the greeting; {@code timeMs} is the time on the clock of this node. */
@@ -78,6 +113,7 @@ record Greeting(
       target.writeUTF(state == null ? "" : state.name());
       target.writeLong(oldestRead);
       target.writeInt(storeFormat);
+      target.writeUTF(stopPhase.name());
       // Later versions may add fields here: this one ignores them.
     } catch (IOException e) {
       throw new IllegalStateException("a greeting is too long", e);
@@ -105,7 +141,8 @@ record Greeting(
           aheadMs,
           source.available() == 0 ? null : stateOf(source.readUTF()),
           source.available() == 0 ? Long.MAX_VALUE : source.readLong(),
-          source.available() == 0 ? StoreFormat.INITIAL : source.readInt());
+          source.available() == 0 ? StoreFormat.INITIAL : source.readInt(),
+          source.available() == 0 ? StopPhase.RUNNING : StopPhase.valueOf(source.readUTF()));
     }
   }
 
@@ -141,9 +178,24 @@ record Greeting(
       return "%s's clock is %s s %s the one here: set them, as with NTP"
           .formatted(who, Math.abs(aheadMs) / 1000, aheadMs < 0 ? "behind" : "ahead of");
     }
+    if (stopPhase != StopPhase.RUNNING) {
+      return who + " is stopping";
+    }
+    if (isInGroup && here.isInGroup && !mayShareLogWith(here)) {
+      return who + " has the data of another cluster: start it with an empty data directory";
+    }
     if (!isInGroup && !here.isInGroup && !members.equals(here.members)) {
       return who + " has another list of members: set varve.cluster.members the same on all nodes";
     }
     return null;
+  }
+
+  /**
+   * A new cluster may have the name of an earlier one, but no member's incarnation. Ratis would
+   * take entries of the two for equal if they had the same term and index.
+   */
+  private boolean mayShareLogWith(Greeting here) {
+    return members.equals(List.of("")) // it waits for its first entry
+        || !Collections.disjoint(members, here.members);
   }
 }

@@ -58,7 +58,11 @@ public final class GroupMember implements AutoCloseable {
   private String told = "";
 
   private record Running(
-      ClusterParts parts, MemberMonitor monitor, ConsistencyChecks consistency) {}
+      ClusterParts parts,
+      MemberMonitor monitor,
+      ConsistencyChecks consistency,
+      MemberReconciler reconciler,
+      QuorumGuard guard) {}
 
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
@@ -95,7 +99,10 @@ public final class GroupMember implements AutoCloseable {
     MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle, isDiskFull);
     var host = new StoreRepair.Host(node, tending, this::stepAside);
     var consistency = new ConsistencyChecks(settings, store, others, host, engine);
-    running = new Running(parts, monitor, consistency);
+    var reconciler = new MemberReconciler(settings, this, parts);
+    var guard = new QuorumGuard(settings, parts, others, lifecycle);
+    running = new Running(parts, monitor, consistency, reconciler, guard);
+    reconciler.start();
     monitor.start();
     consistency.start();
     var _ =
@@ -391,6 +398,14 @@ public final class GroupMember implements AutoCloseable {
   }
 
   /**
+   * Announces that this node stops, and waits at most {@code timeout} until the others have a
+   * majority without it. Does not wait for a cluster that has no leader, or whose nodes all stop.
+   */
+  public void awaitQuorumOfOthers(Duration timeout) throws InterruptedException {
+    running().guard.await(timeout);
+  }
+
+  /**
    * Transfers the lead, if this node has it, before it is stopped. Requests that still arrive here
    * are sent to the new leader.
    */
@@ -422,6 +437,7 @@ public final class GroupMember implements AutoCloseable {
     if (now == null) {
       return;
     }
+    now.reconciler.close();
     now.consistency.close();
     now.parts.checks().close();
     stepAside();

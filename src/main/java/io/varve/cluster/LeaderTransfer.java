@@ -45,6 +45,7 @@ final class LeaderTransfer {
     return watch.status().members().stream()
         .filter(each -> canLead(each) && !isFarBehind(each))
         .map(each -> each.member().id())
+        .filter(id -> !peers.isStopping(id))
         .findFirst();
   }
 

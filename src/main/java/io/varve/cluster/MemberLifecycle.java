@@ -12,6 +12,16 @@ final class MemberLifecycle {
 
   private volatile Entered current = new Entered(MemberState.STARTING, System.nanoTime());
 
+  private volatile StopPhase stopPhase = StopPhase.RUNNING;
+
+  StopPhase stopPhase() {
+    return stopPhase;
+  }
+
+  void enter(StopPhase next) {
+    stopPhase = next;
+  }
+
   MemberState state() {
     return current.state;
   }

@@ -91,7 +91,7 @@ final class NodeChecks implements AutoCloseable {
   /** A node without peers may be refused for a system clock that has been corrected since. */
   private void compareClocksBeforeJoining() {
     if (node.members().isEmpty()) {
-      var _ = clocks.mayLead(settings.members(), List.of());
+      var _ = clocks.mayLead(settings.listed(), List.of());
     }
   }
 

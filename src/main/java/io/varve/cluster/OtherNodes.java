@@ -1,9 +1,12 @@
 package io.varve.cluster;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -12,7 +15,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptors;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -21,6 +27,7 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.protobuf.ProtoUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +46,16 @@ final class OtherNodes {
   private static final MethodDescriptor<BytesValue, BytesValue> GREET = method("Greet");
   private static final MethodDescriptor<BytesValue, BytesValue> AWAIT_GROUP = method("AwaitGroup");
 
+  /** The id of the node that greets. */
+  private static final Metadata.Key<String> CALLER =
+      Metadata.Key.of("varve-node-id", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final ClusterSettings settings;
   private final InstantSource clock;
   private final @Nullable GrpcTlsConfig tls;
 
   OtherNodes(ClusterSettings settings, InstantSource clock) {
+    this.settings = settings;
     this.clock = clock;
     this.tls = GrpcConfigKeys.TLS.conf(ClusterSettings.Tls.parameters(settings.tls()));
   }
@@ -60,10 +73,23 @@ final class OtherNodes {
    * Returns the service with which this node answers others.
    *
    * @param awaitGroup makes this node wait to become a member
+   * @param onCall receives the id that a greeting node claims, and the address of its connection
    */
-  ServerServiceDefinition service(Supplier<Greeting> greeting, Runnable awaitGroup) {
+  ServerServiceDefinition service(
+      Supplier<Greeting> greeting, Runnable awaitGroup, BiConsumer<String, InetAddress> onCall) {
+    var greet = answer(() -> greeting.get().encode(clock.millis()));
     return ServerServiceDefinition.builder(SERVICE)
-        .addMethod(GREET, answer(() -> greeting.get().encode(clock.millis())))
+        .addMethod(
+            GREET,
+            (call, headers) -> {
+              String caller = headers.get(CALLER);
+              if (caller != null
+                  && call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                      instanceof InetSocketAddress from) {
+                onCall.accept(caller, from.getAddress());
+              }
+              return greet.startCall(call, headers);
+            })
         .addMethod(
             AWAIT_GROUP,
             answer(
@@ -96,6 +122,23 @@ final class OtherNodes {
     }
   }
 
+  /** Whether the node responds at {@code address}. Its certificate is checked as usual. */
+  boolean isAt(Member node, InetAddress address) {
+    int port = node.address().getPort();
+    ManagedChannel channel =
+        build(
+            NettyChannelBuilder.forAddress(new InetSocketAddress(address, port))
+                .overrideAuthority(node.address().getHostString() + ":" + port));
+    try {
+      Greeting there = probe(channel);
+      return there.group().equals(settings.group()) && there.nodeId().equals(node.id());
+    } catch (IOException _) {
+      return false;
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
   /** Greets a node with a request that fills a packet. Throws if there is no answer. */
   Greeting probe(Channel channel) throws IOException {
     return greet(channel, PADDING, PROBE_TIMEOUT);
@@ -103,7 +146,11 @@ final class OtherNodes {
 
   private Greeting greet(Channel channel, BytesValue request, Duration timeout) throws IOException {
     long askedMs = clock.millis();
-    byte[] answer = ask(channel, GREET, request, timeout);
+    Metadata headers = new Metadata();
+    headers.put(CALLER, settings.nodeId());
+    Channel named =
+        ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    byte[] answer = ask(named, GREET, request, timeout);
     return Greeting.decode(answer, askedMs, clock.millis());
   }
 
@@ -136,11 +183,15 @@ final class OtherNodes {
 
   /** Returns a new channel, which the caller shuts down. Its callbacks must not block. */
   ManagedChannel channelTo(Member node) {
-    NettyChannelBuilder channel =
-        NettyChannelBuilder.forAddress(node.address().getHostString(), node.address().getPort())
-            .proxyDetector(_ -> null) // as Ratis does
-            .disableRetry()
-            .directExecutor();
+    return build(
+        NettyChannelBuilder.forAddress(node.address().getHostString(), node.address().getPort()));
+  }
+
+  private ManagedChannel build(NettyChannelBuilder channel) {
+    channel
+        .proxyDetector(_ -> null) // as Ratis does
+        .disableRetry()
+        .directExecutor();
     return (tls == null
             ? channel.usePlaintext()
             : channel.sslContext(GrpcUtil.buildSslContextForClient(tls)))

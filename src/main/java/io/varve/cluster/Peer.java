@@ -2,12 +2,16 @@ package io.varve.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +22,9 @@ final class Peer implements AutoCloseable {
    * TCP and gRPC wait ever longer before they retry a connection that has failed, and stay with the
    * address that they have resolved. So each probe after a failed one uses a new connection, and
    * when one succeeds, all connections to the member are replaced.
+   *
+   * A name server may still give the old address of a member that has moved. But the member probes
+   * this node too, so after a failed probe it is looked for at the address that it calls from.
    */
   private static final Logger log = LoggerFactory.getLogger(Peer.class);
 
@@ -25,6 +32,11 @@ final class Peer implements AutoCloseable {
 
   /** A connection on which calls fail for this long is replaced. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+  /** How long the JVM's cache of names may take to show a new address. */
+  private static final Duration NAME_CACHE_TIMEOUT = Duration.ofMillis(1500);
+
+  private static final Duration NAME_CACHE_POLL = Duration.ofMillis(50);
 
   private final RaftPeerId id;
   private final Member member;
@@ -50,6 +62,9 @@ final class Peer implements AutoCloseable {
   private volatile @Nullable Greeting greeting;
   private volatile boolean isReachable = true;
 
+  /** The address of the last call in the member's name, until the member is looked for there. */
+  private final AtomicReference<@Nullable InetAddress> calledFrom = new AtomicReference<>();
+
   /** Begins to probe; {@code onReturn} runs when the member answers after it did not. */
   Peer(RaftPeer peer, OtherNodes others, Runnable onReturn) {
     this.id = peer.getId();
@@ -63,6 +78,20 @@ final class Peer implements AutoCloseable {
   /** The response to the last probe; null if there was none. */
   @Nullable Greeting greeting() {
     return greeting;
+  }
+
+  Member member() {
+    return member;
+  }
+
+  /** Whether the member has said in its last response that it was told to stop. */
+  boolean isStopping() {
+    Greeting last = greeting;
+    return last != null && last.stopPhase() != StopPhase.RUNNING;
+  }
+
+  void noteCall(InetAddress from) {
+    calledFrom.set(from);
   }
 
   /** False if the last probe has failed. */
@@ -122,10 +151,43 @@ final class Peer implements AutoCloseable {
         greeting = null;
         isReachable = false;
         disconnect();
-        Thread.sleep(PROBE_PAUSE);
+        if (!followMove()) {
+          Thread.sleep(PROBE_PAUSE);
+        }
       }
     } catch (InterruptedException _) {
       // It is closed.
+    }
+  }
+
+  /** Resolves the member's name to the address of its last call, if it responds there. */
+  private boolean followMove() throws InterruptedException {
+    String host = member.address().getHostString();
+    InetAddress address = calledFrom.getAndSet(null);
+    if (address == null) {
+      PeerAddressResolver.remove(host);
+      return false;
+    }
+    // The call may have come through a proxy, or another node may have that address by now.
+    if (NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host)
+        || resolvesTo(address)
+        || !others.isAt(member, address)) {
+      return false;
+    }
+    PeerAddressResolver.put(host, address);
+    long deadlineNanos = System.nanoTime() + NAME_CACHE_TIMEOUT.toNanos();
+    while (!resolvesTo(address) && System.nanoTime() - deadlineNanos < 0) {
+      Thread.sleep(NAME_CACHE_POLL);
+    }
+    return true;
+  }
+
+  private boolean resolvesTo(InetAddress address) {
+    try {
+      return InetAddress.getByName(member.address().getHostString()).equals(address);
+    } catch (UnknownHostException _) {
+      return false;
     }
   }
 
@@ -133,7 +195,12 @@ final class Peer implements AutoCloseable {
     ManagedChannel channel = others.channelTo(member);
     try {
       while (true) {
-        greeting = others.probe(channel);
+        Greeting response = others.probe(channel);
+        if (!response.nodeId().equals(member.id())) {
+          throw new IOException("Node " + response.nodeId() + " has its address.");
+        }
+        greeting = response;
+        calledFrom.set(null);
         if (!isReachable) {
           log.info("Node {} answers again", member.id());
           isReachable = true;

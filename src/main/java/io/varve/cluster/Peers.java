@@ -1,12 +1,14 @@
 package io.varve.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,31 @@ final class Peers implements AutoCloseable {
         .map(this::get)
         .map(peer -> peer == null ? null : peer.greeting())
         .allMatch(greeting -> greeting != null && greeting.storeFormat() >= storeFormat);
+  }
+
+  /** The members that have responded to their last probe. */
+  List<Member> reachable() {
+    return connected.values().stream()
+        .map(Connected::peer)
+        .filter(Peer::isReachable)
+        .map(Peer::member)
+        .toList();
+  }
+
+  /** Whether the member {@code id} has said that it was told to stop. */
+  boolean isStopping(String id) {
+    return named(id).anyMatch(Peer::isStopping);
+  }
+
+  /** Notes that a call has come from {@code address}, in the name of the node {@code id}. */
+  void noteCall(String id, InetAddress address) {
+    named(id).forEach(peer -> peer.noteCall(address));
+  }
+
+  private Stream<Peer> named(String id) {
+    return connected.values().stream()
+        .map(Connected::peer)
+        .filter(peer -> peer.member().id().equals(id));
   }
 
   /** The latest greetings of the members that answer. */

@@ -47,7 +47,7 @@ final class Quarantine {
   private final Path marker;
   private final Path positionFile;
   private final Path workDirectory;
-  private final boolean hasPeers;
+  private final ClusterSettings settings;
   private final AtomicLong count = new AtomicLong();
   private final AtomicLong failedOpenings = new AtomicLong();
 
@@ -63,7 +63,7 @@ final class Quarantine {
     this.marker = settings.directory().resolve(MARKER);
     this.positionFile = settings.directory().resolve("POSITION");
     this.workDirectory = dataDirectory.resolve("repair");
-    this.hasPeers = settings.members().size() > 1;
+    this.settings = settings;
   }
 
   /** Resumes the quarantine of an earlier run, and deletes that run's unfinished copies. */
@@ -195,7 +195,7 @@ final class Quarantine {
   /** Implements {@link io.varve.log.LogReplication#placeholderAfter}. */
   Path placeholderAfter(StoreException failure) {
     if (failure.code() != ErrorCode.STORAGE_CORRUPTED
-        || !hasPeers
+        || settings.listed().size() == 1
         || position().equals(Position.START)) {
       throw failure;
     }

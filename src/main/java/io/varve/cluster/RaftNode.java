@@ -2,7 +2,6 @@ package io.varve.cluster;
 
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.mvcc.StoreFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -86,21 +85,13 @@ final class RaftNode implements AutoCloseable {
 
   /** Returns what this node tells others about itself. */
   Greeting greeting() {
-    boolean isInGroup = division() != null;
-    return new Greeting(
-        Greeting.FORMAT,
-        settings.group(),
-        settings.nodeId(),
+    return Greeting.of(
+        settings,
         incarnation,
         process,
-        isInGroup,
-        isInGroup
-            ? members().stream().map(peer -> peer.getId().toString()).toList()
-            : settings.members().stream().map(Member::id).toList(),
-        0,
-        null,
-        Long.MAX_VALUE,
-        StoreFormat.NEWEST);
+        division() == null
+            ? null
+            : members().stream().map(peer -> peer.getId().toString()).toList());
   }
 
   /** Whether another node, which is in the group, does not know this one as a member of it. */

@@ -2,20 +2,26 @@ package io.varve.config;
 
 import io.varve.cluster.GroupMember;
 import io.varve.session.StoreSessions;
+import java.time.Duration;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /** Joins the group once the store is open, and leaves it before the store is closed. */
+@Order(Ordered.HIGHEST_PRECEDENCE) // before any listener begins the shutdown
 final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
   /** Starts after the store, and before the jobs and the web server. */
   private static final int PHASE = Integer.MIN_VALUE + 2000;
 
   private final GroupMember member;
   private final StoreSessions sessions;
+  private final Duration stopTimeout;
   private volatile boolean isRunning;
 
-  ClusterLifecycle(GroupMember member, StoreSessions sessions) {
+  ClusterLifecycle(GroupMember member, StoreSessions sessions, ClusterProperties cluster) {
+    this.stopTimeout = cluster.stopTimeout();
     this.member = member;
     this.sessions = sessions;
   }
@@ -37,12 +43,18 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
     isRunning = true;
   }
 
-  /** Hands the lead over before the web server stops, so that the group has a leader meanwhile. */
+  /** Keeps the majority and the leader of the cluster while the web server stops. */
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
-    if (isRunning) {
-      member.stepAside();
+    if (!isRunning) {
+      return;
     }
+    try {
+      member.awaitQuorumOfOthers(stopTimeout);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    member.stepAside();
   }
 
   @Override

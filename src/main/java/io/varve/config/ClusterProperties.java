@@ -2,15 +2,17 @@ package io.varve.config;
 
 import io.varve.cluster.ClusterSettings;
 import io.varve.cluster.Member;
+import io.varve.cluster.MembersFile;
 import io.varve.model.Durability;
-import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +23,16 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * Settings of a group of nodes that hold the same store. Bound if varve.cluster.enabled is true.
+ * Settings of a group of nodes that hold the same store. Not bound for a single store without a
+ * members file.
  *
  * @param enabled whether this node is a member of a group
  * @param name name of the group, the same on all members
  * @param nodeId id of this node, one of the members
  * @param members initial members of the group, each as id=host:port with its port for the other
  *     members; followed by /port if its HTTP port differs from that of this node
+ * @param membersFile file that lists the members in the same way, and is read again when it
+ *     changes; the leader adds and removes nodes to match it. Replaces enabled and members
  * @param port port on which this node listens for the other members; taken from the members unless
  *     it is set, for instance if they reach this node through another address
  * @param dir directory of the group's log; "raft" in the data directory unless it is set
@@ -36,6 +41,8 @@ import org.springframework.validation.annotation.Validated;
  * @param leaderLease whether the leader answers reads for 100 ms after a majority has confirmed it;
  *     if false, each read waits for a confirmation, and relies on no clock
  * @param compareInterval how often the leader compares the stores of all nodes; 0 turns that off
+ * @param stopTimeout how long a node that is told to stop waits until the others have a majority
+ *     without it; 0 stops it at once
  * @param sslBundle SSL bundle (spring.ssl.bundle) with which nodes authenticate each other;
  *     required if they communicate over a network
  * @param allowUnencrypted whether nodes may communicate over a network without an SSL bundle
@@ -46,51 +53,98 @@ public record ClusterProperties(
     @DefaultValue("false") boolean enabled,
     @NotNull @Pattern(regexp = "[A-Za-z0-9_.-]{1,64}") @DefaultValue("varve") String name,
     @NotNull @Pattern(regexp = "[A-Za-z0-9_.-]{1,64}") String nodeId,
-    @NotEmpty List<String> members,
+    @DefaultValue List<String> members,
+    @Nullable Path membersFile,
     @Nullable Integer port,
     @Nullable Path dir,
     @NotNull @DurationMin(millis = 50) @DefaultValue("1s") Duration electionTimeout,
     @NotNull @DurationMin(millis = 1) @DefaultValue("10s") Duration maxLag,
     @DefaultValue("true") boolean leaderLease,
     @NotNull @DurationMin @DefaultValue("6h") Duration compareInterval,
+    @NotNull @DurationMin @DefaultValue("0s") Duration stopTimeout,
     @Nullable String sslBundle,
     @DefaultValue("false") boolean allowUnencrypted) {
   private static final java.util.regex.Pattern MEMBER =
       java.util.regex.Pattern.compile("([A-Za-z0-9_.-]{1,64})=(.+):([0-9]{1,5})(?:/([0-9]{1,5}))?");
 
   ClusterSettings toSettings(StoreProperties store, int httpPort, SslBundles bundles) {
+    return membersFile == null
+        ? toSettings(store, parse(members, httpPort), null, certificates(bundles))
+        : toSettings(store, readMembersFile(httpPort), certificates(bundles));
+  }
+
+  ClusterSettings toSettings(
+      StoreProperties store, MembersFile file, @Nullable NodeCertificates certificates) {
+    return toSettings(store, file.members(), file, certificates);
+  }
+
+  private ClusterSettings toSettings(
+      StoreProperties store,
+      List<Member> all,
+      @Nullable MembersFile file,
+      @Nullable NodeCertificates certificates) {
     if (store.wal().toDurability() != Durability.SYNC_ON_COMMIT) {
       throw new InvalidConfigurationPropertyValueException(
           "varve.wal.sync",
           store.wal().sync(),
           "In a group every commit is synced: it must be \"commit\", and varve.wal.enabled true.");
     }
-    if (members.size() % 2 == 0) {
-      throw new InvalidConfigurationPropertyValueException(
-          "varve.cluster.members",
-          members,
-          "Their number must be odd: one more would make the group no safer.");
-    }
-    List<Member> all = members.stream().map(text -> member(text, httpPort)).toList();
-    if (sslBundle == null && !allowUnencrypted) {
-      all.forEach(ClusterProperties::requireLoopback);
-    }
     try {
       return new ClusterSettings(
           name,
           nodeId,
           all,
+          file,
           port == null ? portOf(nodeId, all) : port,
-          directory(store, dir == null ? "" : dir.toString()),
+          directory(store),
           electionTimeout,
           maxLag,
           leaderLease,
           compareInterval,
-          sslBundle == null ? null : NodeCertificates.follow(bundles, sslBundle).forLog());
+          certificates == null ? null : certificates.forLog());
     } catch (IllegalArgumentException e) {
-      throw new InvalidConfigurationPropertyValueException(
-          "varve.cluster.members", members, "In these, " + e.getMessage() + ".");
+      throw invalidMembers(all, "In these, " + e.getMessage() + ".");
     }
+  }
+
+  /** Returns null without an SSL bundle. */
+  @Nullable NodeCertificates certificates(SslBundles bundles) {
+    return sslBundle == null ? null : NodeCertificates.follow(bundles, sslBundle);
+  }
+
+  /** Commas or line breaks separate the members in the file. */
+  MembersFile readMembersFile(int httpPort) {
+    try {
+      return new MembersFile(
+          Objects.requireNonNull(membersFile),
+          text -> parse(List.of(text.strip().split("\\s*[,\\n][,\\s]*", -1)), httpPort));
+    } catch (IOException e) {
+      throw invalidMembers(membersFile, "The file cannot be read: " + e + ".");
+    }
+  }
+
+  private List<Member> parse(List<String> texts, int httpPort) {
+    if (texts.size() % 2 == 0) {
+      throw invalidMembers(
+          texts, "Their number must be odd: one more would make the group no safer.");
+    }
+    List<Member> all = texts.stream().map(text -> member(text, httpPort)).toList();
+    if (all.stream().map(Member::id).distinct().count() < all.size()) {
+      throw invalidMembers(texts, "Each member needs an id of its own.");
+    }
+    if (sslBundle == null && !allowUnencrypted) {
+      all.forEach(ClusterProperties::requireLoopback);
+    }
+    return all;
+  }
+
+  private RuntimeException invalidMembers(@Nullable Object value, String reason) {
+    return new InvalidConfigurationPropertyValueException(
+        membersFile == null ? "varve.cluster.members" : ClusterMode.MEMBERS_FILE, value, reason);
+  }
+
+  Path directory(StoreProperties store) {
+    return directory(store, dir == null ? "" : dir.toString());
   }
 
   /** The directory of the group's log; {@code dir} is empty if it is not set. */
@@ -120,11 +174,10 @@ public record ClusterProperties(
     }
   }
 
-  private static Member member(String text, int httpPort) {
+  private Member member(String text, int httpPort) {
     Matcher parts = MEMBER.matcher(text.trim());
     if (!parts.matches()) {
-      throw new InvalidConfigurationPropertyValueException(
-          "varve.cluster.members", text, "A member is written as id=host:port.");
+      throw invalidMembers(text, "A member is written as id=host:port.");
     }
     String host = parts.group(2);
     int http = parts.group(4) == null ? httpPort : Integer.parseInt(parts.group(4));

@@ -30,9 +30,22 @@ public final class Termination {
     context.getBeanFactory().registerSingleton("termination", new Handling(context, exit));
   }
 
+  /** Stops the server as SIGTERM does, and returns at once. Does nothing in another's process. */
+  public static void request(ConfigurableApplicationContext context) {
+    context
+        .getBeanProvider(Handling.class)
+        .ifAvailable(
+            handling ->
+                Thread.ofPlatform()
+                    .name("varve-termination")
+                    .daemon(false)
+                    .start(handling::terminate));
+  }
+
   private static final class Handling implements SmartLifecycle {
     private final ConfigurableApplicationContext context;
     private final IntConsumer exit;
+    private final AtomicBoolean isAsked = new AtomicBoolean();
     private volatile boolean isRunning;
 
     Handling(ConfigurableApplicationContext context, IntConsumer exit) {
@@ -49,7 +62,13 @@ public final class Termination {
     @Override
     public void start() {
       isRunning = true;
-      onRequest(() -> exit.accept(Termination.stop(context)));
+      onRequest(this::terminate);
+    }
+
+    void terminate() {
+      if (isAsked.compareAndSet(false, true)) {
+        exit.accept(Termination.stop(context));
+      }
     }
 
     @Override
@@ -64,13 +83,12 @@ public final class Termination {
   }
 
   /**
-   * Runs {@code stop} on the first SIGTERM, in place of the JVM's handler.
+   * Runs {@code stop} on SIGTERM, in place of the JVM's handler.
    *
    * <p>Uses reflection, since javac's warning about sun.misc.Signal cannot be suppressed. The
    * module jdk.unsupported exports it until there is a replacement.
    */
   private static void onRequest(Runnable stop) {
-    AtomicBoolean asked = new AtomicBoolean();
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
@@ -79,7 +97,7 @@ public final class Termination {
               Termination.class.getClassLoader(),
               new Class<?>[] {handler},
               (_, method, _) -> {
-                if (method.getName().equals("handle") && asked.compareAndSet(false, true)) {
+                if (method.getName().equals("handle")) {
                   stop.run();
                 }
                 return null;

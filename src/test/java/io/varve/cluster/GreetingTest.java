@@ -25,7 +25,8 @@ final class GreetingTest {
         0,
         MemberState.FOLLOWER,
         7,
-        4);
+        4,
+        StopPhase.RUNNING);
   }
 
   private static final Greeting HERE = greeting(1, "varve", "n1", false);
@@ -60,7 +61,13 @@ final class GreetingTest {
   @Test
   void greeting_ofAVersionThatTellsNoState_holdsNothingBack() throws IOException {
     byte[] bytes = HERE.encode(1_000);
-    int added = Short.BYTES + "FOLLOWER".length() + Long.BYTES + Integer.BYTES;
+    int added =
+        Short.BYTES
+            + "FOLLOWER".length()
+            + Long.BYTES
+            + Integer.BYTES
+            + Short.BYTES
+            + "RUNNING".length();
     assertThat(Greeting.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
         .extracting(Greeting::nodeId, Greeting::state, Greeting::oldestRead, Greeting::storeFormat)
         .containsExactly("n1", null, Long.MAX_VALUE, 3);

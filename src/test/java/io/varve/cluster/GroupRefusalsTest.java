@@ -4,51 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.cluster.TestGroup.Node;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** What does not fit a group is kept out of it, is told why, and harms nothing. */
 @Tag("system")
 final class GroupRefusalsTest {
-  private static final Logger LOGGER =
-      (Logger) LoggerFactory.getLogger(Formation.class.getPackageName());
-
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final LogLines log = new LogLines();
 
   @TempDir Path temp;
 
-  @BeforeEach
-  void listen() {
-    log.start();
-    LOGGER.addAppender(log);
-  }
-
   @AfterEach
   void listenNoMore() {
-    LOGGER.detachAppender(log);
-  }
-
-  private void awaitLog(String text) {
-    await().atMost(TestGroup.PATIENCE).until(() -> count(text) > 0);
-  }
-
-  private long count(String text) {
-    return List.copyOf(log.list).stream()
-        .filter(event -> event.getFormattedMessage().contains(text))
-        .count();
+    log.close();
   }
 
   @Test
@@ -74,7 +49,7 @@ final class GroupRefusalsTest {
       await()
           .atMost(TestGroup.PATIENCE)
           .until(() -> other.member().state() == MemberState.DUPLICATE);
-      assertThat(count("This one is in no group until it is started again")).isEqualTo(1);
+      assertThat(log.count("This one is in no group until it is started again")).isEqualTo(1);
       real.awaitMembers(3);
       assertThat(real.member().state().isOutOfService()).isFalse();
     }
@@ -96,8 +71,8 @@ final class GroupRefusalsTest {
   @Test
   void listsOfMembersThatDisagree_beginNoGroup() {
     try (TestGroup group = TestGroup.startInDisagreement(temp)) {
-      awaitLog("Node n1 has another list of members");
-      awaitLog("Node n2 has another list of members");
+      log.await("Node n1 has another list of members");
+      log.await("Node n2 has another list of members");
       for (Node node : group.nodes()) {
         assertThat(node.member().status().members()).isEmpty();
       }
@@ -117,7 +92,7 @@ final class GroupRefusalsTest {
       leader.setClockAhead(Duration.ofHours(1));
       await().atMost(TestGroup.PATIENCE).until(() -> !leader.member().isLeader());
       assertThat(group.leader()).isNotSameAs(leader);
-      assertThat(count("The clock of this node is more than 10 s away")).isEqualTo(1);
+      assertThat(log.count("The clock of this node is more than 10 s away")).isEqualTo(1);
     }
   }
 
@@ -131,7 +106,7 @@ final class GroupRefusalsTest {
       group.leader().member().add(next.asMember());
       next.awaitMembers(3);
       old.start();
-      awaitLog("This node is no member of its group any more");
+      log.await("This node is no member of its group any more");
       assertThat(old.member().isLeader()).isFalse();
       assertThat(group.leader().member().status().members())
           .extracting(each -> each.member().address())

@@ -26,10 +26,12 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,8 +39,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.NullMarked;
@@ -64,6 +70,9 @@ final class TestGroup implements AutoCloseable {
   private final Duration electionTimeout;
   private final Duration compareInterval;
   private final List<Node> nodes = new ArrayList<>();
+
+  /** The nodes that a members file may list, by id; empty if the nodes have no such file. */
+  private final Map<String, Member> listable = new LinkedHashMap<>();
 
   /** A node whose disk outlives it. One thread starts and stops it; others may use it meanwhile. */
   static final class Node {
@@ -167,6 +176,10 @@ final class TestGroup implements AutoCloseable {
 
     Path raftDirectory() {
       return settings.directory();
+    }
+
+    ClusterSettings settings() {
+      return settings;
     }
 
     Member asMember() {
@@ -274,6 +287,20 @@ final class TestGroup implements AutoCloseable {
       }
     }
 
+    /** Stops in the background, as on SIGTERM with this {@code varve.cluster.stop-timeout}. */
+    CompletableFuture<Void> stopWithin(Duration timeout) {
+      return CompletableFuture.runAsync(
+          () -> {
+            try {
+              member().awaitQuorumOfOthers(timeout);
+            } catch (InterruptedException e) {
+              throw new IllegalStateException(e);
+            }
+            stop();
+          },
+          task -> Thread.ofPlatform().daemon().start(task));
+    }
+
     /** Ends without a flush, as a process that is killed. */
     void kill() {
       if (member != null) {
@@ -349,6 +376,7 @@ final class TestGroup implements AutoCloseable {
             "test",
             member.id(),
             members,
+            membersFile(home, members),
             port,
             home.resolve("raft"),
             electionTimeout,
@@ -357,6 +385,67 @@ final class TestGroup implements AutoCloseable {
             compareInterval,
             null),
         home);
+  }
+
+  /**
+   * Creates {@code total} nodes with a members file. The first {@code size} are listed, started and
+   * members.
+   */
+  static TestGroup startListed(Path directory, int size, int total) {
+    return startListed(directory, size, total, _ -> "localhost");
+  }
+
+  /** As {@link #startListed(Path, int, int)}, with the host name of each node by its id. */
+  static TestGroup startListed(Path directory, int size, int total, UnaryOperator<String> hosts) {
+    TestGroup group = new TestGroup(directory, ELECTION_TIMEOUT, Duration.ZERO);
+    for (int port : FreePorts.find(total)) {
+      String id = "n" + (group.listable.size() + 1);
+      var address = InetSocketAddress.createUnresolved(hosts.apply(id), port);
+      group.listable.put(id, new Member(id, address, "localhost:1"));
+    }
+    List<Member> all = List.copyOf(group.listable.values());
+    all.forEach(member -> group.nodes.add(group.node(member, all)));
+    group.list(size);
+    List<Node> first = group.nodes.subList(0, size);
+    first.forEach(Node::start);
+    first.forEach(node -> node.awaitMembers(size));
+    await().atMost(PATIENCE).until(() -> !Formation.isUnfinished(first.getFirst().settings));
+    return group;
+  }
+
+  /** Lists the first {@code size} nodes in the members file of each node, and has it read. */
+  void list(int size) {
+    for (Node node : nodes) {
+      write(fileOf(node.mvcc.directory()), listable.values().stream().limit(size).toList());
+      Objects.requireNonNull(node.settings.membersFile()).reload();
+    }
+  }
+
+  private static Path fileOf(Path home) {
+    return home.resolveSibling(home.getFileName() + ".members");
+  }
+
+  private static void write(Path file, List<Member> members) {
+    try {
+      Path next = Files.write(Path.of(file + ".tmp"), members.stream().map(Member::id).toList());
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private @Nullable MembersFile membersFile(Path home, List<Member> members) {
+    if (listable.isEmpty()) {
+      return null;
+    }
+    write(fileOf(home), members);
+    try {
+      return new MembersFile(
+          fileOf(home),
+          text -> text.lines().map(id -> Objects.requireNonNull(listable.get(id))).toList());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The settings of a node in {@code directory} that is alone, and is never started. */

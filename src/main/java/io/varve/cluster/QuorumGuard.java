@@ -1,0 +1,150 @@
+package io.varve.cluster;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Delays the stop of this node while the cluster has no majority without it. Used once. */
+final class QuorumGuard {
+  /*
+   * Two nodes that are told to stop at once must not each count on the other. So a node enters
+   * STOPPING before it asks the others, and counts none that is STOPPING. Of two nodes, the one
+   * that asks later sees the phase of the other, as in Dekker's algorithm. A node that finds too
+   * few returns to WAITING, where it counts again, and retries after a random time.
+   */
+  private static final Logger log = LoggerFactory.getLogger(QuorumGuard.class);
+
+  private static final long MIN_PAUSE_MS = 200;
+  private static final long MAX_PAUSE_MS = 700;
+
+  /** A cluster is given up after so many election timeouts: more than an election takes. */
+  private static final int GIVE_UP_TIMEOUTS = 6;
+
+  private final ClusterSettings settings;
+  private final ClusterParts parts;
+  private final OtherNodes others;
+  private final MemberLifecycle lifecycle;
+
+  QuorumGuard(
+      ClusterSettings settings, ClusterParts parts, OtherNodes others, MemberLifecycle lifecycle) {
+    this.settings = settings;
+    this.parts = parts;
+    this.others = others;
+    this.lifecycle = lifecycle;
+  }
+
+  /**
+   * Returns once the others have a majority, this node has no cluster to keep alive, or {@code
+   * timeout} has passed. The node works as usual meanwhile.
+   */
+  void await(Duration timeout) throws InterruptedException {
+    long beganNanos = System.nanoTime();
+    long neededNanos = beganNanos;
+    for (boolean isFirst = true; ; isFirst = false) {
+      lifecycle.enter(StopPhase.STOPPING);
+      Map<RaftPeerId, Greeting> greetings = timeout.isZero() ? Map.of() : greetMembers();
+      if (timeout.isZero() || isDispensable(greetings)) {
+        return;
+      }
+      if (keepsClusterAlive(greetings.values())) {
+        neededNanos = System.nanoTime();
+      } else if (hasPassed(giveUpTime(), neededNanos)) {
+        log.info("The cluster has no leader, or all of its nodes stop; this node stops too");
+        return;
+      }
+      if (hasPassed(timeout, beganNanos)) {
+        log.warn(
+            "This node stops after {} s, and the cluster loses its majority", timeout.toSeconds());
+        return;
+      }
+      lifecycle.enter(StopPhase.WAITING);
+      if (isFirst) {
+        log.warn(
+            "The cluster would have no majority without this node. It stops when more members are"
+                + " ready, or in {} s (varve.cluster.stop-timeout)",
+            timeout.toSeconds());
+      }
+      handOver();
+      Thread.sleep(ThreadLocalRandom.current().nextLong(MIN_PAUSE_MS, MAX_PAUSE_MS));
+    }
+  }
+
+  private Duration giveUpTime() {
+    return settings.electionTimeout().multipliedBy(GIVE_UP_TIMEOUTS);
+  }
+
+  private static boolean hasPassed(Duration time, long sinceNanos) {
+    return System.nanoTime() - sinceNanos >= time.toNanos();
+  }
+
+  /** Asks anew: the greeting of a probe may be older than the phase of this node. */
+  private Map<RaftPeerId, Greeting> greetMembers() {
+    Map<RaftPeerId, Greeting> greetings = new HashMap<>();
+    for (Member member : parts.peers().reachable()) {
+      try {
+        Greeting greeting = others.greet(member);
+        greetings.put(greeting.peerId(), greeting);
+      } catch (IOException e) {
+        log.debug("Node {} does not respond", member.id(), e);
+      }
+    }
+    return greetings;
+  }
+
+  /** Whether this node has no vote, is the only member, or the others have a majority. */
+  private boolean isDispensable(Map<RaftPeerId, Greeting> greetings) {
+    RaftServer.Division division = parts.node().division();
+    if (division == null) {
+      return true;
+    }
+    RaftConfiguration members = division.getRaftConf();
+    Quorum quorum = new Quorum(ids(members.getCurrentPeers()), ids(members.getPreviousPeers()));
+    if (!quorum.voters().contains(parts.node().id()) || quorum.voters().size() == 1) {
+      return true;
+    }
+    for (RaftPeerId voter : quorum.voters()) {
+      Greeting greeting = greetings.get(voter);
+      quorum.count(voter, greeting != null && stays(greeting));
+    }
+    return quorum.result().join();
+  }
+
+  private static List<RaftPeerId> ids(Collection<RaftPeer> members) {
+    return members.stream().map(RaftPeer::getId).toList();
+  }
+
+  private static boolean stays(Greeting greeting) {
+    MemberState state = greeting.state();
+    return greeting.stopPhase() != StopPhase.STOPPING
+        && (state == null // an older version
+            || state == MemberState.LEADER
+            || state == MemberState.FOLLOWER
+            || state == MemberState.DISK_FULL);
+  }
+
+  private boolean keepsClusterAlive(Collection<Greeting> greetings) {
+    return parts.watch().leader() != null
+        && greetings.stream().anyMatch(greeting -> greeting.stopPhase() == StopPhase.RUNNING);
+  }
+
+  /** A node that stays should lead: this one may be killed, and may have an old list of members. */
+  private void handOver() {
+    try {
+      if (lifecycle.state() == MemberState.LEADER && parts.transfer().hasSuccessor()) {
+        parts.transfer().toAny();
+      }
+    } catch (RuntimeException e) {
+      log.debug("No other node has taken the lead", e);
+    }
+  }
+}

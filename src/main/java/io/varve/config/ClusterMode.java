@@ -1,0 +1,60 @@
+package io.varve.config;
+
+import io.varve.cluster.Departure;
+import io.varve.cluster.Member;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/**
+ * Sets {@code varve.cluster.enabled} if {@code varve.cluster.members-file} is set. The process is a
+ * node of a cluster if the file lists others, or its Raft log still has them as members.
+ */
+final class ClusterMode implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+  static final String ENABLED = "varve.cluster.enabled";
+  static final String MEMBERS_FILE = "varve.cluster.members-file";
+
+  @Override
+  public void initialize(ConfigurableApplicationContext context) {
+    ConfigurableEnvironment environment = context.getEnvironment();
+    Binder binder = Binder.get(environment);
+    if (!binder.bind(MEMBERS_FILE, Path.class).isBound()) {
+      return;
+    }
+    ClusterProperties cluster = binder.bindOrCreate("varve.cluster", ClusterProperties.class);
+    if (environment.containsProperty(ENABLED) || !cluster.members().isEmpty()) {
+      throw new FailureAnalyzedException(
+          MEMBERS_FILE + " decides whether this is a cluster, and which members it has.",
+          "Remove "
+              + ENABLED
+              + " and varve.cluster.members, or remove the file from the settings.");
+    }
+    List<String> ids = cluster.readMembersFile(0).members().stream().map(Member::id).toList();
+    if (!ids.contains(String.valueOf(cluster.nodeId()))) {
+      throw new FailureAnalyzedException(
+          "This is node %s (varve.cluster.node-id), but %s lists only %s. It would be another store."
+              .formatted(cluster.nodeId(), cluster.membersFile(), ids),
+          "Add the node to the file, or stop it. With the Helm chart, change replicaCount instead"
+              + " of scaling the StatefulSet.");
+    }
+    boolean isCluster = ids.size() > 1 || hasOtherMembers(cluster, binder);
+    environment
+        .getPropertySources()
+        .addFirst(new MapPropertySource("cluster-mode", Map.of(ENABLED, isCluster)));
+  }
+
+  private static boolean hasOtherMembers(ClusterProperties cluster, Binder binder) {
+    StoreProperties store = binder.bindOrCreate("varve", StoreProperties.class);
+    Path directory = cluster.directory(store);
+    return !store.recovery().leaveGroup()
+        && Files.exists(directory)
+        && !new Departure(directory, true).isLastMember();
+  }
+}

@@ -1,0 +1,142 @@
+package io.varve.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.cluster.TestGroup.Node;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.RaftPeer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The members follow the members file, without a call of the API. */
+@Tag("system")
+final class MemberReconcilerTest {
+  @TempDir Path temp;
+
+  /** Stops the nodes at once, as a StatefulSet does that is scaled down. */
+  private static CompletableFuture<?> stop(List<Node> nodes) {
+    return CompletableFuture.allOf(
+        nodes.stream()
+            .map(node -> node.stopWithin(Duration.ofDays(1)))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static void assertServe(List<Node> nodes, TestGroup group, String value) {
+    nodes.forEach(node -> node.awaitMembers(nodes.size()));
+    await()
+        .atMost(TestGroup.PATIENCE)
+        .ignoreExceptions()
+        .untilAsserted(() -> group.leader().put("key", value));
+    nodes.forEach(node -> assertThat(node.getCurrent("key")).isEqualTo(value));
+    nodes.forEach(node -> assertThat(node.getCurrent("first")).isEqualTo("kept"));
+  }
+
+  @Test
+  void cluster_growsAndShrinks_alsoWithTheOldDisksOfRemovedMembers() {
+    try (TestGroup group = TestGroup.startListed(temp, 1, 5)) {
+      List<Node> nodes = group.nodes();
+      group.leader().put("first", "kept");
+      int size = 1;
+      for (int next : List.of(3, 5, 3, 5, 1)) {
+        // The nodes start or stop first, and the others see the list later.
+        nodes.subList(Math.min(size, next), next).forEach(Node::start);
+        var stopped = stop(nodes.subList(next, Math.max(size, next)));
+        group.list(next);
+        await().atMost(TestGroup.PATIENCE).until(stopped::isDone);
+        assertServe(nodes.subList(0, next), group, size + " to " + next);
+        size = next;
+      }
+    }
+  }
+
+  @Test
+  void firstNode_thatHasLostItsDisk_joinsAsANewMember_andAnUnlistedOneThatRunsStays()
+      throws IOException {
+    try (TestGroup group = TestGroup.startListed(temp, 5, 5)) {
+      group.leader().put("first", "kept");
+      group.list(3);
+      Node first = group.nodes().getFirst();
+      var oldId = first.member().parts().node().id();
+      first.stop();
+      first.wipe();
+      first.start();
+
+      assertServe(group.nodes(), group, "after");
+      assertThat(group.leader().member().parts().node().members())
+          .extracting(RaftPeer::getId)
+          .contains(first.member().parts().node().id())
+          .doesNotContain(oldId);
+    }
+  }
+
+  @Test
+  void firstNode_thatHasLostItsDisk_beginsNoClusterWhenTheOthersAreUnlisted() throws IOException {
+    try (TestGroup group = TestGroup.startListed(temp, 3, 3)) {
+      Node first = group.nodes().getFirst();
+      first.stop();
+      group.nodes().getLast().stop();
+      first.wipe();
+      try (LogLines log = new LogLines()) {
+        first.start();
+        log.await("node n3 does not");
+        group.list(1);
+        log.await("This node has no group, and node n2 has");
+      }
+      assertThat(first.member().state()).isEqualTo(MemberState.JOINING);
+    }
+  }
+
+  @Test
+  void diskOfAnEarlierClusterOfTheSameName_isRefused() throws IOException {
+    try (TestGroup group = TestGroup.startListed(temp, 3, 3)) {
+      group.nodes().forEach(Node::stop);
+      Node first = group.nodes().getFirst();
+      Node old = group.nodes().get(1);
+      first.leave(true);
+      old.start();
+      assertThat(ClusterPreflight.obstacle(first.settings(), InstantSource.system()))
+          .startsWith("Node n2 has the data of another cluster");
+
+      group.list(1);
+      first.start();
+      assertThatThrownBy(() -> group.leader().member().add(old.asMember()))
+          .hasMessageContaining("Node n2 has the data of another cluster");
+      assertThat(first.member().status().members()).hasSize(1);
+    }
+  }
+
+  @Test
+  void member_whoseNameResolvesToAnOldAddress_isFoundWhereItCallsFrom() {
+    String host = "moved.invalid";
+    PeerAddressResolver.put(host, InetAddress.getLoopbackAddress());
+    try (TestGroup group =
+        TestGroup.startListed(temp, 3, 3, id -> id.equals("n3") ? host : "localhost")) {
+      Node moved = group.nodes().getLast();
+      group.leader().put("first", "kept");
+      moved.stop();
+      // The others forget the address with their next probe, and no name server has the name.
+      await().atMost(TestGroup.PATIENCE).until(() -> !resolves(host));
+      moved.start();
+      assertServe(group.nodes(), group, "after");
+    } finally {
+      PeerAddressResolver.remove(host);
+    }
+  }
+
+  private static boolean resolves(String host) {
+    try {
+      return InetAddress.getAllByName(host).length > 0;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}
