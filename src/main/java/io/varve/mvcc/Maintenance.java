@@ -47,6 +47,15 @@ final class Maintenance {
    */
   private record FullScan(long cutoff, long flushed) {}
 
+  /** How far a scan of all keys by the settings has come. */
+  private enum ScanProgress {
+    /** Only versions that snapshots need are left. */
+    COMPLETE,
+    /** It has removed all that is old enough, and must be repeated when more is. */
+    TOO_EARLY,
+    UNFINISHED
+  }
+
   Maintenance(StoreParts parts) {
     this.parts = parts;
     this.overlay = parts.overlay;
@@ -161,8 +170,11 @@ final class Maintenance {
     boolean scansFirst = skippedTo > 0 && meta.fullPrune() != null;
     boolean complete = scansFirst || pruner.followLog(run, tally, this::orderScan);
     StoreMeta.FullPrune pending = meta.fullPrune();
-    if (pending != null && !scanAllKeys(pending, request, giveWay, tally)) {
-      return false;
+    ScanProgress scan =
+        pending == null ? ScanProgress.COMPLETE : scanAllKeys(pending, request, giveWay, tally);
+    if (scan != ScanProgress.COMPLETE) {
+      // A request with a rule of its own does not wait for the keep-age of the settings.
+      return complete && scan == ScanProgress.TOO_EARLY && request.retention() != null;
     }
     return scansFirst
         ? pruner.followLog(run(settings.retention(), request, giveWay), tally, this::orderScan)
@@ -171,9 +183,9 @@ final class Maintenance {
 
   /**
    * Continues the scan of all keys by the settings. One that began under another rule begins again:
-   * that rule is no longer in force. Returns whether only versions that snapshots need are left.
+   * that rule is no longer in force.
    */
-  private boolean scanAllKeys(
+  private ScanProgress scanAllKeys(
       StoreMeta.FullPrune stored,
       PruneRequest request,
       Runnable giveWay,
@@ -197,7 +209,10 @@ final class Maintenance {
         meta.endFullPrune();
       }
     }
-    return end != ScanEnd.OUT_OF_TIME && !mustRepeat;
+    if (end == ScanEnd.OUT_OF_TIME || (mustRepeat && !from.isAtStart())) {
+      return ScanProgress.UNFINISHED;
+    }
+    return mustRepeat ? ScanProgress.TOO_EARLY : ScanProgress.COMPLETE;
   }
 
   /**

@@ -77,6 +77,19 @@ final class RetentionChangeTest {
   }
 
   @Test
+  void pruneByItsOwnRule_isComplete_whileTheScanByTheSettingsWaitsForKeepAge() {
+    try (TestManager store = open(new Retention(1, Duration.ofHours(1)))) {
+      PruneRequest request = new PruneRequest(new Retention(2, Duration.ZERO), false, AMPLE);
+      assertThat(store.store().prune(request).complete()).isTrue();
+      assertThat(versions(store)).isEqualTo(2);
+
+      clock.move(Duration.ofHours(2).toMillis());
+      assertThat(store.store().prune(PruneRequest.scheduled(AMPLE)).complete()).isTrue();
+      assertThat(versions(store)).isEqualTo(1);
+    }
+  }
+
+  @Test
   void ruleWithFewerVersionsAndALongerAge_isAppliedOnceTheyAreOldEnough() {
     try (TestManager store = open(new Retention(1, Duration.ofHours(1)))) {
       assertThat(store.store().prune(PruneRequest.scheduled(AMPLE)).complete()).isFalse();
