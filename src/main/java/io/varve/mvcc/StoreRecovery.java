@@ -97,6 +97,8 @@ final class StoreRecovery {
     try {
       StoreParts parts = new StoreParts(storage, meta, id, log, synced, settings, clock, listener);
       events.bind(parts.commits);
+      // A log that is only read is not synced again; the side file says how much of it was.
+      parts.visibility.markDurable(Math.min(vouchedFor, log.log().bounds().last()));
       Upkeep upkeep = new Upkeep(parts);
       StoreRecovery recovery = new StoreRecovery(parts, upkeep, left);
       if (unwritable == null) {

@@ -15,6 +15,7 @@ import io.varve.model.KeyRanges;
 import io.varve.model.LostRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
@@ -59,6 +60,30 @@ final class LogOpeningTest {
     if (store != null) {
       store.close();
     }
+  }
+
+  /** As a start on a full disk does. Nothing says whether the third commit was synced. */
+  @Test
+  void logThatIsOnlyRead_isDurableAsFarAsTheSideFileSays() {
+    open(Durability.SYNC_ON_COMMIT);
+    commit(put("a", "1"));
+    store().flush();
+    commit(put("a", "2"));
+    store().noteSynced();
+    commit(put("a", "3"));
+    crash();
+
+    store =
+        MvccStore.openReadOnly(
+            storage(),
+            settings(Durability.SYNC_ON_COMMIT, logs),
+            clock,
+            MvccListener.NONE,
+            null,
+            StoreErrors.unavailable("The disk is full."));
+
+    assertThat(store().visible()).isEqualTo(rev(3));
+    assertThat(store().durable()).isEqualTo(rev(2));
   }
 
   // A log that is new.
