@@ -26,6 +26,7 @@ final class ReadIndex {
   private final Peers peers;
   private final StorePosition position;
   private final LeaderLease lease;
+  private final FollowerCommit followerCommit;
   private final AtomicLong announcedIndex = new AtomicLong(NONE);
   private final SharedCall<Long> fromLeader = new SharedCall<>(this::askLeader);
 
@@ -38,6 +39,7 @@ final class ReadIndex {
     this.node = node;
     this.peers = peers;
     this.position = position;
+    this.followerCommit = new FollowerCommit(peers);
     this.lease = new LeaderLease(this::askMajority, usesLease, wallClock, System::nanoTime);
   }
 
@@ -80,7 +82,16 @@ final class ReadIndex {
   private CompletableFuture<Long> askLeader() {
     RaftServer.Division division = node.division();
     RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
-    return leader == null ? UNKNOWN : peers.call(leader, PeerCall.READ_INDEX, node.term());
+    if (division == null || leader == null) {
+      return UNKNOWN;
+    }
+    return peers
+        .call(leader, PeerCall.READ_INDEX, node.term())
+        .thenApply(
+            index -> {
+              followerCommit.raiseLater(division.getRaftLog(), leader, index);
+              return index;
+            });
   }
 
   /** Completes with the term of this node if a majority is still in it. */

@@ -39,6 +39,14 @@ final class RaftFaults implements AutoCloseable {
     return faults;
   }
 
+  /** Holds back the heartbeats to and from a node. Entries and votes get through. */
+  static RaftFaults dropHeartbeats(String nodeId) {
+    RaftFaults faults = new RaftFaults();
+    faults.hold(
+        APPEND, nodeId, args -> ((AppendEntriesRequestProto) args[1]).getEntriesCount() == 0);
+    return faults;
+  }
+
   /**
    * Breaks the connection on which the next entry arrives at a follower, by {@code disconnect}. The
    * follower stores the entry, and its acknowledgment is lost.

@@ -115,6 +115,23 @@ final class StalledNodeTest {
     }
   }
 
+  /**
+   * A follower that has not synced an entry yet ignores the heartbeat that announces its commit.
+   */
+  @Test
+  void followerThatMissesTheHeartbeat_readsAWrite() {
+    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(4))) {
+      Node leader = group.leader();
+      Node slow = group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+      leader.put("x", "old");
+      assertThat(slow.getCurrent("x")).isEqualTo("old");
+      try (RaftFaults _ = RaftFaults.dropHeartbeats(slow.member().nodeId())) {
+        leader.put("x", "new");
+        assertThat(slow.getCurrent("x")).isEqualTo("new");
+      }
+    }
+  }
+
   @Test
   void leaderThatIsCutOff_stepsDown_alsoWhileAWriteWaits() {
     try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
