@@ -198,6 +198,7 @@ final class ArchitectureTest {
                   "log",
                   "mvcc",
                   "session.checkpoint",
+                  "cluster",
                   "cli")),
           Map.entry("process", Set.of()));
 

@@ -1,6 +1,7 @@
 package io.varve.check;
 
 import io.varve.cli.DirectoryCheck;
+import io.varve.cluster.RaftLogCheck;
 import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.session.checkpoint.OfflineVerifier;
 import io.varve.storage.rocksdb.RocksDbLock;
@@ -32,13 +33,28 @@ public final class CheckCommand implements DirectoryCheck {
     try (RocksDbLock _ = RocksDbLock.take(database)) {
       List<OfflineVerifier.Result> verified = verifier.verifyAll(checkpoints);
       var intact = verified.stream().filter(result -> result.problems().isEmpty()).toList();
-      Remedies remedies =
-          new Remedies(intact, database, Files.isDirectory(directory.resolve("raft")));
+      Path raftLog = directory.resolve("raft");
+      Remedies remedies = new Remedies(intact, database, Files.isDirectory(raftLog));
       List<Finding> findings = new StoreCheck(directory, database, logs, remedies).run();
+      if (remedies.isOfCluster()) {
+        findings.addAll(ofRaftLog(directory, raftLog));
+      }
       findings.addAll(ofCheckpoints(verified));
       intact.forEach(result -> out.println("Intact checkpoint: " + name(result)));
       return print(findings, out);
     }
+  }
+
+  private static List<Finding> ofRaftLog(Path directory, Path raftLog) {
+    return RaftLogCheck.damagedSegments(raftLog).stream()
+        .map(
+            segment ->
+                new Finding(
+                    directory.relativize(segment).toString(),
+                    "An entry in this segment of the Raft log cannot be read.",
+                    "The node does not start. The other nodes have its commits.",
+                    RaftLogCheck.REMEDY))
+        .toList();
   }
 
   private static List<Finding> ofCheckpoints(List<OfflineVerifier.Result> verified) {

@@ -61,18 +61,31 @@ final class LogTail {
     try {
       read(segment, tail::add);
     } catch (IOException | IllegalStateException e) {
-      // Zeros tell a torn write from damage only where nothing better is known.
-      boolean isUnconfirmed =
-          flushedIndex == UNKNOWN ? tail.isTorn() : tail.lastIndex >= flushedIndex;
-      if (!tail.isOpen() || !isUnconfirmed) {
+      if (!tail.isUnconfirmed(flushedIndex)) {
         throw new GroupStateMachine.Refusal(
-            "The log of the group is damaged on this node after entry "
-                + tail.lastIndex
-                + ". Remove the node from the group, and add it again with an empty disk.");
+            "Segment %s of the Raft log is damaged on this node after entry %d. %s"
+                .formatted(tail.file.getFileName(), tail.lastIndex, RaftLogCheck.REMEDY));
       }
       log.warn("The last write to the log of the group was cut short, and is left out", e);
       tail.cut();
     }
+  }
+
+  /** Whether a start would refuse the file. Changes nothing. */
+  static boolean isDamaged(LogSegmentPath segment) throws IOException {
+    LogTail tail = new LogTail(segment.getPath());
+    try {
+      read(segment, tail::add);
+      return false;
+    } catch (IOException | IllegalStateException _) {
+      return !tail.isUnconfirmed(UNKNOWN);
+    }
+  }
+
+  /** Whether the first entry that cannot be read was never confirmed. */
+  private boolean isUnconfirmed(long flushedIndex) throws IOException {
+    // Zeros tell a torn write from damage only where nothing better is known.
+    return isOpen() && (flushedIndex == UNKNOWN ? isTorn() : lastIndex >= flushedIndex);
   }
 
   /** Passes the entries of a file on, in order. Throws also if one of them cannot be read. */

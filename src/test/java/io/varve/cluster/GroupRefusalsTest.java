@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.check.CheckCommand;
 import io.varve.cluster.TestGroup.Node;
 import io.varve.model.StoreException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +70,47 @@ final class GroupRefusalsTest {
           .hasMessageContaining("The store of this node is gone")
           .hasMessageContaining("add the node to the group again");
     }
+  }
+
+  @Test
+  void damagedRaftLog_isFoundByACheck_isRefused_andItsRemedyWorks() throws IOException {
+    try (TestGroup group = TestGroup.start(temp, 3)) {
+      Node damaged = group.nodes().getLast();
+      group.leader().put("x", "before");
+      assertThat(damaged.getCurrent("x")).isEqualTo("before");
+      damaged.stop();
+      damaged.tearLog();
+      assertThat(check(damaged)).as("a torn write is no damage").contains("No damage was found.");
+
+      String segment = damaged.damageLog();
+      String remedy = "Remove the node from the cluster, and add it again with an empty disk.";
+      assertThat(check(damaged)).contains("Damaged: raft/", segment, remedy);
+      assertThatThrownBy(damaged::start).hasMessageContainingAll(segment, remedy);
+      damaged.sessions().close();
+
+      group.leader().member().remove(damaged.asMember().id());
+      damaged.wipe();
+      damaged.start();
+      group.leader().member().add(damaged.asMember());
+      damaged.awaitMembers(3);
+      assertThat(damaged.getCurrent("x")).isEqualTo("before");
+      group.leader().put("x", "after");
+      assertThat(damaged.getCurrent("x")).isEqualTo("after");
+    }
+  }
+
+  /** Returns what {@code varve check} prints for a stopped node. */
+  private String check(Node node) {
+    Path home = temp.resolve(node.asMember().id());
+    var out = new ByteArrayOutputStream();
+    var _ =
+        new CheckCommand()
+            .run(
+                home,
+                home.resolve("log"),
+                home.resolve("checkpoints"),
+                new PrintStream(out, true, StandardCharsets.UTF_8));
+    return out.toString(StandardCharsets.UTF_8);
   }
 
   @Test

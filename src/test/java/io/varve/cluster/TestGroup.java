@@ -21,6 +21,7 @@ import io.varve.session.StoreSessions;
 import io.varve.session.TestSessions;
 import io.varve.session.checkpoint.CheckpointFixture;
 import io.varve.session.checkpoint.DataDirectoryRestore;
+import io.varve.storage.BitRot;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.ReadPoint;
@@ -218,6 +219,13 @@ final class TestGroup implements AutoCloseable {
       Arrays.fill(torn, 0, 512 - (int) (Files.size(open) % 512), (byte) 0x7f);
       torn[0] |= (byte) 0x80; // its size goes on in the second byte: 16 383
       Files.write(open, torn, StandardOpenOption.APPEND);
+    }
+
+    /** Flips a bit in the first entry of the Raft log, and returns the name of that segment. */
+    String damageLog() throws IOException {
+      Path segment = logOfTheGroup().get(1);
+      BitRot.flipBit(segment, 20);
+      return segment.getFileName().toString();
     }
 
     /** The members that it knows, and the entries. */
