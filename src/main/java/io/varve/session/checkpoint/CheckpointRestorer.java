@@ -141,7 +141,7 @@ final class CheckpointRestorer {
       log.warn(
           "The log of the store that is replaced stays, since its name cannot be read. After this"
               + " start, delete each directory of the log that is not named after the new store's"
-              + " id. {}",
+              + " id, unless other stores share varve.log.dir. {}",
           StoreErrors.damage(e));
       return null;
     }
