@@ -46,8 +46,8 @@ jobs:
         with:
           path: ~/.m2/wrapper
           key: maven-wrapper-${{ hashFiles('.mvn/wrapper/maven-wrapper.properties') }}
-      - name: Install micromamba, which fetches actionlint
-        if: matrix.part == 'lint'
+      - name: Install micromamba, which fetches actionlint and Kubernetes
+        if: matrix.part != 'default'
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

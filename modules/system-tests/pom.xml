@@ -148,20 +148,6 @@
       <version>${helm-java.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The models of Kubernetes' API check what the chart renders. -->
-    <dependency>
-      <groupId>io.kubernetes</groupId>
-      <artifactId>client-java-api</artifactId>
-      <version>27.0.0</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- The models need Gson alone; the rest is for talking to a cluster. -->
-        <exclusion><groupId>com.squareup.okhttp3</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId></exclusion>
-        <exclusion><groupId>io.swagger</groupId><artifactId>swagger-annotations</artifactId></exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>

@@ -1,5 +1,6 @@
 # Volumes that are there already, and nothing that can be left out.
 fullnameOverride: store
+updateStrategy: OnDelete
 security:
   existingSecret: varve-tokens
 persistence:

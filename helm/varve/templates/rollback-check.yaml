@@ -20,7 +20,8 @@ spec:
         - |
           if [[ "${MEMBERS:-}" == *,* && "${CHECKSUM:-}" != {{ include "varve.podChecksum" . }} ]]; then
             echo "This rollback would replace pod 0 while the other nodes leave the cluster."
-            echo "Upgrade to replicaCount=1 first, wait until the other pods are gone, and then roll back."
+            echo "Helm now shows it as pending. End that with: helm -n {{ .Release.Namespace }} rollback {{ .Release.Name }}"
+            echo "Then upgrade to replicaCount=1, wait until the other pods are gone, and roll back again."
             exit 1
           fi
       env:

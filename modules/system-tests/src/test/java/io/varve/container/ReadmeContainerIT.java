@@ -36,8 +36,8 @@ final class ReadmeContainerIT {
     assertThat(commands).hasSize(5);
     assertThat(commands.get(0)).as("what has made the jar").startsWith("./mvnw ");
     assertThat(commands.get(1))
-        .as("as the image under test is built")
-        .isEqualTo("docker build -t varve .");
+        .as("as the image under test is built, and with the tag that the chart installs")
+        .isEqualTo("docker build -t varve -t varve:%s .", System.getProperty("varve.version"));
     for (String command : commands.subList(2, commands.size())) {
       String run = asOwn(command);
       if (command.startsWith("docker exec")) {

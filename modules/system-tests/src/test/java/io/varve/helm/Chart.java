@@ -16,8 +16,10 @@ import org.springframework.util.FileSystemUtils;
 /**
  * The chart, rendered by Helm in this process. No cluster and no network are needed.
  *
- * <p>The library leaves out hooks, which {@code helm test} is made of. So a copy of the chart is
- * rendered in which the annotation has another name, {@link #HOOK}.
+ * <p>The library leaves out hooks, such as the pod of {@code helm test}. So a copy of the chart is
+ * rendered in which the annotation has another name, {@link #HOOK}. The library also lets {@code
+ * lookup} ask the current cluster of the developer. In the copy it finds nothing, as under {@code
+ * helm template}.
  */
 final class Chart {
   static final Path DIRECTORY = Path.of("helm", "varve");
@@ -29,7 +31,7 @@ final class Chart {
   static final String NAMESPACE = "ns";
   static final String KUBERNETES = "v1.31.0";
 
-  private static final Path COPY = copyWithoutHooks(ownDirectory());
+  private static final Path COPY = offlineCopy(ownDirectory());
   private static final Map<String, Rendered> RENDERED = new ConcurrentHashMap<>();
 
   private Chart() {}
@@ -70,7 +72,7 @@ final class Chart {
   /** What a user sees after an installation. */
   static String notes(String valueFile) {
     InstallCommand command =
-        new Helm(DIRECTORY)
+        new Helm(COPY)
             .install()
             .clientOnly()
             .dryRun()
@@ -98,18 +100,24 @@ final class Chart {
     return Path.of("target", "chart-under-test", process);
   }
 
-  private static Path copyWithoutHooks(Path to) {
+  private static Path offlineCopy(Path to) {
     try {
       FileSystemUtils.deleteRecursively(to);
       Files.createDirectories(to.getParent());
       copy(to);
-      Path test = to.resolve("templates").resolve("tests").resolve("test-smoke.yaml");
-      String template = Files.readString(test);
-      String renamed = template.replace("\"helm.sh/hook\"", '"' + HOOK + '"');
-      if (renamed.equals(template)) {
-        throw new IllegalStateException(test + " is no hook");
+      for (String hook : List.of("tests/test-smoke.yaml", "secrets.yaml", "rollback-check.yaml")) {
+        Path file = to.resolve("templates").resolve(hook);
+        String template = Files.readString(file);
+        String renamed = template.replace("\"helm.sh/hook\"", '"' + HOOK + '"');
+        if (renamed.equals(template)) {
+          throw new IllegalStateException(file + " is no hook");
+        }
+        Files.writeString(file, renamed);
       }
-      Files.writeString(test, renamed);
+      for (String name : List.of("_guard.tpl", "secrets.yaml")) {
+        Path file = to.resolve("templates").resolve(name);
+        Files.writeString(file, Files.readString(file).replace("lookup \"", "pick (dict) \""));
+      }
       return to;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

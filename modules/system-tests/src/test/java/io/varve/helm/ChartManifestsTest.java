@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Kubernetes would take every object, whatever the values. And the judges of that are judged. */
+/** The objects that no API server knows by itself; {@link ChartApiServerIT} has the others. */
 final class ChartManifestsTest {
   static List<String> valueFiles() {
     return Chart.valueFiles();
@@ -20,18 +20,10 @@ final class ChartManifestsTest {
 
   @ParameterizedTest
   @MethodSource("valueFiles")
-  void manifests_areValid(String valueFile) {
+  void customResources_areValid(String valueFile) {
     assertThat(Chart.render(valueFile).manifests())
-        .hasSizeGreaterThan(3)
-        .allSatisfy(
-            manifest -> {
-              if (KubernetesJudge.knows(manifest)) {
-                KubernetesJudge.judge(manifest);
-              } else {
-                assertThat(CustomResources.complaints(manifest)).isEmpty();
-              }
-              assertThat(FieldRules.complaints(manifest)).isEmpty();
-            });
+        .filteredOn(CustomResources::knows)
+        .allSatisfy(manifest -> assertThat(CustomResources.complaints(manifest)).isEmpty());
   }
 
   @ParameterizedTest
@@ -68,65 +60,6 @@ final class ChartManifestsTest {
             "StatefulSet");
   }
 
-  /** A long name of a release: names that controllers make of ours stay within their bounds. */
-  @Test
-  void longName_isCut() {
-    String yaml =
-        Chart.template()
-            .withName("a-release-whose-name-is-as-long-as-helm-lets-it-be-12")
-            .withValuesFile(Chart.DIRECTORY.resolve("ci/everything-values.yaml"))
-            .call();
-    assertThat(Node.parse(yaml))
-        .allSatisfy(node -> assertThat(FieldRules.complaints(new Manifest(node))).isEmpty());
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      textBlock =
-          """
-          replicas: 1                  | replicas: one
-          replicas: 1                  | replica: 1
-          serviceName: rel-headless    | serviceName: [rel-headless]
-          selector:                    | selectors:
-          kind: StatefulSet            | kind: Deployment
-          apiVersion: apps/v1          | apiVersion: apps/v1beta1
-          memory: 1Gi                  | memory: 1Gbb
-          containerPort: 8080          | port: 8080
-          """)
-  void kubernetesJudge_findsWhatIsWrong(String right, String wrong) {
-    KubernetesJudge.judge(new Manifest(Node.parseOne(STATEFUL_SET)));
-    assertThat(STATEFUL_SET).contains(right);
-    Manifest spoilt = new Manifest(Node.parseOne(STATEFUL_SET.replace(right, wrong)));
-    assertThatThrownBy(() -> KubernetesJudge.judge(spoilt)).isInstanceOf(RuntimeException.class);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      textBlock =
-          """
-          name: rel                    | name: Rel_1
-          namespace: ns                | namespace: ""
-          app: rel                     | app: "a b"
-          app: rel                     | app: true
-          podManagementPolicy: Parallel| podManagementPolicy: parallel
-          imagePullPolicy: Always      | imagePullPolicy: always
-          scheme: HTTPS                | scheme: https
-          memory: 1Gi                  | memory: 0
-          name: http                   | name: a-name-that-is-too-long
-          value: "1"                   | value: 1
-          name: A_NAME                 | name: a.name
-          """)
-  void fieldRules_findWhatIsWrong(String right, String wrong) {
-    assertThat(FieldRules.complaints(new Manifest(Node.parseOne(STATEFUL_SET)))).isEmpty();
-    assertThat(STATEFUL_SET).contains(right);
-    Manifest spoilt = new Manifest(Node.parseOne(STATEFUL_SET.replace(right, wrong)));
-    assertThat(FieldRules.complaints(spoilt)).isNotEmpty();
-  }
-
   @ParameterizedTest
   @CsvSource({
     "honorLabels: true, honorLabels: yes please",
@@ -154,47 +87,6 @@ final class ChartManifestsTest {
         .isNotEqualTo(
             Chart.render("ci/minimal-values.yaml", Map.of("logFormat", "json")).manifests());
   }
-
-  private static final String STATEFUL_SET =
-      """
-      apiVersion: apps/v1
-      kind: StatefulSet
-      metadata:
-        name: rel
-        namespace: ns
-        labels:
-          app: rel
-      spec:
-        replicas: 1
-        serviceName: rel-headless
-        podManagementPolicy: Parallel
-        selector:
-          matchLabels:
-            app: rel
-        template:
-          metadata:
-            labels:
-              app: rel
-          spec:
-            containers:
-              - name: varve
-                image: varve:1
-                imagePullPolicy: Always
-                env:
-                  - name: A_NAME
-                    value: "1"
-                ports:
-                  - name: http
-                    containerPort: 8080
-                readinessProbe:
-                  httpGet:
-                    path: /readyz
-                    port: http
-                    scheme: HTTPS
-                resources:
-                  limits:
-                    memory: 1Gi
-      """;
 
   private static final String SERVICE_MONITOR =
       """

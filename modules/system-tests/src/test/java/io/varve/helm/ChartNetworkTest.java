@@ -37,7 +37,10 @@ final class ChartNetworkTest {
             default -> new Node("", null);
           };
       if (selector.exists()) {
-        assertThat(selected(rendered, selector.texts()))
+        Map<String, String> labels = selector.texts();
+        // The controller of the StatefulSet adds this one.
+        labels.remove("statefulset.kubernetes.io/pod-name");
+        assertThat(selected(rendered, labels))
             .as(manifest.title())
             .containsExactly(rendered.only("StatefulSet").title());
       }
@@ -102,7 +105,7 @@ final class ChartNetworkTest {
   }
 
   /**
-   * The alerts treat the nodes of one job as one group, so two releases in a namespace need two
+   * The alerts treat the nodes of one job as one cluster, so two releases in a namespace need two
    * jobs. VarveDown asks for {@code up{job=~".*varve.*"}}.
    */
   @ParameterizedTest
@@ -164,8 +167,7 @@ final class ChartNetworkTest {
                 .at("authorization", "credentials")
                 .value())
         .isEqualTo(Map.of("name", "varve-client", "key", "prometheus"));
-    assertThat(token(rendered.only("Pod")))
-        .isEqualTo(Map.of("name", "varve-client", "key", "token"));
+    assertThat(token(rendered.testPod())).isEqualTo(Map.of("name", "varve-client", "key", "token"));
     assertThat(token(rendered.only("CronJob")))
         .isEqualTo(Map.of("name", "varve-client", "key", "checkpoints"));
   }
@@ -179,7 +181,8 @@ final class ChartNetworkTest {
   void networkPolicy_letsInClientsAndMonitoring_eachToTheirPort() {
     Manifest policy = Chart.render(PRODUCTION).only("NetworkPolicy");
     List<Node> ingress = policy.at("spec", "ingress").items();
-    assertThat(ingress).hasSize(2);
+    assertThat(ingress).hasSize(3);
+    assertThat(ports(ingress.get(1))).containsExactly("peers");
     assertThat(ports(ingress.getFirst())).containsExactly("http");
     assertThat(peers(ingress.getFirst())).contains("{varve-client=true}");
     assertThat(ports(ingress.getLast())).containsExactly("metrics");
@@ -202,13 +205,14 @@ final class ChartNetworkTest {
             .getFirst()
             .at("podSelector", "matchLabels")
             .texts();
-    assertThat(selected(rendered, first)).hasSize(3);
+    assertThat(selected(rendered, first)).hasSize(4);
   }
 
   @Test
-  void networkPolicy_letsOutDns_andNothingElseUnlessAsked() {
+  void networkPolicy_letsOutDnsAndTheNodes_andNothingElseUnlessAsked() {
     List<Node> egress = Chart.render(PRODUCTION).only("NetworkPolicy").at("spec", "egress").items();
-    assertThat(egress).hasSize(1);
+    assertThat(egress).hasSize(2);
+    assertThat(ports(egress.getLast())).containsExactly("9600", "8080");
     assertThat(ports(egress.getFirst())).containsExactly("53", "53");
     assertThat(peers(egress.getFirst())).contains("{kubernetes.io/metadata.name=kube-system}");
   }
@@ -223,7 +227,7 @@ final class ChartNetworkTest {
   void networkPolicy_letsOutTraces(String endpoint, String port) {
     Rendered rendered = Chart.render(PRODUCTION, Map.of("tracing.endpoint", endpoint));
     List<Node> egress = rendered.only("NetworkPolicy").at("spec", "egress").items();
-    assertThat(egress).hasSize(2);
+    assertThat(egress).hasSize(3);
     assertThat(ports(egress.getLast())).containsExactly(port);
   }
 
@@ -231,11 +235,11 @@ final class ChartNetworkTest {
   @Test
   void networkPolicy_letsOutToTheIssuer() {
     List<Node> egress = Chart.render(JWT).only("NetworkPolicy").at("spec", "egress").items();
-    assertThat(egress).hasSize(2);
+    assertThat(egress).hasSize(3);
     assertThat(ports(egress.getLast())).containsExactly("8443");
     assertThat(peers(egress.getLast())).contains("{kubernetes.io/metadata.name=login}");
     Rendered byFile = Chart.render(JWT, Map.of("security.jwt.publicKeyLocation", "/keys/key.pem"));
-    assertThat(byFile.only("NetworkPolicy").at("spec", "egress").items()).hasSize(1);
+    assertThat(byFile.only("NetworkPolicy").at("spec", "egress").items()).hasSize(2);
   }
 
   private static List<String> ports(Node rule) {
@@ -286,7 +290,7 @@ final class ChartNetworkTest {
 
   @Test
   void test_callsTheService_andTrustsItsCertificate() {
-    Manifest test = Chart.render(CERTIFICATES).only("Pod");
+    Manifest test = Chart.render(CERTIFICATES).testPod();
     Node container = test.containers().getFirst();
     assertThat(container.at("command").value()).isEqualTo(List.of("/opt/varve/bin/smoke-test"));
     assertThat(container.at("args").value()).isEqualTo(List.of("https://rel-varve.ns.svc:8080"));
@@ -300,9 +304,24 @@ final class ChartNetworkTest {
   }
 
   @Test
-  void test_withoutAToken_isLeftOut() {
-    assertThat(Chart.render(MINIMAL).all("Pod")).isEmpty();
-    Node container = Chart.render("values-development.yaml").only("Pod").containers().getFirst();
+  void generatedTokens_areSentByAllWhoCall() {
+    Rendered rendered =
+        Chart.render(
+            "ci/default-values.yaml",
+            Map.of("checkpoints.cronJob.enabled", true, "metrics.serviceMonitor.enabled", true));
+    Map<String, String> admin = Map.of("name", "rel-varve-token-admin", "key", "token");
+    assertThat(token(rendered.testPod())).isEqualTo(admin);
+    assertThat(token(rendered.only("CronJob"))).isEqualTo(admin);
+    Node endpoint = rendered.only("ServiceMonitor").at("spec", "endpoints").items().getFirst();
+    assertThat(endpoint.at("authorization", "credentials").value())
+        .isEqualTo(Map.of("name", "rel-varve-token-metrics", "key", "token"));
+  }
+
+  @Test
+  void test_withoutAToken_fails_unlessNoneIsNeeded() {
+    assertThat(Chart.render(MINIMAL).testPod().containers().getFirst().at("args").text())
+        .contains("security.testTokenSecret.name", "exit 1");
+    Node container = Chart.render("values-development.yaml").testPod().containers().getFirst();
     assertThat(container.at("env").exists()).isFalse();
     assertThat(container.at("args").value()).isEqualTo(List.of("http://rel-varve.ns.svc:8080"));
   }

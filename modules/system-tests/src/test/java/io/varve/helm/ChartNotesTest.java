@@ -30,13 +30,21 @@ final class ChartNotesTest {
     assertThat(Chart.notes("values-production.yaml"))
         .contains(
             "https://rel-varve.ns.svc:8080",
-            "get secret varve-tls -o jsonpath='{.data.ca\\.crt}'",
-            "get secret varve-client -o jsonpath='{.data.smoke-test}'",
-            "curl --cacert ca.crt -H \"Authorization: Bearer $TOKEN\""
-                + " https://localhost:8080/v1/limits",
+            "get secret rel-varve-certificate -o jsonpath='{.data.ca\\.crt}'",
+            "get secret rel-varve-token-admin -o jsonpath='{.data.token}'",
+            "curl --cacert ca.crt --connect-to rel-varve.ns.svc:8080:localhost:8080"
+                + " -H \"Authorization: Bearer $TOKEN\" https://rel-varve.ns.svc:8080/v1/limits",
             "helm -n ns test rel --logs",
-            "patch pvc data-rel-varve-0")
+            "data-rel-varve-0")
         .doesNotContain("WARNING");
+  }
+
+  /** {@code rollout status} fails with this strategy. */
+  @Test
+  void onDelete_waitsInAnotherWay() {
+    assertThat(Chart.notes("ci/existing-claims-values.yaml"))
+        .contains("wait statefulset/store")
+        .doesNotContain("rollout status");
   }
 
   @Test
@@ -50,12 +58,12 @@ final class ChartNotesTest {
   void others_areToldWhatIsSpecial() {
     assertThat(Chart.notes("ci/diagnostic-values.yaml")).contains("DIAGNOSTIC MODE");
     assertThat(Chart.notes("ci/minimal-values.yaml"))
-        .contains("\"helm test\" has no test", "one whose hash is known");
+        .contains("\"helm test\" fails until", "one whose hash is known");
     assertThat(Chart.notes("ci/jwt-values.yaml"))
         .contains("get secret varve-client", "Authorization: Bearer $TOKEN");
     assertThat(Chart.notes("ci/existing-claims-values.yaml"))
         .contains("in the claim my-data", "profile wal-off");
-    assertThat(Chart.notes("ci/group-values.yaml")).contains("The 3 pods are a group");
+    assertThat(Chart.notes("ci/cluster-values.yaml")).contains("The 3 pods are a cluster");
     assertThat(Chart.notes("ci/ingress-cert-manager-values.yaml"))
         .contains("https://varve.example.com");
   }

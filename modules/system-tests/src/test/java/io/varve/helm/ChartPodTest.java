@@ -73,20 +73,26 @@ final class ChartPodTest {
 
   @ParameterizedTest
   @CsvSource({
-    "startupProbe, /startupz, 5, 3, 120",
+    "startupProbe, /startupz, 1, 3, 600",
     "livenessProbe, /livez, 10, 5, 6",
-    "readinessProbe, /readyz, 5, 3, 3"
+    "readinessProbe, /readyz, 1, 3, 15"
   })
-  void probe_asksThePortOfTheApi(String probe, String path, int period, int timeout, int failures) {
+  void probe_asksTheManagementPort(
+      String probe, String path, int period, int timeout, int failures) {
     Node plain = Chart.render(MINIMAL).container().at(probe);
-    assertThat(plain.at("httpGet").value())
-        .isEqualTo(Map.of("path", path, "port", "http", "scheme", "HTTP"));
+    assertThat(plain.at("httpGet").value()).isEqualTo(Map.of("path", path, "port", "metrics"));
     assertThat(plain.at("periodSeconds").number()).isEqualTo(period);
     assertThat(plain.at("timeoutSeconds").number()).isEqualTo(timeout);
     assertThat(plain.at("failureThreshold").number()).isEqualTo(failures);
-    assertThat(Chart.render(CERTIFICATES).container().at(probe, "httpGet", "scheme").text())
-        .isEqualTo("HTTPS");
-    assertThat(Chart.render(DIAGNOSTIC).container().at(probe).exists()).isFalse();
+    assertThat(Chart.render(CERTIFICATES).container().at(probe)).isEqualTo(plain);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"startupProbe", "livenessProbe"})
+  void hungContainer_isKilledWithoutTheGracePeriodOfThePod(String probe) {
+    assertThat(
+            Chart.render(MINIMAL).container().at(probe, "terminationGracePeriodSeconds").number())
+        .isEqualTo(15);
   }
 
   @Test
@@ -99,7 +105,7 @@ final class ChartPodTest {
         .containsEntry("MANAGEMENT_SERVER_ADDRESS", "0.0.0.0");
   }
 
-  /** Three phases, and the sleep before them. */
+  /** The sleep, the wait for the other nodes, and three phases. */
   @ParameterizedTest
   @MethodSource("valueFiles")
   void gracePeriod_isLongerThanAStop(String valueFile) {
@@ -108,8 +114,9 @@ final class ChartPodTest {
     int phase = Integer.parseInt(lifecycle.text().replace("s", ""));
     List<Node> sleep = rendered.container().at("lifecycle", "preStop", "exec", "command").items();
     int before = sleep.isEmpty() ? 0 : Integer.parseInt(sleep.getLast().text());
+    assertThat(environment(valueFile)).containsEntry("VARVE_CLUSTER_STOPTIMEOUT", "900s");
     assertThat(rendered.pod().at("spec", "terminationGracePeriodSeconds").number())
-        .isGreaterThan(3 * phase + before);
+        .isGreaterThan(before + 900 + 3 * phase);
   }
 
   @Test
@@ -163,7 +170,8 @@ final class ChartPodTest {
         .containsEntry("tokens", "/etc/varve-tokens")
         .containsEntry("tls", "/etc/varve-tls")
         .containsEntry("checkpoints", "/var/lib/varve-checkpoints");
-    assertThat(mounts(DEVELOPMENT)).containsOnlyKeys("data", "config", "tmp");
+    assertThat(mounts(DEVELOPMENT))
+        .containsOnlyKeys("data", "config", "tmp", "members", "tls", "ca");
   }
 
   @Test
@@ -175,11 +183,37 @@ final class ChartPodTest {
     assertThat(environment(DEVELOPMENT)).doesNotContainKey("SPRING_CONFIG_IMPORT");
   }
 
+  @Test
+  void generatedTokens_reachThePodAsHashes() {
+    Rendered rendered = Chart.render("values-production.yaml");
+    List<Node> sources =
+        volume("values-production.yaml", "tokens").at("projected", "sources").items();
+    List<String> names = List.of("admin", "app", "metrics");
+    assertThat(rendered.settings().at("varve", "security", "tokens").fields())
+        .containsOnlyKeys(names);
+    assertThat(sources).hasSameSizeAs(names);
+    for (int i = 0; i < names.size(); i++) {
+      Node source = sources.get(i).at("secret");
+      String setting = "varve.security.tokens." + names.get(i) + ".sha256";
+      assertThat(source.at("items").value())
+          .isEqualTo(List.of(Map.of("key", "sha256", "path", setting)));
+      assertThat(rendered.find("Secret", source.at("name").text())).isPresent();
+    }
+  }
+
+  /** This is how the chart is used where it cannot look up what it has generated before. */
+  @Test
+  void givenSecrets_leaveNothingToGenerate() {
+    assertThat(Chart.render(MINIMAL, Map.of("tls.existingSecret", "own")).all("Secret")).isEmpty();
+    assertThat(Chart.render(CERTIFICATES).all("Secret")).isEmpty();
+  }
+
   /** Where nothing of it is secret there is nothing to mount. */
   @Test
-  void jwt_needsNoSecret() {
+  void jwt_needsNoSecretOfTokens() {
     assertThat(environment("ci/jwt-values.yaml")).doesNotContainKey("SPRING_CONFIG_IMPORT");
-    assertThat(mounts("ci/jwt-values.yaml")).containsOnlyKeys("data", "config", "tmp");
+    assertThat(mounts("ci/jwt-values.yaml"))
+        .containsOnlyKeys("data", "config", "tmp", "members", "tls", "ca");
   }
 
   @Test
@@ -249,6 +283,15 @@ final class ChartPodTest {
     assertThat(Chart.render(CLAIMS).all("PersistentVolumeClaim")).isEmpty();
   }
 
+  /** In a ConfigMap they would reach a pod of another revision at its next start. */
+  @Test
+  void settings_arePartOfThePod() {
+    Node file = volume(MINIMAL, "config").at("downwardAPI", "items").items().getFirst();
+    assertThat(file.at("path").text()).isEqualTo("application.yml");
+    assertThat(file.at("fieldRef", "fieldPath").text())
+        .isEqualTo("metadata.annotations['varve/settings']");
+  }
+
   @Test
   void changedSettings_startThePodAnew() {
     assertThat(checksum(Map.of("flush.interval", "30s"))).isNotEqualTo(checksum(Map.of()));
@@ -270,8 +313,10 @@ final class ChartPodTest {
   }
 
   @Test
-  void diagnosticMode_sleeps() {
+  void diagnosticMode_sleeps_andIsNeverReady() {
     Node container = Chart.render(DIAGNOSTIC).container();
+    assertThat(container.at("readinessProbe", "httpGet", "path").text()).isEqualTo("/readyz");
+    assertThat(container.fields()).doesNotContainKeys("startupProbe", "livenessProbe");
     assertThat(container.at("command").value()).isEqualTo(List.of("bash", "-c"));
     assertThat(container.at("args").items().getFirst().text()).contains("sleep infinity");
     assertThat(container.at("lifecycle").exists()).isFalse();
@@ -321,7 +366,7 @@ final class ChartPodTest {
 
   private static String checksum(Map<String, ?> set) {
     String checksum =
-        Chart.render(MINIMAL, set).pod().at("metadata", "annotations", "checksum/config").text();
+        Chart.render(MINIMAL, set).pod().at("metadata", "annotations", "checksum/template").text();
     assertThat(checksum).hasSize(64);
     return checksum;
   }

@@ -74,7 +74,7 @@ final class ChartReadmeTest {
 
   /** Whoever is told to set a value finds that there is one. */
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "templates/NOTES.txt", "templates/_validate.tpl"})
+  @ValueSource(strings = {"README.md", "templates/_guard.tpl", "templates/_validate.tpl"})
   void everyValueThatACommandSets_exists(String file) {
     Node values = Node.parseOne(Chart.read("values.yaml"));
     Matcher set = SET.matcher(Chart.read(file));

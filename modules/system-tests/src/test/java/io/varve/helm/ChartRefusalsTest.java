@@ -69,6 +69,7 @@ final class ChartRefusalsTest {
           networkPolicy.clients[0].pods           | all                  | pods
           startupProbe.path                       | /                    | path
           livenessProbe.periodSeconds             | 0                    | /livenessProbe/periodSeconds
+          readinessProbe.terminationGracePeriodSeconds | 5               | /readinessProbe
           shutdown.phaseTimeoutSeconds            | long                 | /shutdown/phaseTimeoutSeconds
           resources.limits.memory                 | 1Gbb                 | /resources/limits/memory
           extraEnv[0].value                       | x                    | /extraEnv/0
@@ -87,10 +88,8 @@ final class ChartRefusalsTest {
       delimiter = '|',
       textBlock =
           """
-          security.existingSecret=                                                    | kubectl create secret generic
           security.mode=none                                                          | security.allowAnonymous=true
           security.tokens.app.expiresAt=2027-01-31T00:00:00Z                          | security.tokens.app names no role
-          security.tokens.app.roles[0]=reader security.existingSecret=                | security.tokens.app has no hash
           security.tokens.app.roles[0]=reader security.tokens.app.writePrefixes[0]=a  | security.tokens.app has writePrefixes
           security.tokens.app.roles[0]=metrics security.tokens.app.prefixes[0]=a      | security.tokens.app has prefixes
           security.mode=jwt security.tokens.app.roles[0]=reader                       | security.tokens belongs to security.mode=token
@@ -102,9 +101,11 @@ final class ChartRefusalsTest {
           metrics.serviceMonitor.enabled=true                                         | metrics.serviceMonitor.tokenSecret.name
           checkpoints.cronJob.enabled=true                                            | checkpoints.cronJob.tokenSecret.name
           metrics.serviceMonitor.enabled=true metrics.serviceMonitor.tokenSecret.name=t metrics.enabled=false | metrics.enabled=true
-          tls.enabled=true                                                            | tls.existingSecret
           tls.enabled=true tls.certManager.enabled=true                               | tls.certManager.issuerRef.name
-          tls.certManager.enabled=true tls.certManager.issuerRef.name=x               | tls.enabled=true
+          tls.ca.key=root.crt                                                         | leave tls.ca.key at that
+          security.existingSecret= metrics.serviceMonitor.enabled=true metrics.serviceMonitor.namespace=other | metrics.serviceMonitor.tokenSecret.name
+          shutdown.stopTimeoutSeconds=null                                            | --reset-then-reuse-values
+          replicaCount=3 diagnosticMode=true                                          | updateStrategy=OnDelete
           ingress.enabled=true                                                        | ingress.hosts
           terminationGracePeriodSeconds=65                                            | a stop may take 65 seconds
           shutdown.phaseTimeoutSeconds=25                                             | a stop may take 80 seconds
@@ -123,14 +124,6 @@ final class ChartRefusalsTest {
       command.set(parts[0], parts[1]);
     }
     assertThatThrownBy(command::call).hasMessageContaining(reason);
-  }
-
-  @Test
-  void plainInstall_isToldTheTwoWaysOut() {
-    assertThatThrownBy(() -> Chart.template().call())
-        .hasMessageContaining("varve.security.tokens.app.roles=writer")
-        .hasMessageContaining("--set security.existingSecret=varve-tokens")
-        .hasMessageContaining("--set security.mode=none --set security.allowAnonymous=true");
   }
 
   @Test

@@ -145,9 +145,30 @@ final class ChartSettingsTest {
         .containsOnlyKeys(
             "spring.profiles.active",
             "spring.lifecycle.timeout-per-shutdown-phase",
+            "spring.ssl.bundle.pem.nodes.reload-on-update",
+            "spring.ssl.bundle.pem.nodes.keystore.certificate",
+            "spring.ssl.bundle.pem.nodes.keystore.private-key",
+            "spring.ssl.bundle.pem.nodes.truststore.certificate",
             "varve.security.mode",
             "varve.wal.sync",
             "varve.checkpoint.verify");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3Gi, 1048576KB", "1.5Gi, 524288KB", "3072M, 1000000KB"})
+  void storeInAnEmptyDir_isFullLongBeforeItsPodIsEvicted(String sizeLimit, String maximum) {
+    Map<String, String> values = Map.of("persistence.emptyDir.sizeLimit", sizeLimit);
+    assertThat(settings(Chart.render("values-development.yaml", values)))
+        .containsEntry("varve.disk.max-store-bytes", maximum);
+  }
+
+  @Test
+  void adminToken_isAdded_unlessThereIsOne() {
+    String defaults = "ci/default-values.yaml";
+    assertThat(settings(Chart.render(defaults)))
+        .containsEntry("varve.security.tokens.admin.roles", "[admin, writer]");
+    assertThat(settings(Chart.render(defaults, Map.of("security.tokens.ops.roles[0]", "admin"))))
+        .doesNotContainKey("varve.security.tokens.admin.roles");
   }
 
   @Test
@@ -179,7 +200,7 @@ final class ChartSettingsTest {
                 Bindable.of(SslProperties.class),
                 new NoUnboundElementsBindHandler(BindHandler.DEFAULT))
             .get();
-    assertThat(ssl.getBundle().getPem()).containsOnlyKeys("server");
+    assertThat(ssl.getBundle().getPem()).containsOnlyKeys("server", "nodes");
     assertThat(ssl.getBundle().getPem().get("server"))
         .satisfies(
             bundle -> {

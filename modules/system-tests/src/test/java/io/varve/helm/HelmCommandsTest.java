@@ -2,7 +2,6 @@ package io.varve.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +30,10 @@ final class HelmCommandsTest {
   private static final Pattern COMMAND =
       Pattern.compile("(?m)^helm (?:template|install) (?:.*\\\\\n)*.*$");
 
-  private static final Pattern OPTION = Pattern.compile("(-f|-n|--set) (\\S+)");
+  private static final Pattern OPTION = Pattern.compile("(-f|-n|--set) (\\S+)|--wait");
+
+  /** The file that the reader writes; it may be empty. */
+  private static final String OWN_VALUES = "my-values.yaml";
 
   static Stream<String> commands() throws IOException {
     List<String> commands = new ArrayList<>();
@@ -60,8 +62,9 @@ final class HelmCommandsTest {
   void command_renders(String command) {
     String[] words = command.split("\\s+", -1);
     assertThat(words[2]).as("the release").isEqualTo("varve");
-    TemplateCommand template =
-        new Helm(Path.of(words[3])).template().withName(words[2]).withKubeVersion(Chart.KUBERNETES);
+    assertThat(words).as("helm test needs a pod that is ready").contains("--wait");
+    assertThat(Path.of(words[3])).isEqualTo(Chart.DIRECTORY);
+    TemplateCommand template = Chart.template().withName(words[2]);
     StringBuilder understood = new StringBuilder(String.join(" ", List.of(words).subList(0, 4)));
     OPTION
         .matcher(command)
@@ -69,7 +72,9 @@ final class HelmCommandsTest {
         .forEach(
             option -> {
               understood.append(' ').append(option.group());
-              apply(template, option.group(1), option.group(2));
+              if (option.group(1) != null && !option.group(2).equals(OWN_VALUES)) {
+                apply(template, option.group(1), option.group(2));
+              }
             });
     assertThat(understood).as("all of it is understood").hasToString(command);
     Rendered rendered =

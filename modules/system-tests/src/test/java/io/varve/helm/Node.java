@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A part of a YAML document that knows where it is, so that a failed assertion can say so. What is
@@ -87,6 +88,10 @@ record Node(String path, @Nullable Object value) {
   /** A scalar as text; empty if it is not there. */
   String text() {
     return value == null ? "" : String.valueOf(value);
+  }
+
+  String json() {
+    return JsonMapper.shared().writeValueAsString(value);
   }
 
   int number() {

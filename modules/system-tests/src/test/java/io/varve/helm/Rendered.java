@@ -37,9 +37,13 @@ record Rendered(List<Manifest> manifests) {
     return pod().at("spec", "containers").named("varve");
   }
 
-  /** What the ConfigMap says as {@code application.yml}. */
+  /** The pod of {@code helm test}. */
+  Manifest testPod() {
+    return named("Pod", only("StatefulSet").name() + "-test-smoke");
+  }
+
+  /** What the pod gets as {@code application.yml}. */
   Node settings() {
-    String name = pod().at("spec", "volumes").named("config").at("configMap", "name").text();
-    return Node.parseOne(named("ConfigMap", name).at("data", "application.yml").text());
+    return Node.parseOne(pod().at("metadata", "annotations", "varve/settings").text());
   }
 }

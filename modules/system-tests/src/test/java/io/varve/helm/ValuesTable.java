@@ -10,7 +10,6 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The values of the chart as a table, made of the comments in {@code values.yaml}: one that begins
@@ -75,7 +74,7 @@ final class ValuesTable {
   }
 
   private static String fallback(Node value) {
-    String json = JsonMapper.builder().build().writeValueAsString(value.value());
+    String json = value.json();
     return json.length() <= LONGEST_DEFAULT ? json : "see values.yaml";
   }
 

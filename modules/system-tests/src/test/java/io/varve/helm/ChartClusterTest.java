@@ -2,24 +2,18 @@ package io.varve.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.config.ClusterProperties;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.StandardEnvironment;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Several pods are the nodes of one group, and a single store can become one. */
-final class ChartGroupTest {
-  private static final String GROUP = "ci/group-values.yaml";
+/** Several pods are the nodes of one cluster, and a single store can become one. */
+final class ChartClusterTest {
+  private static final String CLUSTER = "ci/cluster-values.yaml";
 
-  private static final String CERTIFICATES = "ci/group-tls-values.yaml";
+  private static final String CERTIFICATES = "ci/cluster-tls-values.yaml";
 
   /** What Kubernetes lets an upgrade change in the {@code spec} of a StatefulSet. */
   private static final List<String> CHANGEABLE =
@@ -32,24 +26,22 @@ final class ChartGroupTest {
           "persistentVolumeClaimRetentionPolicy");
 
   private static Rendered render(int replicas) {
-    return Chart.render(GROUP, Map.of("replicaCount", replicas));
+    return Chart.render(CLUSTER, Map.of("replicaCount", replicas));
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 5})
+  @ValueSource(ints = {1, 3, 5})
   void everyPod_isAMember_andPod0TheFirst(int replicas) {
     Rendered rendered = render(replicas);
     Manifest set = rendered.only("StatefulSet");
     assertThat(set.at("spec", "replicas").number()).isEqualTo(replicas);
     String headless = set.at("spec", "serviceName").text();
 
-    ClusterProperties cluster = settings(rendered);
-    assertThat(cluster.enabled()).isTrue();
-    assertThat(cluster.name()).isEqualTo("rel-varve.ns");
-    assertThat(cluster.members()).hasSize(replicas);
+    assertThat(variable(rendered, "VARVE_CLUSTER_NAME")).isEqualTo("rel-varve.ns");
+    assertThat(members(rendered)).hasSize(replicas);
     for (int pod = 0; pod < replicas; pod++) {
       String name = set.name() + "-" + pod;
-      assertThat(cluster.members().get(pod))
+      assertThat(members(rendered).get(pod))
           .isEqualTo(name + "=" + name + "." + headless + ":9600");
     }
     assertThat(
@@ -62,22 +54,12 @@ final class ChartGroupTest {
         .isEqualTo("metadata.name");
   }
 
-  @Test
-  void nodes_speakInTheClear_whereThereIsNoCertificate() {
-    ClusterProperties cluster = settings(render(3));
-    assertThat(cluster.allowUnencrypted()).isTrue();
-    assertThat(cluster.sslBundle()).isNull();
-  }
-
-  @Test
-  void nodes_showEachOtherTheCertificate() {
-    Rendered rendered = Chart.render(CERTIFICATES);
-    ClusterProperties cluster = settings(rendered);
-    assertThat(cluster.allowUnencrypted()).isFalse();
-    Node bundle =
-        rendered
-            .settings()
-            .at("spring", "ssl", "bundle", "pem", Objects.requireNonNull(cluster.sslBundle()));
+  @ParameterizedTest
+  @ValueSource(strings = {"ci/default-values.yaml", CERTIFICATES, "values-production.yaml"})
+  void nodes_showEachOtherTheCertificate(String valueFile) {
+    Rendered rendered = Chart.render(valueFile);
+    String name = variable(rendered, "VARVE_CLUSTER_SSLBUNDLE");
+    Node bundle = rendered.settings().at("spring", "ssl", "bundle", "pem", name);
     assertThat(bundle.at("reload-on-update").value()).isEqualTo(true);
     assertThat(bundle.at("keystore").texts())
         .isEqualTo(
@@ -97,40 +79,39 @@ final class ChartGroupTest {
 
   /** The names that they call each other by, for which TLS looks in the certificate. */
   @ParameterizedTest
-  @ValueSource(ints = {3, 5})
+  @ValueSource(ints = {1, 3, 5})
   void certificate_isForAllNodes(int replicas) {
     Rendered rendered = Chart.render(CERTIFICATES, Map.of("replicaCount", replicas));
     Node certificate = rendered.only("Certificate").at("spec");
     assertThat(certificate.at("dnsNames").items().stream().map(Node::text))
         .doesNotHaveDuplicates()
         .containsAll(
-            settings(rendered).members().stream()
-                .map(member -> member.replaceAll(".*=|:.*", ""))
-                .toList());
+            members(render(5)).stream().map(member -> member.replaceAll(".*=|:.*", "")).toList());
     assertThat(certificate.at("usages").items().stream().map(Node::text))
         .contains("server auth", "client auth");
   }
 
-  /** As the service reads them in the first pod. */
-  private static ClusterProperties settings(Rendered rendered) {
-    Map<String, Object> variables = new HashMap<>();
-    for (Node each : rendered.container().at("env").items()) {
-      variables.put(each.at("name").text(), each.at("value").text());
-    }
-    variables.put("VARVE_CLUSTER_NODEID", rendered.only("StatefulSet").name() + "-0");
-    String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
-    var environment = new StandardEnvironment();
-    environment
-        .getPropertySources()
-        .replace(name, new SystemEnvironmentPropertySource(name, variables));
-    return Binder.get(environment).bind("varve.cluster", ClusterProperties.class).get();
+  private static String variable(Rendered rendered, String name) {
+    return rendered.container().at("env").named(name).at("value").text();
+  }
+
+  /** Follows the setting to its file, and that to its ConfigMap. */
+  private static List<String> members(Rendered rendered) {
+    Node mount = rendered.container().at("volumeMounts").named("members");
+    assertThat(mount.at("subPath").exists()).as("a subPath, which is never refreshed").isFalse();
+    String key =
+        variable(rendered, "VARVE_CLUSTER_MEMBERSFILE")
+            .replace(mount.at("mountPath").text() + "/", "");
+    Node volume = rendered.pod().at("spec", "volumes").named("members");
+    Manifest map = rendered.named("ConfigMap", volume.at("configMap", "name").text());
+    return List.of(map.at("data", key).text().split(",", -1));
   }
 
   /** Kubernetes refuses the default of the other strategy, so the null has to remove it. */
   @Test
   void onDelete_replacesNoPodByItself() {
     Node strategy =
-        Chart.render("ci/group-values.yaml", Map.of("updateStrategy", "OnDelete"))
+        Chart.render("ci/cluster-values.yaml", Map.of("updateStrategy", "OnDelete"))
             .only("StatefulSet")
             .at("spec", "updateStrategy");
     assertThat(strategy.value()).hasToString("{type=OnDelete, rollingUpdate=null}");
@@ -142,7 +123,8 @@ final class ChartGroupTest {
     Rendered rendered = render(3);
     Node spec = rendered.only("StatefulSet").at("spec");
     assertThat(spec.at("podManagementPolicy").text()).isEqualTo("Parallel");
-    assertThat(spec.at("updateStrategy").texts()).isEqualTo(Map.of("type", "RollingUpdate"));
+    assertThat(spec.at("updateStrategy").value())
+        .isEqualTo(Map.of("type", "RollingUpdate", "rollingUpdate", Map.of("partition", 0)));
     assertThat(spec.at("minReadySeconds").number()).isEqualTo(15);
     Node budget = rendered.only("PodDisruptionBudget").at("spec");
     assertThat(budget.at("maxUnavailable").number()).isEqualTo(1);
@@ -168,14 +150,29 @@ final class ChartGroupTest {
             1,
             "topologySpreadConstraints[0].whenUnsatisfiable",
             "DoNotSchedule");
-    assertThat(Chart.render(GROUP, set).pod().at("spec", "topologySpreadConstraints").items())
+    assertThat(Chart.render(CLUSTER, set).pod().at("spec", "topologySpreadConstraints").items())
         .singleElement()
         .satisfies(given -> assertThat(given.at("topologyKey").text()).isEqualTo(zone));
   }
 
+  /** A node without a zone satisfies no constraint of zones that must hold. */
   @Test
-  void networkPolicy_letsOnlyNodesReachTheirPort() {
-    Rendered rendered = render(3);
+  void production_prefersZones_andSelectsItsOwnPods() {
+    Rendered rendered = Chart.render("values-production.yaml");
+    List<Node> constraints = rendered.pod().at("spec", "topologySpreadConstraints").items();
+    assertThat(constraints.getFirst().texts())
+        .containsEntry("topologyKey", "topology.kubernetes.io/zone")
+        .containsEntry("whenUnsatisfiable", "ScheduleAnyway");
+    assertThat(constraints)
+        .extracting(constraint -> constraint.at("labelSelector").value())
+        .containsOnly(rendered.only("StatefulSet").at("spec", "selector").value());
+  }
+
+  /** Also with one pod: the others still have to leave. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void networkPolicy_letsOnlyNodesReachTheirPort(int replicas) {
+    Rendered rendered = render(replicas);
     Node policy = rendered.only("NetworkPolicy").at("spec");
     Map<String, String> nodes = policy.at("podSelector", "matchLabels").texts();
     assertThat(policy.at("ingress").items())
@@ -198,20 +195,29 @@ final class ChartGroupTest {
         .toList();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {CLUSTER, CERTIFICATES, "ci/callers-values.yaml", "values-production.yaml"})
+  void podTemplate_isTheSameForEveryReplicaCount(String valueFile) {
+    for (int replicas : new int[] {1, 5}) {
+      assertThat(Chart.render(valueFile, Map.of("replicaCount", replicas)).pod())
+          .isEqualTo(Chart.render(valueFile).pod());
+    }
+  }
+
   @Test
-  void singleStore_knowsNothingOfGroups() {
-    Rendered rendered = render(1);
-    assertThat(rendered.container().at("env").items())
-        .noneMatch(each -> each.at("name").text().startsWith("VARVE_CLUSTER"));
-    assertThat(rendered.manifests().toString()).doesNotContain("9600", "peers");
-    assertThat(rendered.only("StatefulSet").at("spec", "minReadySeconds").exists()).isFalse();
-    assertThat(rendered.pod().at("spec", "topologySpreadConstraints").exists()).isFalse();
+  void serviceOfASingleStore_selectsPod0Alone() {
+    String label = "statefulset.kubernetes.io/pod-name";
+    assertThat(render(1).named("Service", "rel-varve").at("spec", "selector").texts())
+        .containsEntry(label, "rel-varve-0");
+    assertThat(render(3).named("Service", "rel-varve").at("spec", "selector").texts())
+        .doesNotContainKey(label);
   }
 
   /** Kubernetes refuses an upgrade that changes any other field. */
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
-  void singleStore_canBecomeAGroup(int replicas) {
+  void singleStore_canBecomeACluster(int replicas) {
     assertThat(fixed(render(replicas))).isNotEmpty().isEqualTo(fixed(render(1)));
   }
 
