@@ -21,7 +21,7 @@ jobs:
   verify:
     name: ${{ matrix.part }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.part == 'lab' && 180 || 90 }}
     strategy:
       fail-fast: false
       matrix:
@@ -54,9 +54,22 @@ jobs:
       - name: Run the part
         if: matrix.part != 'lab'
         run: JAVA17_HOME=$JAVA_HOME_17_X64 .ci/run ${{ matrix.part }}
+      # The lab's own Kubernetes needs cgroup v1, which the runners do not have.
+      - name: Create a Kubernetes cluster for the lab
+        if: matrix.part == 'lab'
+        uses: helm/kind-action@v1
+        with:
+          cluster_name: lab
+      - name: Install Helm
+        if: matrix.part == 'lab'
+        uses: azure/setup-helm@v4
+        with:
+          version: v4.2.0
       - name: Run the lab as root
         if: matrix.part == 'lab'
-        run: sudo --preserve-env=JAVA_HOME .ci/run lab
+        run: >-
+          sudo --preserve-env=JAVA_HOME env "PATH=$PATH" "KUBECONFIG=$HOME/.kube/config"
+          MAVEN_ARGS=-Dvarve.kubernetes.context=kind-lab .ci/run lab
       - name: Keep the times by class
         if: always() && matrix.part != 'lint'
         uses: actions/upload-artifact@v4
@@ -71,4 +84,5 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports
+            target/kubernetes/results
           retention-days: 14
