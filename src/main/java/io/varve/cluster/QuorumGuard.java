@@ -14,7 +14,7 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Delays the stop of this node while the cluster has no majority without it. Used once. */
+/** Delays the stop of this node while the cluster has no majority without it. */
 final class QuorumGuard {
   /*
    * Two nodes that are told to stop at once must not each count on the other. So a node enters
@@ -45,9 +45,13 @@ final class QuorumGuard {
 
   /**
    * Returns once the others have a majority, this node has no cluster to keep alive, or {@code
-   * timeout} has passed. The node works as usual meanwhile.
+   * timeout} has passed. The node works as usual meanwhile. A later call returns at once: the node
+   * has begun to stop by then, so the others must not count on it again.
    */
   void await(Duration timeout) throws InterruptedException {
+    if (lifecycle.stopPhase() != StopPhase.RUNNING) {
+      return;
+    }
     long beganNanos = System.nanoTime();
     long neededNanos = beganNanos;
     for (boolean isFirst = true; ; isFirst = false) {

@@ -79,6 +79,19 @@ final class QuorumGuardTest {
     awaitDone(CompletableFuture.allOf(one, other, nodes.get(0).stopWithin(FOREVER)));
   }
 
+  /** Spring reports a stop again when the management port closes, after the API has closed. */
+  @Test
+  void stop_reportedAgain_doesNotWaitAgain() throws InterruptedException {
+    assertWrites("before");
+    nodes.forEach(node -> node.getCurrent("key"));
+    nodes.get(1).member().awaitQuorumOfOthers(FOREVER);
+    nodes.get(2).stop();
+
+    awaitDone(nodes.get(1).stopWithin(FOREVER));
+
+    assertThat(log.count(WAITS)).isZero();
+  }
+
   @Test
   void stop_endsAtItsTimeout_andDoesNotWaitInAClusterWithoutAMajority() {
     nodes.get(0).stop();
