@@ -282,12 +282,16 @@ public final class GroupMember implements AutoCloseable {
     return lifecycle.state();
   }
 
-  /** Whether clients should use this node: it knows a leader, keeps up, and is in service. */
+  /**
+   * Whether clients should use this node: it is a member in service, knows a leader, and keeps up.
+   * A node that is being added knows the leader already while it still gets its copy of the store.
+   */
   public boolean isReady() {
     Running now = running;
     return now != null
         && !state().isOutOfService()
         && !now.parts.node().hasEnded()
+        && now.parts.node().isMember()
         && now.parts.watch().leader() != null
         && !now.parts.watch().isLagging();
   }

@@ -203,6 +203,11 @@ final class RaftNode implements AutoCloseable {
     return division == null ? List.of() : division.getRaftConf().getCurrentPeers();
   }
 
+  /** Whether this node is among the members that it knows. */
+  boolean isMember() {
+    return members().stream().anyMatch(member -> member.getId().equals(id()));
+  }
+
   /** The current term; {@link PeerCall#NONE} if this node has no group. */
   long term() {
     RaftServer.Division division = division();

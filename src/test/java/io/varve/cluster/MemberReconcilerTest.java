@@ -59,6 +59,26 @@ final class MemberReconcilerTest {
   }
 
   @Test
+  void node_thatIsBeingAdded_isNotReadyBeforeItIsAMember() {
+    try (TestGroup group = TestGroup.startListed(temp, 1, 3)) {
+      group.leader().put("first", "kept");
+      Node joining = group.nodes().get(1);
+      joining.start();
+      group.list(3);
+
+      await()
+          .atMost(TestGroup.PATIENCE)
+          .pollInterval(Duration.ofMillis(1))
+          .pollInSameThread()
+          .until(() -> joining.member().isReady());
+
+      assertThat(joining.member().status().members())
+          .extracting(status -> status.member().id())
+          .contains(joining.member().nodeId());
+    }
+  }
+
+  @Test
   void firstNode_thatHasLostItsDisk_joinsAsANewMember_andAnUnlistedOneThatRunsStays()
       throws IOException {
     try (TestGroup group = TestGroup.startListed(temp, 5, 5)) {
