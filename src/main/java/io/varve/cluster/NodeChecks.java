@@ -18,6 +18,9 @@ final class NodeChecks implements AutoCloseable {
   /** The check for another process with this id needs a connection of its own. */
   private static final long DOUBLE_EVERY_MS = 5_000;
 
+  /** A node that has just been added may hold greetings from before that. */
+  private static final int CHECKS_UNTIL_REMOVED = 4;
+
   private final ClusterSettings settings;
   private final RaftNode node;
   private final Peers peers;
@@ -28,6 +31,9 @@ final class NodeChecks implements AutoCloseable {
 
   private volatile boolean isDouble;
   private volatile boolean isRemoved;
+
+  /** Used by one task. */
+  private long checksAsRemoved;
 
   NodeChecks(
       ClusterSettings settings, RaftNode node, Peers peers, OtherNodes others, StoreClock clock) {
@@ -77,10 +83,11 @@ final class NodeChecks implements AutoCloseable {
     long removedFor = greetings.stream().filter(node::isRemovedFor).count();
     int most = node.members().size() / 2;
     clocks.update(node.members().size(), aheadMs(greetings));
+    checksAsRemoved = removedFor > 0 && removedFor >= most ? checksAsRemoved + 1 : 0;
     isRemoved =
         say(
             isRemoved,
-            removedFor > 0 && removedFor >= most,
+            checksAsRemoved >= CHECKS_UNTIL_REMOVED,
             "This node is no member of its group any more, and stays out until it is added again");
   }
 

@@ -1,20 +1,29 @@
 package io.varve.cluster;
 
+import java.time.Duration;
 import org.slf4j.Logger;
 
-/** Logs the failure of a periodic task once, until its message changes. Thread-safe. */
+/**
+ * Logs the failure of a periodic task once, until its message changes. A message that keeps
+ * changing, as one with a duration does, is logged twice a minute. Not thread-safe.
+ */
 final class RepeatedWarning {
+  private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
+
   private final Logger log;
-  private volatile String last = "";
+  private String last = "";
+  private long lastNanos;
 
   RepeatedWarning(Logger log) {
     this.log = log;
   }
 
   void log(String message) {
-    if (!message.equals(last)) {
+    long now = System.nanoTime();
+    if (last.isEmpty() || (!message.equals(last) && now - lastNanos >= MIN_PAUSE_NANOS)) {
       log.warn("{}", message);
       last = message;
+      lastNanos = now;
     }
   }
 
