@@ -80,8 +80,16 @@ public final class Departure {
     }
   }
 
-  /** Whether the log has no other members, which could have newer writes. */
-  public boolean isLastMember() {
+  /**
+   * Whether other nodes may have newer writes, or this node has lost its disk and they have all.
+   */
+  public boolean needsOtherNodes() {
+    return members.getPeersCount() == 0
+        ? !Formation.awaitedNodes(directory).isEmpty()
+        : !isLastMember();
+  }
+
+  private boolean isLastMember() {
     return members.getPeersCount() <= 1 && members.getOldPeersCount() <= 1;
   }
 

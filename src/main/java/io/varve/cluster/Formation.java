@@ -4,6 +4,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +41,9 @@ final class Formation {
    */
   private static final String UNFINISHED = "FORMING";
 
+  /** The file with {@link #inCluster}. */
+  private static final String AWAITED = "AWAITED";
+
   /** A node that waits for long greets the others less often: each greeting is a handshake. */
   private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -53,19 +57,43 @@ final class Formation {
   private String told = "";
 
   /** The nodes that had a cluster when they last responded, even if they are no longer listed. */
-  private final SequencedSet<String> inCluster = new LinkedHashSet<>();
+  private final SequencedSet<String> inCluster;
 
   Formation(ClusterSettings settings, RaftNode node, OtherNodes others, ReplicatedStore store) {
     this.settings = settings;
     this.node = node;
     this.others = others;
     this.store = store;
+    this.inCluster = new LinkedHashSet<>(awaitedNodes(settings.directory()));
     this.unfinished = settings.directory().resolve(UNFINISHED);
   }
 
   /** Whether this node has begun the group, and not all of its members are in it yet. */
   static boolean isUnfinished(ClusterSettings settings) {
     return Files.exists(settings.directory().resolve(UNFINISHED));
+  }
+
+  /** Returns the nodes whose cluster the empty node in {@code directory} has waited to join. */
+  static List<String> awaitedNodes(Path directory) {
+    Path file = directory.resolve(AWAITED);
+    try {
+      return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    } catch (IOException e) {
+      throw StoreErrors.io("read " + AWAITED, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * An empty node must not replace a cluster with an empty store, even if the others are taken off
+   * its list and it is restarted. A node with a store of its own may go on with that.
+   */
+  private void rememberCluster() {
+    if (store.position().isOfNoGroup()) {
+      inCluster.retainAll(others().stream().map(Member::id).toList());
+    } else if (!awaitedNodes(settings.directory()).equals(List.copyOf(inCluster))) {
+      byte[] lines = String.join("\n", inCluster).getBytes(StandardCharsets.UTF_8);
+      DurableFiles.write(settings.directory().resolve(AWAITED), lines);
+    }
   }
 
   /** Takes the next step of a node that has no members yet. */
@@ -87,6 +115,7 @@ final class Formation {
     // All are greeted in any case: they learn the address of this node from that.
     List<String> obstacles =
         others().stream().map(other -> obstacle(other, isFirst)).filter(Objects::nonNull).toList();
+    rememberCluster();
     if (!obstacles.isEmpty()) {
       tell(obstacles.getFirst());
     } else if (!isFirst) {
@@ -95,7 +124,8 @@ final class Formation {
       tell(
           "This node has no group, and node "
               + inCluster.getFirst()
-              + " has: if it has lost its disk, it must be added again");
+              + " has. If this node has lost its disk, the leader must add it again. If its store"
+              + " is the right one, empty the data directories of the others");
     } else {
       found();
     }
@@ -216,25 +246,25 @@ final class Formation {
     if (members.removeIf(peer -> Member.idOf(peer.getId()).equals(member.id()))) {
       node.change(members);
     }
-    var _ = store.position().noteApplied();
     try {
       others.awaitGroup(member);
     } catch (IOException e) {
       throw cannotJoin(member, String.valueOf(e.getMessage()));
     }
+    var _ = store.position().noteApplied();
     members.add(joining);
     node.change(members);
     log.info("Node {} is a member of the group", member.id());
   }
 
-  /** Removes a member; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
-  synchronized void remove(String id) {
+  /** Removes members in one step; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
+  synchronized void remove(List<String> ids) {
     List<RaftPeer> rest = new ArrayList<>(node.members());
-    if (!rest.removeIf(peer -> Member.idOf(peer.getId()).equals(id))) {
+    if (!rest.removeIf(peer -> ids.contains(Member.idOf(peer.getId())))) {
       throw noSuchMember();
     }
     node.change(rest);
-    log.info("Node {} is no member of the group any more", id);
+    ids.forEach(id -> log.info("Node {} is no member of the group any more", id));
   }
 
   static StoreException noSuchMember() {

@@ -99,7 +99,7 @@ public final class GroupMember implements AutoCloseable {
     MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle, isDiskFull);
     var host = new StoreRepair.Host(node, tending, this::stepAside);
     var consistency = new ConsistencyChecks(settings, store, others, host, engine);
-    var reconciler = new MemberReconciler(settings, this, parts);
+    var reconciler = new MemberReconciler(settings, this, parts, lifecycle);
     var guard = new QuorumGuard(settings, parts, others, lifecycle);
     running = new Running(parts, monitor, consistency, reconciler, guard);
     reconciler.start();
@@ -383,7 +383,7 @@ public final class GroupMember implements AutoCloseable {
           "Most of the nodes that would be left do not answer, so no write could be confirmed any"
               + " more. Start them first.");
     }
-    parts().formation().remove(id);
+    parts().formation().remove(List.of(id));
   }
 
   /**

@@ -1,6 +1,9 @@
 package io.varve.cluster;
 
+import io.varve.model.StoreErrors;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,15 +17,18 @@ import org.slf4j.LoggerFactory;
  * node leads.
  *
  * <p>The nodes see a new list at different times, and a list may be a mistake. So the list alone
- * changes nothing: a node is added only if it responds, and removed only if it stops or is gone. A
- * leader with an old list therefore undoes nothing that its predecessor did.
+ * changes nothing: a node is added only if it responds, and removed only if it stops or is gone.
  */
 final class MemberReconciler implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MemberReconciler.class);
 
   private static final long PERIOD_MS = 500;
 
+  /** Longer than an election takes. */
+  private static final Duration LEADERLESS_TIME = Duration.ofSeconds(10);
+
   private final ClusterSettings settings;
+  private final MemberLifecycle lifecycle;
   private final GroupMember self;
   private final ClusterParts parts;
   private final RepeatedWarning warning = new RepeatedWarning(log);
@@ -32,7 +38,9 @@ final class MemberReconciler implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-cluster-reconciler").daemon().factory());
 
-  MemberReconciler(ClusterSettings settings, GroupMember self, ClusterParts parts) {
+  MemberReconciler(
+      ClusterSettings settings, GroupMember self, ClusterParts parts, MemberLifecycle lifecycle) {
+    this.lifecycle = lifecycle;
     this.settings = settings;
     this.self = self;
     this.parts = parts;
@@ -49,20 +57,18 @@ final class MemberReconciler implements AutoCloseable {
   private void run(MembersFile file) {
     file.reload();
     List<String> failures = new ArrayList<>();
-    try {
-      if (self.isLeader() && !Formation.isUnfinished(settings)) {
-        // A node that cannot join must not keep the others out.
-        for (Runnable change : changesTo(file.members())) {
-          attempt(change, failures);
-        }
-      }
-    } catch (RuntimeException e) {
-      log.debug("The Raft server starts or stops", e);
+    List<Member> listed = file.members();
+    if (self.isLeader() && !Formation.isUnfinished(settings)) {
+      attempt(() -> removeUnlisted(listed), failures);
+      // A node that cannot join must not keep the others out.
+      listed.forEach(member -> attempt(() -> addIfMissing(member), failures));
+    } else if (lifecycle.hasBeen(MemberState.CANDIDATE, LEADERLESS_TIME)) {
+      attempt(() -> requireNoneLeaving(listed), failures);
     }
     if (failures.isEmpty()) {
       warning.clear();
     } else {
-      warning.log("The members differ from the file; retrying. " + String.join(" ", failures));
+      warning.log("The members differ from the file. " + String.join(" ", failures));
     }
   }
 
@@ -74,39 +80,68 @@ final class MemberReconciler implements AutoCloseable {
     }
   }
 
-  /** Members that are gone are removed first: the others may be needed for that. */
-  private List<Runnable> changesTo(List<Member> listed) {
-    List<Runnable> changes = new ArrayList<>();
-    for (RaftPeer member : parts.node().members()) {
-      String id = Member.idOf(member.getId());
-      Peer peer = parts.peers().get(member.getId());
-      if (peer == null || listed.stream().anyMatch(each -> each.id().equals(id))) {
-        continue;
-      }
-      if (!peer.isReachable()) {
-        changes.addFirst(() -> self.remove(id));
-      } else if (peer.isStopping()) {
-        changes.addLast(() -> self.remove(id));
-      }
-    }
-    for (Member member : listed) {
-      if (!member.id().equals(settings.nodeId()) && needsToJoin(member)) {
-        changes.addLast(() -> self.add(member));
-      }
-    }
-    return changes;
+  /** The ids of the members that are not listed, and stop or are gone. */
+  private List<String> leaving(List<Member> listed) {
+    return parts.node().members().stream()
+        .filter(member -> !stays(member))
+        .map(member -> Member.idOf(member.getId()))
+        .filter(id -> listed.stream().noneMatch(each -> each.id().equals(id)))
+        .toList();
   }
 
-  /** Whether the node is no member, or responds with another disk than the member had. */
-  private boolean needsToJoin(Member listed) {
-    for (RaftPeer member : parts.node().members()) {
-      if (Member.of(member).equals(listed)) {
-        Peer peer = parts.peers().get(member.getId());
-        Greeting greeting = peer == null ? null : peer.greeting();
-        return greeting != null && !greeting.peerId().equals(member.getId());
+  private boolean stays(RaftPeer member) {
+    Peer peer = parts.peers().get(member.getId());
+    return peer == null || (peer.isReachable() && !peer.isStopping());
+  }
+
+  /**
+   * No step may leave a configuration whose majority needs a node that stops: that node may be gone
+   * for good a moment later. So from three members to one, two go in the same step.
+   */
+  private void removeUnlisted(List<Member> listed) {
+    List<String> leaving = leaving(listed);
+    Collection<RaftPeer> members = parts.node().members();
+    long staying = members.stream().filter(this::stays).count();
+    for (int count = 1; count <= leaving.size(); count++) {
+      if (staying > (members.size() - count) / 2) {
+        parts.formation().remove(leaving.subList(0, count));
+        return;
       }
     }
-    return true;
+  }
+
+  private void requireNoneLeaving(List<Member> listed) {
+    List<String> leaving = leaving(listed);
+    if (!leaving.isEmpty()) {
+      throw StoreErrors.unavailable(
+          ("The nodes %s stopped before they were removed, and the cluster has no leader. List"
+                  + " them again, and start them with their data.")
+              .formatted(leaving));
+    }
+  }
+
+  private void addIfMissing(Member listed) {
+    boolean isMember =
+        listed.id().equals(settings.nodeId())
+            || parts.node().members().stream().anyMatch(member -> isSameNode(member, listed));
+    if (!isMember) {
+      self.add(listed);
+    }
+  }
+
+  /** False for a member that responds with another disk, or is gone and listed elsewhere. */
+  private boolean isSameNode(RaftPeer member, Member listed) {
+    if (!Member.idOf(member.getId()).equals(listed.id())) {
+      return false;
+    }
+    Peer peer = parts.peers().get(member.getId());
+    if (peer == null) {
+      return true;
+    }
+    Greeting greeting = peer.greeting();
+    return greeting == null
+        ? peer.isReachable() || peer.member().address().equals(listed.address())
+        : greeting.peerId().equals(member.getId());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.varve.cluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,14 +53,25 @@ final class QuorumGuard {
     if (lifecycle.stopPhase() != StopPhase.RUNNING) {
       return;
     }
+    try {
+      if (!timeout.isZero()) {
+        awaitDispensable(timeout);
+      }
+    } finally {
+      lifecycle.enter(StopPhase.STOPPING);
+    }
+  }
+
+  private void awaitDispensable(Duration timeout) throws InterruptedException {
     long beganNanos = System.nanoTime();
     long neededNanos = beganNanos;
     for (boolean isFirst = true; ; isFirst = false) {
       lifecycle.enter(StopPhase.STOPPING);
-      Map<RaftPeerId, Greeting> greetings = timeout.isZero() ? Map.of() : greetMembers();
-      if (timeout.isZero() || isDispensable(greetings)) {
+      Map<RaftPeerId, Greeting> greetings = greet(parts.peers().reachable());
+      if (isDispensable(greetings)) {
         return;
       }
+      lifecycle.enter(StopPhase.WAITING);
       if (keepsClusterAlive(greetings.values())) {
         neededNanos = System.nanoTime();
       } else if (hasPassed(giveUpTime(), neededNanos)) {
@@ -71,14 +83,13 @@ final class QuorumGuard {
             "This node stops after {} s, and the cluster loses its majority", timeout.toSeconds());
         return;
       }
-      lifecycle.enter(StopPhase.WAITING);
       if (isFirst) {
         log.warn(
             "The cluster would have no majority without this node. It stops when more members are"
                 + " ready, or in {} s (varve.cluster.stop-timeout)",
             timeout.toSeconds());
       }
-      handOver();
+      handOver(greetings.values());
       Thread.sleep(ThreadLocalRandom.current().nextLong(MIN_PAUSE_MS, MAX_PAUSE_MS));
     }
   }
@@ -92,9 +103,9 @@ final class QuorumGuard {
   }
 
   /** Asks anew: the greeting of a probe may be older than the phase of this node. */
-  private Map<RaftPeerId, Greeting> greetMembers() {
+  private Map<RaftPeerId, Greeting> greet(List<Member> nodes) {
     Map<RaftPeerId, Greeting> greetings = new HashMap<>();
-    for (Member member : parts.peers().reachable()) {
+    for (Member member : nodes) {
       try {
         Greeting greeting = others.greet(member);
         greetings.put(greeting.peerId(), greeting);
@@ -136,16 +147,30 @@ final class QuorumGuard {
             || state == MemberState.DISK_FULL);
   }
 
-  private boolean keepsClusterAlive(Collection<Greeting> greetings) {
+  private boolean keepsClusterAlive(Collection<Greeting> members) {
     return parts.watch().leader() != null
-        && greetings.stream().anyMatch(greeting -> greeting.stopPhase() == StopPhase.RUNNING);
+        && (members.stream().anyMatch(QuorumGuard::isRunning)
+            || greet(joining()).values().stream().anyMatch(QuorumGuard::isRunning));
+  }
+
+  private static boolean isRunning(Greeting greeting) {
+    return greeting.stopPhase() == StopPhase.RUNNING;
+  }
+
+  /** The listed nodes that are no members. One of them may be getting its copy of the store. */
+  private List<Member> joining() {
+    List<String> members = ids(parts.node().members()).stream().map(Member::idOf).toList();
+    return settings.listed().stream().filter(each -> !members.contains(each.id())).toList();
   }
 
   /** A node that stays should lead: this one may be killed, and may have an old list of members. */
-  private void handOver() {
+  private void handOver(Collection<Greeting> members) {
     try {
-      if (lifecycle.state() == MemberState.LEADER && parts.transfer().hasSuccessor()) {
-        parts.transfer().toAny();
+      if (lifecycle.state() == MemberState.LEADER) {
+        members.stream()
+            .filter(member -> isRunning(member) && stays(member))
+            .min(Comparator.comparing(member -> member.state() == MemberState.DISK_FULL))
+            .ifPresent(member -> parts.transfer().to(member.nodeId()));
       }
     } catch (RuntimeException e) {
       log.debug("No other node has taken the lead", e);

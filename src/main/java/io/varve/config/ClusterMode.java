@@ -15,7 +15,8 @@ import org.springframework.core.env.MapPropertySource;
 
 /**
  * Sets {@code varve.cluster.enabled} if {@code varve.cluster.members-file} is set. The process is a
- * node of a cluster if the file lists others, or its Raft log still has them as members.
+ * node of a cluster if its Raft log has other members, or if the file lists others. A store that
+ * has run alone goes on so until {@link ClusterRestart} has found them waiting.
  */
 final class ClusterMode implements ApplicationContextInitializer<ConfigurableApplicationContext> {
   static final String ENABLED = "varve.cluster.enabled";
@@ -44,17 +45,18 @@ final class ClusterMode implements ApplicationContextInitializer<ConfigurableApp
           "Add the node to the file, or stop it. With the Helm chart, change replicaCount instead"
               + " of scaling the StatefulSet.");
     }
-    boolean isCluster = ids.size() > 1 || hasOtherMembers(cluster, binder);
+    StoreProperties store = binder.bindOrCreate("varve", StoreProperties.class);
+    boolean isCluster = isCluster(ids.size(), store, cluster.directory(store));
     environment
         .getPropertySources()
         .addFirst(new MapPropertySource("cluster-mode", Map.of(ENABLED, isCluster)));
   }
 
-  private static boolean hasOtherMembers(ClusterProperties cluster, Binder binder) {
-    StoreProperties store = binder.bindOrCreate("varve", StoreProperties.class);
-    Path directory = cluster.directory(store);
-    return !store.recovery().leaveGroup()
-        && Files.exists(directory)
-        && !new Departure(directory, true).isLastMember();
+  private static boolean isCluster(int listed, StoreProperties store, Path raftDirectory) {
+    if (!Files.exists(raftDirectory)) {
+      return listed > 1 && !Files.exists(ClusterRestart.standaloneFile(store));
+    }
+    return listed > 1
+        || (!store.recovery().leaveGroup() && new Departure(raftDirectory, true).needsOtherNodes());
   }
 }

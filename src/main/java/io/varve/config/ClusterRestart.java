@@ -4,6 +4,9 @@ import io.varve.clock.StoreClock;
 import io.varve.cluster.ClusterPreflight;
 import io.varve.cluster.MembersFile;
 import io.varve.process.Termination;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,13 +71,32 @@ final class ClusterRestart
 
   private void run() {
     try {
+      markStandalone();
       awaitOtherNodes();
+      Files.deleteIfExists(standaloneFile(store));
     } catch (InterruptedException _) {
       return; // the server stops
+    } catch (IOException e) {
+      log.error(
+          "Cannot delete {}; delete it and restart to begin the cluster", standaloneFile(store), e);
+      return;
     }
     log.info("Exiting with {}, to be started again as the first node of a cluster", EXIT_CODE);
     isRequested = true;
     Termination.request(context);
+  }
+
+  /** The file exists while the store is to start alone, whatever its members file lists. */
+  static Path standaloneFile(StoreProperties store) {
+    return store.dataDir().resolve("STANDALONE");
+  }
+
+  private void markStandalone() {
+    try {
+      Files.write(standaloneFile(store), new byte[0]);
+    } catch (IOException e) {
+      log.debug("Without the file, a restart waits for the nodes that are listed by then", e);
+    }
   }
 
   private void awaitOtherNodes() throws InterruptedException {

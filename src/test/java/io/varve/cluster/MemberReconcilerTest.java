@@ -46,7 +46,7 @@ final class MemberReconcilerTest {
       List<Node> nodes = group.nodes();
       group.leader().put("first", "kept");
       int size = 1;
-      for (int next : List.of(3, 5, 3, 5, 1)) {
+      for (int next : List.of(3, 5, 3, 5, 1, 3, 1)) {
         // The nodes start or stop first, and the others see the list later.
         nodes.subList(Math.min(size, next), next).forEach(Node::start);
         var stopped = stop(nodes.subList(next, Math.max(size, next)));
@@ -108,7 +108,10 @@ final class MemberReconcilerTest {
       try (LogLines log = new LogLines()) {
         first.start();
         log.await("node n3 does not");
+        first.stop();
+        assertThat(new Departure(first.raftDirectory(), true).needsOtherNodes()).isTrue();
         group.list(1);
+        first.start();
         log.await("This node has no group, and node n2 has");
       }
       assertThat(first.member().state()).isEqualTo(MemberState.JOINING);
@@ -125,6 +128,14 @@ final class MemberReconcilerTest {
       old.start();
       assertThat(ClusterPreflight.obstacle(first.settings(), InstantSource.system()))
           .startsWith("Node n2 has the data of another cluster");
+
+      // With a majority the old cluster serves, and the single store must not serve beside it.
+      group.nodes().getLast().start();
+      await()
+          .atMost(TestGroup.PATIENCE)
+          .until(() -> ClusterPreflight.obstacle(first.settings(), InstantSource.system()) == null);
+      group.nodes().getLast().stop();
+      await().atMost(TestGroup.PATIENCE).until(() -> !old.member().isLeader());
 
       group.list(1);
       first.start();

@@ -83,10 +83,15 @@ final class MembersFileIT {
   @Test
   void singleStore_becomesACluster_andASingleStoreAgain() throws Exception {
     list(1);
-    assertThat(start(0).getBeanNamesForType(GroupMember.class)).isEmpty();
+    var single = start(0);
     assertThat(new Api(ports.get(0)).put("/v1/kv/key", "value").status()).isEqualTo(201);
 
+    await().atMost(PATIENCE).until(() -> Files.exists(temp.resolve("n0/STANDALONE")));
     list(3);
+    single.close();
+    assertThat(start(0).getBeanNamesForType(GroupMember.class))
+        .as("a restart before the others run")
+        .isEmpty();
     var second = start(1);
     assertThat(exitCode).as("it serves until all nodes respond").isNotDone();
     var third = start(2);
