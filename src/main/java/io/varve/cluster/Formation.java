@@ -115,6 +115,9 @@ final class Formation {
     // All are greeted in any case: they learn the address of this node from that.
     List<String> obstacles =
         others().stream().map(other -> obstacle(other, isFirst)).filter(Objects::nonNull).toList();
+    if (node.division() != null) {
+      return; // a leader has begun to add this node meanwhile
+    }
     rememberCluster();
     if (!obstacles.isEmpty()) {
       tell(obstacles.getFirst());

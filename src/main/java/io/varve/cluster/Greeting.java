@@ -195,7 +195,7 @@ record Greeting(
    * take entries of the two for equal if they had the same term and index.
    */
   private boolean mayShareLogWith(Greeting here) {
-    return members.equals(List.of("")) // it waits for its first entry
-        || !Collections.disjoint(members, here.members);
+    List<String> none = List.of(""); // of a node that waits for its first entry
+    return members.equals(none) || !Collections.disjoint(members, here.members);
   }
 }

@@ -58,7 +58,10 @@ final class MemberReconciler implements AutoCloseable {
     file.reload();
     List<String> failures = new ArrayList<>();
     List<Member> listed = file.members();
-    if (self.isLeader() && !Formation.isUnfinished(settings)) {
+    // A leader that stops hands over first: it must not count itself among those that stay.
+    if (self.isLeader()
+        && lifecycle.stopPhase() == StopPhase.RUNNING
+        && !Formation.isUnfinished(settings)) {
       attempt(() -> removeUnlisted(listed), failures);
       // A node that cannot join must not keep the others out.
       listed.forEach(member -> attempt(() -> addIfMissing(member), failures));

@@ -35,6 +35,9 @@ final class NodeChecks implements AutoCloseable {
   /** Used by one task. */
   private long checksAsRemoved;
 
+  /** Whether this process had no cluster, and is no member yet. Used by one task. */
+  private boolean isJoining;
+
   NodeChecks(
       ClusterSettings settings, RaftNode node, Peers peers, OtherNodes others, StoreClock clock) {
     this.settings = settings;
@@ -83,7 +86,11 @@ final class NodeChecks implements AutoCloseable {
     long removedFor = greetings.stream().filter(node::isRemovedFor).count();
     int most = node.members().size() / 2;
     clocks.update(node.members().size(), aheadMs(greetings));
-    checksAsRemoved = removedFor > 0 && removedFor >= most ? checksAsRemoved + 1 : 0;
+    isJoining =
+        node.division() == null
+            || (isJoining
+                && node.members().stream().noneMatch(each -> each.getId().equals(node.id())));
+    checksAsRemoved = !isJoining && removedFor > 0 && removedFor >= most ? checksAsRemoved + 1 : 0;
     isRemoved =
         say(
             isRemoved,

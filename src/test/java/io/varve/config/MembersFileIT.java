@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +42,14 @@ final class MembersFileIT {
 
   @AfterEach
   void stop() {
-    started.parallelStream().forEach(ConfigurableApplicationContext::close);
+    closeAtOnce(started);
+  }
+
+  /** Not on the common pool: Ratis needs that while the nodes wait for each other. */
+  private static void closeAtOnce(List<ConfigurableApplicationContext> nodes) {
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      nodes.forEach(node -> threads.execute(node::close));
+    }
   }
 
   private void list(int size) throws IOException {
@@ -105,7 +114,7 @@ final class MembersFileIT {
     list(1);
     first = start(0);
     awaitMembers(first, 3);
-    Stream.of(second, third).parallel().forEach(ConfigurableApplicationContext::close);
+    closeAtOnce(List.of(second, third));
     awaitMembers(first, 1);
     awaitValue(0);
 
