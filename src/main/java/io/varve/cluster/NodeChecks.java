@@ -86,6 +86,7 @@ final class NodeChecks implements AutoCloseable {
     long removedFor = greetings.stream().filter(node::isRemovedFor).count();
     int most = node.members().size() / 2;
     clocks.update(node.members().size(), aheadMs(greetings));
+    followLeader(greetings);
     isJoining =
         node.division() == null
             || (isJoining
@@ -96,6 +97,19 @@ final class NodeChecks implements AutoCloseable {
             isRemoved,
             checksAsRemoved >= CHECKS_UNTIL_REMOVED,
             "This node is no member of its group any more, and stays out until it is added again");
+  }
+
+  /**
+   * Ratis shuts a node down that starts an election and is no member. That would also hit a former
+   * member while it is being added again, and its copy of the store would never arrive.
+   */
+  private void followLeader(List<Greeting> greetings) {
+    if (greetings.stream()
+        .anyMatch(other -> other.state() == MemberState.LEADER && node.isRemovedFor(other))) {
+      node.pauseElections();
+    } else if (!greetings.isEmpty()) {
+      node.resumeElections();
+    }
   }
 
   private void lookForDouble() {

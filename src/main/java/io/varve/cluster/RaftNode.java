@@ -23,6 +23,7 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -60,6 +61,7 @@ final class RaftNode implements AutoCloseable {
   private final ClientId caller = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private volatile RaftServer server;
+  private volatile boolean areElectionsPaused;
 
   /** Starts the node; {@code stateMachines} makes one each time. Throws {@code STORAGE_IO}. */
   RaftNode(ClusterSettings settings, Supplier<StateMachine> stateMachines) {
@@ -181,6 +183,36 @@ final class RaftNode implements AutoCloseable {
     close();
     whileStopped.run();
     server = start();
+    if (areElectionsPaused) {
+      pauseElections();
+    }
+  }
+
+  /** Keeps this node from starting elections, also after a restart. It still votes. */
+  void pauseElections() {
+    areElectionsPaused = true;
+    manage(LeaderElectionManagementRequest.newPause(caller, id, group, next()));
+  }
+
+  /** A candidate that was paused would never start its election, so its server is restarted. */
+  void resumeElections() {
+    if (!areElectionsPaused) {
+      return;
+    }
+    areElectionsPaused = false;
+    manage(LeaderElectionManagementRequest.newResume(caller, id, group, next()));
+    RaftServer.Division division = division();
+    if (division != null && division.getInfo().isCandidate()) {
+      division.close();
+    }
+  }
+
+  private void manage(LeaderElectionManagementRequest request) {
+    try {
+      var _ = server.leaderElectionManagement(request);
+    } catch (IOException | CompletionException _) {
+      // The server has ended. The next one begins without a pause, or gets it in restart.
+    }
   }
 
   /** The group here; null if this node has none. */

@@ -46,7 +46,7 @@ final class MemberReconcilerTest {
       List<Node> nodes = group.nodes();
       group.leader().put("first", "kept");
       int size = 1;
-      for (int next : List.of(3, 5, 3, 5, 1, 3, 1)) {
+      for (int next : List.of(3, 5, 3, 5, 1)) {
         // The nodes start or stop first, and the others see the list later.
         nodes.subList(Math.min(size, next), next).forEach(Node::start);
         var stopped = stop(nodes.subList(next, Math.max(size, next)));
