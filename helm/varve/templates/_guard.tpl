@@ -108,7 +108,7 @@ annotations: {{ toJson .metadata.annotations | quote }}
 {{/*
 Adds to its argument: from, the number of members until now; pods, those members by name; and the names of the pods
 that are ready, that an update would replace (outdated), and that stop because they are no longer members (leaving).
-A pod that is ready and terminating counts as ready: its node keeps working until the others can do without it.
+A pod that has only begun to terminate is still ready, and counts: the next pod to stop waits until it is back.
 */}}
 {{- define "varve.guard.observe" -}}
 {{- $namespace := .root.Release.Namespace -}}

@@ -18,12 +18,21 @@ spec:
         - -c
       args:
         - |
-          if [[ "${MEMBERS:-}" == *,* && "${CHECKSUM:-}" != {{ include "varve.podChecksum" . }} ]]; then
-            echo "This rollback would replace pod 0 while the other nodes leave the cluster."
+          refuse() {
+            echo "$1"
             echo "Helm now shows it as pending. End that with: helm -n {{ .Release.Namespace }} rollback {{ .Release.Name }}"
-            echo "Then upgrade to replicaCount=1, wait until the other pods are gone, and roll back again."
+            echo "$2"
             exit 1
-          fi
+          }
+          [[ "${MEMBERS:-}" == *,* ]] || exit 0
+          [[ "${CHECKSUM:-}" == {{ include "varve.podChecksum" . }} ]] ||
+            refuse "This rollback would replace pod 0 while the other nodes leave the cluster." \
+              "Then upgrade to replicaCount=1, wait until the other pods are gone, and roll back again."
+          # Sends no token, and so needs no authority.
+          curl --silent --fail --insecure --output /dev/null --max-time 5 \
+            {{ ternary "https" "http" .Values.tls.enabled }}://{{ $name }}-0.{{ $name }}-headless:8080/readyz ||
+            refuse "This rollback would leave only pod 0, which is not ready and may lack the last writes." \
+              "Then repair pod 0, and roll back again."
       env:
         {{- range $variable, $key := dict "MEMBERS" "members" "CHECKSUM" "template-checksum" }}
         - name: {{ $variable }}

@@ -349,6 +349,16 @@ final class ChartApiServerIT {
   }
 
   @Test
+  void rollback_toAFirstPodThatDoesNotRespond_isRefused() throws Exception {
+    Release release = running("rollback-unready");
+    release.apply(THREE);
+
+    Release.Result refused = release.rollBackWithHook(1);
+    assertThat(refused.output()).contains("pod 0, which is not ready");
+    assertThat(release.get("StatefulSet", "varve").at("spec", "replicas").number()).isEqualTo(3);
+  }
+
+  @Test
   void kubectlScale_isUndoneWithForceConflicts() throws Exception {
     Release release = running("kubectl");
     release.patch("StatefulSet", "varve/scale", "spec: {replicas: 2}");
