@@ -117,6 +117,9 @@ final class RaftNode implements AutoCloseable {
                   .build();
           try {
             started.start();
+            for (RaftGroupId each : started.getGroupIds()) {
+              JointConsensusStart.complete(started.getDivision(each));
+            }
           } catch (IOException | RuntimeException e) {
             started.close(); // it has locked its directory
             throw e;

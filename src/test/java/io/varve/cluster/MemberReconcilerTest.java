@@ -119,6 +119,23 @@ final class MemberReconcilerTest {
   }
 
   @Test
+  void nodes_thatRestartInAChangeOfTheMembers_electALeader() {
+    try (TestGroup group = TestGroup.startListed(temp, 1, 3)) {
+      group.leader().put("first", "kept");
+      List<Node> two = group.nodes().subList(0, 2);
+      var refused = new CompletableFuture<Boolean>();
+      try (RaftFaults _ = RaftFaults.refuseEndOfMemberChange(() -> refused.complete(true))) {
+        group.list(2);
+        two.getLast().start();
+        assertThat(refused).succeedsWithin(TestGroup.PATIENCE);
+        two.forEach(Node::stop);
+      }
+      two.forEach(Node::start);
+      assertServe(two, group, "after");
+    }
+  }
+
+  @Test
   void diskOfAnEarlierClusterOfTheSameName_isRefused() throws IOException {
     try (TestGroup group = TestGroup.startListed(temp, 3, 3)) {
       group.nodes().forEach(Node::stop);

@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -64,6 +66,23 @@ final class RaftFaults implements AutoCloseable {
           Context.current().addListener(_ -> isBroken.complete(true), Runnable::run);
           disconnect.run();
           return isBroken.join();
+        });
+    return new RaftFaults();
+  }
+
+  /** Makes followers refuse the entry that ends a change of the members. */
+  static RaftFaults refuseEndOfMemberChange(Runnable onRefusal) {
+    CodeInjectionForTesting.put(
+        APPEND,
+        (_, _, args) -> {
+          for (LogEntryProto entry : ((AppendEntriesRequestProto) args[1]).getEntriesList()) {
+            RaftConfigurationProto members = entry.getConfigurationEntry();
+            if (members.getPeersCount() > 1 && members.getOldPeersCount() == 0) {
+              onRefusal.run();
+              throw new IllegalStateException("The test refuses this entry.");
+            }
+          }
+          return false;
         });
     return new RaftFaults();
   }
