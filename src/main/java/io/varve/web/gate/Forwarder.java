@@ -101,6 +101,19 @@ final class Forwarder {
     this.client = (http.tls() == null ? builder : builder.sslContext(http.tls())).build();
   }
 
+  /**
+   * Sends a probe to this node's own port, in the background, and ignores the result. The first
+   * request loads the HTTP client, TLS and the servlet, for which a client would wait over a
+   * second.
+   */
+  void warmUp(int port) {
+    URI probe = URI.create(scheme + "://localhost:" + port + "/livez");
+    var _ =
+        client.sendAsync(
+            HttpRequest.newBuilder(probe).timeout(timeout).build(),
+            HttpResponse.BodyHandlers.discarding());
+  }
+
   /** A request that can be sent more than once. Used by the thread of the request. */
   final class Forwarded {
     private final HttpServletRequest request;

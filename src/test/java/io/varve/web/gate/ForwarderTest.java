@@ -51,6 +51,19 @@ final class ForwarderTest {
   }
 
   @Test
+  void warmUp_sendsAProbe_andDoesNotWaitForIt() throws IOException {
+    try (ServerSocket node = listen()) {
+      forwarder.warmUp(node.getLocalPort());
+
+      try (var connection = node.accept()) {
+        assertThat(connection.getInputStream().readNBytes(11))
+            .asString(StandardCharsets.US_ASCII)
+            .isEqualTo("GET /livez ");
+      }
+    }
+  }
+
+  @Test
   void shortBody_countsInTheBudget() throws Exception {
     ByteBudget budget = new ByteBudget(100);
     var put = new MockHttpServletRequest("PUT", "/v1/kv/k");
