@@ -63,7 +63,7 @@ final class LogTail {
     } catch (IOException | IllegalStateException e) {
       if (!tail.isUnconfirmed(flushedIndex)) {
         throw new GroupStateMachine.Refusal(
-            "Segment %s of the Raft log is damaged on this node after entry %d. %s"
+            "Segment %s of the Raft log is damaged on this node after entry %s. %s"
                 .formatted(tail.file.getFileName(), tail.lastIndex, RaftLogCheck.REMEDY));
       }
       log.warn("The last write to the log of the group was cut short, and is left out", e);

@@ -55,7 +55,7 @@ final class MembersFileIT {
   private void list(int size) throws IOException {
     List<String> lines =
         IntStream.range(0, size)
-            .mapToObj(i -> "n%d=localhost:%d/%d".formatted(i, ports.get(SIZE + i), ports.get(i)))
+            .mapToObj(i -> "n%s=localhost:%s/%s".formatted(i, ports.get(SIZE + i), ports.get(i)))
             .toList();
     Path next = Files.write(temp.resolve("next"), lines);
     Files.move(next, temp.resolve("members"), StandardCopyOption.ATOMIC_MOVE);

@@ -196,8 +196,9 @@ final class ApiServer implements AutoCloseable {
   /** Creates a namespace that admits only pods of the Pod Security Standard "restricted". */
   void createNamespace(String name) {
     String namespace =
-        "metadata: {name: %s, labels: {pod-security.kubernetes.io/enforce: restricted}}";
-    var _ = send("POST", path("", "Namespace"), namespace.formatted(name)).object();
+        "metadata: {name: %s, labels: {pod-security.kubernetes.io/enforce: restricted}}"
+            .formatted(name);
+    var _ = send("POST", path("", "Namespace"), namespace).object();
   }
 
   /** Sends a request whose body is YAML or JSON. A patch is a merge patch. */

@@ -152,8 +152,9 @@ final class Release {
   }
 
   void setReady(int ordinal, boolean isReady) {
-    String status = "status: {conditions: [{type: Ready, status: '%s'}]}";
-    patch("Pod", "varve-" + ordinal + "/status", status.formatted(isReady ? "True" : "False"));
+    String status =
+        "status: {conditions: [{type: Ready, status: '%s'}]}".formatted(isReady ? "True" : "False");
+    patch("Pod", "varve-" + ordinal + "/status", status);
   }
 
   /** Deletes a pod, which stays as one that is terminating until {@link #finishStop}. */

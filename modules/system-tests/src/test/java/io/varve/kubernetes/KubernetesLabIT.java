@@ -424,7 +424,7 @@ final class KubernetesLabIT {
     List<Write> writes = production.underWrites(operation);
     Write slowest = Collections.max(writes, comparing(Write::waited));
     record(
-        "%s, %d writes, %d retried; the longest wait is %s, from %s %s"
+        "%s, %s writes, %s retried; the longest wait is %s, from %s %s"
             .formatted(
                 seconds(Duration.between(begin, Instant.now())),
                 writes.size(),

@@ -69,6 +69,6 @@ record Pod(JsonNode json) {
   @Override
   public String toString() {
     String state = isTerminating() ? "terminating" : isReady() ? "ready" : "not ready";
-    return "%s (%s, %s, %d restarts)".formatted(name(), phase(), state, restarts());
+    return "%s (%s, %s, %s restarts)".formatted(name(), phase(), state, restarts());
   }
 }

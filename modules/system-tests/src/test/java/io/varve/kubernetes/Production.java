@@ -61,7 +61,7 @@ final class Production {
     namespace.run(
         """
         cat >my-values.yaml <<END
-        replicaCount: %d
+        replicaCount: %s
         resources:
           requests: {cpu: 300m, memory: 1Gi}
         podAnnotations:

@@ -95,7 +95,7 @@ final class WriterProgram {
       status = attempt(request, problems);
     }
     Duration wait = Duration.between(begin, Instant.now());
-    return "%s %s %s %d %d %s"
+    return "%s %s %s %s %s %s"
         .formatted(
             key, begin, wait, status, problems.size(), problems.stream().distinct().toList());
   }
