@@ -73,7 +73,6 @@ final class Namespace {
         .toList();
   }
 
-  /** Throws an {@link AssertionError} if the pod does not exist, so a wait can go on. */
   Pod pod(String podName) {
     return new Pod(json("kubectl get pod --output json " + podName));
   }
