@@ -141,7 +141,7 @@ final class Production {
         """
         tar --create --directory '%1$s' %2$s.class | kubectl exec -i client -- tar --extract --directory /tmp
         kubectl exec -i client -- java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp /tmp %2$s \
-          %3$s app/%4$d/ /secrets/app /secrets/ca.crt
+          %3$s app/%4$s/ /secrets/app /secrets/ca.crt
         """
             .formatted(classes, WRITER_CLASS, url, Instant.now().getEpochSecond()));
   }
