@@ -264,7 +264,7 @@ persistence:
   retentionPolicy:
     # -- What happens to the claim when the StatefulSet is deleted: `Retain` or `Delete`.
     whenDeleted: Retain
-    # -- What happens to it when the StatefulSet is scaled down.
+    # -- What happens to it when the StatefulSet is scaled down. Only `Retain` is accepted.
     whenScaled: Retain
   emptyDir:
     # -- Bound of the `emptyDir`; a pod that exceeds it is evicted, so writes get 507 well before.

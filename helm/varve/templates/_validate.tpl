@@ -9,6 +9,9 @@
 {{- if and .Values.metrics.serviceMonitor.enabled (not .Values.metrics.enabled) -}}
 {{- fail "metrics.serviceMonitor needs the Service of metrics: set metrics.enabled=true." -}}
 {{- end -}}
+{{- if eq .Values.persistence.retentionPolicy.whenScaled "Delete" -}}
+{{- fail "With persistence.retentionPolicy.whenScaled=Delete, kubectl scale would delete the store. Set it to Retain, and delete the claims of removed pods yourself." -}}
+{{- end -}}
 {{- if and .Values.ingress.enabled (not .Values.ingress.hosts) -}}
 {{- fail "ingress.enabled needs at least one entry in ingress.hosts." -}}
 {{- end -}}
@@ -82,6 +85,9 @@
 {{- define "varve.validate.cluster" -}}
 {{- if and .Values.diagnosticMode (ne .Values.updateStrategy "OnDelete") -}}
 {{- fail "With replicaCount above 1, diagnosticMode needs --set updateStrategy=OnDelete. Then only the pod that you delete sleeps, and the others keep the majority." -}}
+{{- end -}}
+{{- if dig "varve" "restore" (get .Values.config "varve.restore") .Values.config -}}
+{{- fail "With replicaCount above 1 no checkpoint can be restored: remove config.varve.restore first, in an upgrade of its own." -}}
 {{- end -}}
 {{- if or (not .Values.persistence.enabled) .Values.persistence.existingClaim -}}
 {{- fail "With replicaCount above 1 each pod needs a claim of its own, which outlives it: set persistence.enabled=true and leave persistence.existingClaim empty." -}}

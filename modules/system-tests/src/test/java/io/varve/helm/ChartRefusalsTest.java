@@ -112,6 +112,8 @@ final class ChartRefusalsTest {
           shutdown.preStopSleepSeconds=15                                             | a stop may take 75 seconds
           replicaCount=3 persistence.enabled=false                                    | persistence.enabled=true
           replicaCount=3 persistence.existingClaim=my-data                            | leave persistence.existingClaim empty
+          replicaCount=3 config.varve.restore=20270131T000000Z-r1                     | remove config.varve.restore
+          persistence.retentionPolicy.whenScaled=Delete                               | Set it to Retain
           replicaCount=3 durability.profile=wal-off                                   | durability.profile=wal-on
           replicaCount=3 durability.sync=interval                                     | durability.sync=commit
           replicaCount=3 checkpoints.volume.enabled=true                              | set checkpoints.interval
