@@ -162,8 +162,11 @@ final class MemberMonitor implements AutoCloseable {
     if (division.getInfo().isLeaderReady()) {
       return MemberState.ELECTED;
     }
+    if (parts.checks().isRemoved()) {
+      return MemberState.REMOVED;
+    }
     if (parts.watch().leader() == null) {
-      return parts.checks().isRemoved() ? MemberState.REMOVED : MemberState.CANDIDATE;
+      return MemberState.CANDIDATE;
     }
     if (parts.watch().isLagging()) {
       return MemberState.LAGGING;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +36,7 @@ final class NodeChecks implements AutoCloseable {
   /** Used by one task. */
   private long checksAsRemoved;
 
-  /** Whether this process had no cluster, and is no member yet. Used by one task. */
+  /** Whether this process began without a cluster, and is no member yet. Used by one task. */
   private boolean isJoining;
 
   NodeChecks(
@@ -44,6 +45,7 @@ final class NodeChecks implements AutoCloseable {
     this.node = node;
     this.peers = peers;
     this.others = others;
+    this.isJoining = node.division() == null;
     this.clocks = new ClockCheck(settings.nodeId(), clock, other -> others.greet(other).aheadMs());
     var _ = looking.scheduleWithFixedDelay(this::look, 0, EVERY_MS, TimeUnit.MILLISECONDS);
     var _ =
@@ -86,11 +88,8 @@ final class NodeChecks implements AutoCloseable {
     long removedFor = greetings.stream().filter(node::isRemovedFor).count();
     int most = node.members().size() / 2;
     clocks.update(node.members().size(), aheadMs(greetings));
+    isJoining = isJoining && !node.isMember();
     followLeader(greetings);
-    isJoining =
-        node.division() == null
-            || (isJoining
-                && node.members().stream().noneMatch(each -> each.getId().equals(node.id())));
     checksAsRemoved = !isJoining && removedFor > 0 && removedFor >= most ? checksAsRemoved + 1 : 0;
     isRemoved =
         say(
@@ -104,8 +103,11 @@ final class NodeChecks implements AutoCloseable {
    * member while it is being added again, and its copy of the store would never arrive.
    */
   private void followLeader(List<Greeting> greetings) {
-    if (greetings.stream()
-        .anyMatch(other -> other.state() == MemberState.LEADER && node.isRemovedFor(other))) {
+    // A node that has just been added may get the lead while its greetings are still older.
+    RaftServer.Division division = node.division();
+    boolean isFollowing =
+        node.isMember() && division != null && division.getInfo().getLeaderId() != null;
+    if (!isJoining && !isFollowing && node.isRemovedForLeader(greetings)) {
       node.pauseElections();
     } else if (!greetings.isEmpty()) {
       node.resumeElections();

@@ -75,7 +75,7 @@ final class QuorumGuard {
       if (keepsClusterAlive(greetings.values())) {
         neededNanos = System.nanoTime();
       } else if (hasPassed(giveUpTime(), neededNanos)) {
-        log.info("The cluster has no leader, or all of its nodes stop; this node stops too");
+        log.info("This node stops: it was removed, the cluster has no leader, or all nodes stop");
         return;
       }
       if (hasPassed(timeout, beganNanos)) {
@@ -148,7 +148,9 @@ final class QuorumGuard {
   }
 
   private boolean keepsClusterAlive(Collection<Greeting> members) {
+    // A removed node may never get the entry that says so.
     return parts.watch().leader() != null
+        && !parts.node().isRemovedForLeader(members)
         && (members.stream().anyMatch(QuorumGuard::isRunning)
             || greet(joining()).values().stream().anyMatch(QuorumGuard::isRunning));
   }

@@ -103,6 +103,12 @@ final class RaftNode implements AutoCloseable {
         && members().size() > 1;
   }
 
+  /** Whether one of these nodes leads, and has removed this one or is about to. */
+  boolean isRemovedForLeader(Collection<Greeting> others) {
+    return others.stream()
+        .anyMatch(other -> other.state() == MemberState.LEADER && isRemovedFor(other));
+  }
+
   /** Starts a server, with the group in its directory if there is one. */
   private RaftServer start() {
     return call(
