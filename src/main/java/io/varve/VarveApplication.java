@@ -2,9 +2,9 @@ package io.varve;
 
 import io.varve.check.CheckCommand;
 import io.varve.cli.Cli;
-import io.varve.process.Carriers;
-import io.varve.process.NameCache;
+import io.varve.process.DnsCacheTuning;
 import io.varve.process.Termination;
+import io.varve.process.VirtualThreadTuning;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -36,7 +36,7 @@ import org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfig
       "org.springdoc.core.configuration.SpringDocSecurityConfiguration"
     })
 // Jackson would scan every class again for mix-ins. There are none, so it gets a small package.
-@AutoConfigurationPackage(basePackageClasses = Carriers.class)
+@AutoConfigurationPackage(basePackageClasses = VirtualThreadTuning.class)
 public final class VarveApplication {
   private VarveApplication() {}
 
@@ -44,8 +44,8 @@ public final class VarveApplication {
     if (Cli.isCommand(args)) {
       System.exit(Cli.run(args, new CheckCommand()));
     }
-    Carriers.setUp(Runtime.getRuntime().availableProcessors());
-    NameCache.setUp();
+    VirtualThreadTuning.setUp(Runtime.getRuntime().availableProcessors());
+    DnsCacheTuning.setUp();
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(
         context -> Termination.handleFor(context, status -> System.exit(status)));

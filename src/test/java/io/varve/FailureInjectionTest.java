@@ -8,7 +8,7 @@ import io.varve.admission.WriteAdmission;
 import io.varve.admission.WriteRules;
 import io.varve.health.StorageHealthIndicator;
 import io.varve.health.WritesHealthIndicator;
-import io.varve.jobs.WriteWatch;
+import io.varve.jobs.WriteMonitor;
 import io.varve.log.ControlledLogs;
 import io.varve.log.LogDirectory;
 import io.varve.log.LogFiles;
@@ -25,7 +25,7 @@ import io.varve.model.StoreState;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.StoreLogs;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.BackgroundFailingStorage;
 import io.varve.storage.FailingStorageService;
@@ -79,11 +79,11 @@ final class FailureInjectionTest {
   private volatile FailingStorageService engine = new FailingStorageService(background);
   private volatile CountDownLatch statsMayReturn = new CountDownLatch(0);
   private final Semaphore turns = new Semaphore(0);
-  private @Nullable StoreSessions opened;
-  private @Nullable WriteWatch watching;
+  private @Nullable StoreManager opened;
+  private @Nullable WriteMonitor watching;
 
   private void open(Durability durability, Duration commitTimeout) {
-    StoreSessions sessions =
+    StoreManager sessions =
         TestSessions.open(
             this::openEngine,
             MvccSettings.defaults(directory)
@@ -97,8 +97,8 @@ final class FailureInjectionTest {
                 commitTimeout,
                 AdaptiveBatchSettings.DEFAULTS));
     opened = sessions;
-    WriteWatch watch =
-        new WriteWatch(
+    WriteMonitor watch =
+        new WriteMonitor(
             sessions,
             new WriteAdmission(),
             new WriteRules(0, 0, 64, 256, 1L << 34, 1L << 36),
@@ -109,11 +109,11 @@ final class FailureInjectionTest {
     new StoreMeters(sessions, watch).bindTo(meters);
   }
 
-  private StoreSessions sessions() {
+  private StoreManager sessions() {
     return Objects.requireNonNull(opened);
   }
 
-  private WriteWatch watch() {
+  private WriteMonitor watch() {
     return Objects.requireNonNull(watching);
   }
 

@@ -39,7 +39,7 @@ final class ClockCheck {
 
   /** Asks another node for the time. */
   interface OtherClocks {
-    /** Returns its {@link Greeting#aheadMs}. Throws if it does not answer within seconds. */
+    /** Returns its {@link Handshake#aheadMs}. Throws if it does not answer within seconds. */
     long aheadMs(Member node) throws IOException;
   }
 
@@ -82,7 +82,7 @@ final class ClockCheck {
    * Steps the clock if a majority confirms that, and updates {@link #isWrong}. Does nothing if too
    * few nodes have responded for a majority.
    *
-   * @param aheadMs the recent {@link Greeting#aheadMs} of each other member that responds
+   * @param aheadMs the recent {@link Handshake#aheadMs} of each other member that responds
    */
   synchronized void update(int members, List<Long> aheadMs) {
     int needed = members / 2; // with this node, a majority
@@ -156,6 +156,6 @@ final class ClockCheck {
   }
 
   private static boolean agrees(long aheadMs) {
-    return Math.abs(aheadMs) <= Greeting.MAX_APART_MS;
+    return Math.abs(aheadMs) <= Handshake.MAX_APART_MS;
   }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 record ClusterParts(
     RaftNode node,
     Peers peers,
-    Formation formation,
-    GroupWatch watch,
+    ClusterBootstrap formation,
+    ClusterMonitor watch,
     NodeChecks checks,
     ReadIndex reads,
     LeaderTransfer transfer) {
@@ -17,13 +17,13 @@ record ClusterParts(
   static ClusterParts of(
       ClusterSettings settings,
       RaftNode node,
-      OtherNodes others,
+      PeerClient others,
       ReplicatedStore store,
       MemberLifecycle lifecycle,
       StoreClock clock) {
     Peers peers = new Peers(node, others);
     store.connect(peers);
-    GroupWatch watch = new GroupWatch(settings, node, peers, store, lifecycle);
+    ClusterMonitor watch = new ClusterMonitor(settings, node, peers, store, lifecycle);
     ReadIndex reads =
         new ReadIndex(node, peers, store.position(), settings.usesLeaderLease(), clock.system());
     node.serve(
@@ -45,7 +45,7 @@ record ClusterParts(
     return new ClusterParts(
         node,
         peers,
-        new Formation(settings, node, others, store),
+        new ClusterBootstrap(settings, node, others, store),
         watch,
         new NodeChecks(settings, node, peers, others, clock),
         reads,

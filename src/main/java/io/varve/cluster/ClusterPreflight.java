@@ -20,8 +20,8 @@ public final class ClusterPreflight {
    * up to 3 s for each node, and changes nothing on any of them.
    */
   public static @Nullable String obstacle(ClusterSettings settings, InstantSource clock) {
-    OtherNodes others = new OtherNodes(settings, clock);
-    Greeting own = Greeting.outsideOfCluster(settings);
+    PeerClient others = new PeerClient(settings, clock);
+    Handshake own = Handshake.outsideOfCluster(settings);
     List<String> obstacles = new ArrayList<>();
     if (!settings.listed().getFirst().id().equals(settings.nodeId())) {
       obstacles.add("Only the first member begins a cluster: list " + settings.nodeId() + " first");
@@ -31,7 +31,7 @@ public final class ClusterPreflight {
         continue;
       }
       try {
-        Greeting greeting = others.greet(other);
+        Handshake greeting = others.greet(other);
         if (greeting.group().equals(settings.group()) && greeting.state() == MemberState.LEADER) {
           log.error(
               "Node {} leads a cluster that lacks this store. This store stops serving, and keeps"

@@ -42,7 +42,7 @@ final class ConsistencyChecks implements AutoCloseable {
   ConsistencyChecks(
       ClusterSettings settings,
       ReplicatedStore store,
-      OtherNodes others,
+      PeerClient others,
       StoreRepair.Host host,
       CheckpointEngine engine) {
     this.host = host;

@@ -1,6 +1,6 @@
 package io.varve.cluster;
 
-import io.varve.cluster.GroupStatus.MemberStatus;
+import io.varve.cluster.ClusterStatus.MemberStatus;
 import io.varve.model.StoreErrors;
 import java.util.Comparator;
 import java.util.List;
@@ -21,10 +21,10 @@ final class LeaderTransfer {
   private final ClusterSettings settings;
   private final RaftNode node;
   private final Peers peers;
-  private final GroupWatch watch;
+  private final ClusterMonitor watch;
   private final AtomicBoolean isSteppingDown = new AtomicBoolean();
 
-  LeaderTransfer(ClusterSettings settings, RaftNode node, Peers peers, GroupWatch watch) {
+  LeaderTransfer(ClusterSettings settings, RaftNode node, Peers peers, ClusterMonitor watch) {
     this.settings = settings;
     this.node = node;
     this.peers = peers;
@@ -54,7 +54,7 @@ final class LeaderTransfer {
    * STORE_UNAVAILABLE} if that node cannot lead at the moment.
    */
   void to(String id) {
-    MemberStatus next = status(id).orElseThrow(Formation::noSuchMember);
+    MemberStatus next = status(id).orElseThrow(ClusterBootstrap::noSuchMember);
     if (isFarBehind(next)) {
       throw StoreErrors.unavailable(
           "Node " + id + " lacks " + next.missing() + " entries. Try again when it has them.");

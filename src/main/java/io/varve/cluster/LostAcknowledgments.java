@@ -42,7 +42,7 @@ final class LostAcknowledgments {
   }
 
   private void append() {
-    var _ = parts.node().submit(RaftClientRequest.writeRequestType(), GroupEntry.BARRIER);
+    var _ = parts.node().submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER);
   }
 
   /** The next term begins with a new entry. That would not help followers that are behind. */

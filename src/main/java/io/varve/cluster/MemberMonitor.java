@@ -42,7 +42,7 @@ final class MemberMonitor implements AutoCloseable {
           Thread.ofPlatform().name("varve-cluster-monitor").daemon().factory());
 
   /** Where the store was when this node last stalled. Used by the one thread. */
-  private Position stalledAt = Position.START;
+  private AppliedIndex stalledAt = AppliedIndex.START;
 
   MemberMonitor(
       ClusterSettings settings,

@@ -29,7 +29,7 @@ final class MemberReconciler implements AutoCloseable {
 
   private final ClusterSettings settings;
   private final MemberLifecycle lifecycle;
-  private final GroupMember self;
+  private final ClusterNode self;
   private final ClusterParts parts;
   private final RepeatedWarning warning = new RepeatedWarning(log);
 
@@ -39,7 +39,7 @@ final class MemberReconciler implements AutoCloseable {
           Thread.ofPlatform().name("varve-cluster-reconciler").daemon().factory());
 
   MemberReconciler(
-      ClusterSettings settings, GroupMember self, ClusterParts parts, MemberLifecycle lifecycle) {
+      ClusterSettings settings, ClusterNode self, ClusterParts parts, MemberLifecycle lifecycle) {
     this.lifecycle = lifecycle;
     this.settings = settings;
     this.self = self;
@@ -61,7 +61,7 @@ final class MemberReconciler implements AutoCloseable {
     // A leader that stops hands over first: it must not count itself among those that stay.
     if (self.isLeader()
         && lifecycle.stopPhase() == StopPhase.RUNNING
-        && !Formation.isUnfinished(settings)) {
+        && !ClusterBootstrap.isUnfinished(settings)) {
       attempt(() -> removeUnlisted(listed), failures);
       // A node that cannot join must not keep the others out.
       listed.forEach(member -> attempt(() -> addIfMissing(member), failures));
@@ -141,7 +141,7 @@ final class MemberReconciler implements AutoCloseable {
     if (peer == null) {
       return true;
     }
-    Greeting greeting = peer.greeting();
+    Handshake greeting = peer.greeting();
     return greeting == null
         ? peer.isReachable() || peer.member().address().equals(listed.address())
         : greeting.peerId().equals(member.getId());

@@ -25,7 +25,7 @@ final class NodeChecks implements AutoCloseable {
   private final ClusterSettings settings;
   private final RaftNode node;
   private final Peers peers;
-  private final OtherNodes others;
+  private final PeerClient others;
   private final ClockCheck clocks;
   private final ScheduledExecutorService looking =
       Executors.newScheduledThreadPool(3, Thread.ofVirtual().name("varve-group-check").factory());
@@ -40,7 +40,7 @@ final class NodeChecks implements AutoCloseable {
   private boolean isJoining;
 
   NodeChecks(
-      ClusterSettings settings, RaftNode node, Peers peers, OtherNodes others, StoreClock clock) {
+      ClusterSettings settings, RaftNode node, Peers peers, PeerClient others, StoreClock clock) {
     this.settings = settings;
     this.node = node;
     this.peers = peers;
@@ -75,8 +75,8 @@ final class NodeChecks implements AutoCloseable {
     return clocks.mayLead(members, aheadMs(peers.greetings()));
   }
 
-  private static List<Long> aheadMs(List<Greeting> greetings) {
-    return greetings.stream().map(Greeting::aheadMs).toList();
+  private static List<Long> aheadMs(List<Handshake> greetings) {
+    return greetings.stream().map(Handshake::aheadMs).toList();
   }
 
   boolean isRemoved() {
@@ -84,7 +84,7 @@ final class NodeChecks implements AutoCloseable {
   }
 
   private void look() {
-    List<Greeting> greetings = peers.greetings();
+    List<Handshake> greetings = peers.greetings();
     long removedFor = greetings.stream().filter(node::isRemovedFor).count();
     int most = node.members().size() / 2;
     clocks.update(node.members().size(), aheadMs(greetings));
@@ -102,7 +102,7 @@ final class NodeChecks implements AutoCloseable {
    * Ratis shuts a node down that starts an election and is no member. That would also hit a former
    * member while it is being added again, and its copy of the store would never arrive.
    */
-  private void followLeader(List<Greeting> greetings) {
+  private void followLeader(List<Handshake> greetings) {
     // A node that has just been added may get the lead while its greetings are still older.
     RaftServer.Division division = node.division();
     boolean isFollowing =
@@ -134,9 +134,9 @@ final class NodeChecks implements AutoCloseable {
   }
 
   /** Whether a process other than {@code own} answers as this node, at the address of this one. */
-  static boolean isTaken(OtherNodes others, ClusterSettings settings, String own) {
+  static boolean isTaken(PeerClient others, ClusterSettings settings, String own) {
     try {
-      Greeting there = others.greet(settings.self());
+      Handshake there = others.greet(settings.self());
       return there.group().equals(settings.group())
           && there.nodeId().equals(settings.nodeId())
           && !there.process().equals(own);

@@ -40,7 +40,7 @@ final class Peer implements AutoCloseable {
 
   private final RaftPeerId id;
   private final Member member;
-  private final OtherNodes others;
+  private final PeerClient others;
   private final Runnable onReturn;
   private final Thread probing;
 
@@ -59,14 +59,14 @@ final class Peer implements AutoCloseable {
   @GuardedBy("this")
   private boolean isClosed;
 
-  private volatile @Nullable Greeting greeting;
+  private volatile @Nullable Handshake greeting;
   private volatile boolean isReachable = true;
 
   /** The address of the last call in the member's name, until the member is looked for there. */
   private final AtomicReference<@Nullable InetAddress> calledFrom = new AtomicReference<>();
 
   /** Begins to probe; {@code onReturn} runs when the member answers after it did not. */
-  Peer(RaftPeer peer, OtherNodes others, Runnable onReturn) {
+  Peer(RaftPeer peer, PeerClient others, Runnable onReturn) {
     this.id = peer.getId();
     this.member = Member.of(peer);
     this.others = others;
@@ -76,7 +76,7 @@ final class Peer implements AutoCloseable {
   }
 
   /** The response to the last probe; null if there was none. */
-  @Nullable Greeting greeting() {
+  @Nullable Handshake greeting() {
     return greeting;
   }
 
@@ -86,7 +86,7 @@ final class Peer implements AutoCloseable {
 
   /** Whether the member has said in its last response that it was told to stop. */
   boolean isStopping() {
-    Greeting last = greeting;
+    Handshake last = greeting;
     return last != null && last.stopPhase() != StopPhase.RUNNING;
   }
 
@@ -195,7 +195,7 @@ final class Peer implements AutoCloseable {
     ManagedChannel channel = others.channelTo(member);
     try {
       while (true) {
-        Greeting response = others.probe(channel);
+        Handshake response = others.probe(channel);
         if (!response.nodeId().equals(member.id())) {
           throw new IOException("Node " + response.nodeId() + " has its address.");
         }

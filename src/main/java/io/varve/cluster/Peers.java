@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The other members of the cluster, each as a {@link Peer}. Thread-safe. */
 final class Peers implements AutoCloseable {
   private final RaftNode node;
-  private final OtherNodes others;
+  private final PeerClient others;
 
   private record Connected(String address, Peer peer) {}
 
@@ -26,7 +26,7 @@ final class Peers implements AutoCloseable {
   @GuardedBy("this")
   private boolean isClosed;
 
-  Peers(RaftNode node, OtherNodes others) {
+  Peers(RaftNode node, PeerClient others) {
     this.node = node;
     this.others = others;
   }
@@ -106,7 +106,7 @@ final class Peers implements AutoCloseable {
   }
 
   /** The latest greetings of the members that answer. */
-  List<Greeting> greetings() {
+  List<Handshake> greetings() {
     return connected.values().stream()
         .map(each -> each.peer.greeting())
         .filter(Objects::nonNull)

@@ -11,7 +11,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /** Records that a leader proposes to the group, with the callers that wait for them. Immutable. */
 final class Proposal implements Message {
   private final RaftCommitLog log;
-  private final GroupEntry entry;
+  private final RaftEntry entry;
   private final List<RaftCommitLog.Appended> waiting;
   private final ByteString content;
 
@@ -19,7 +19,7 @@ final class Proposal implements Message {
     List<LogRecord> records = new ArrayList<>();
     waiting.forEach(each -> records.addAll(each.group()));
     this.log = log;
-    this.entry = new GroupEntry(term, records);
+    this.entry = new RaftEntry(term, records);
     this.waiting = waiting;
     this.content = UnsafeByteOperations.unsafeWrap(entry.encode());
   }
@@ -31,10 +31,10 @@ final class Proposal implements Message {
 
   /** Bytes that the records take. */
   int recordBytes() {
-    return content.size() - GroupEntry.HEAD_BYTES;
+    return content.size() - RaftEntry.HEAD_BYTES;
   }
 
-  GroupEntry entry() {
+  RaftEntry entry() {
     return entry;
   }
 

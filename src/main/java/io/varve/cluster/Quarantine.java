@@ -68,7 +68,7 @@ final class Quarantine {
 
   /** Resumes the quarantine of an earlier run, and deletes that run's unfinished copies. */
   synchronized void prepare() {
-    StoreCopies.delete(workDirectory);
+    SnapshotTransfer.delete(workDirectory);
     if (Files.exists(marker)) {
       log.warn("The repair of this node was interrupted ({} exists); starting it again", marker);
       count.incrementAndGet();
@@ -184,7 +184,7 @@ final class Quarantine {
   synchronized void end() {
     damage = null;
     if (isActive) {
-      StoreCopies.delete(placeholder());
+      SnapshotTransfer.delete(placeholder());
       DurableFiles.delete(marker);
       isClosed = false;
       isActive = false;
@@ -196,7 +196,7 @@ final class Quarantine {
   Path placeholderAfter(StoreException failure) {
     if (failure.code() != ErrorCode.STORAGE_CORRUPTED
         || settings.listed().size() == 1
-        || position().equals(Position.START)) {
+        || position().equals(AppliedIndex.START)) {
       throw failure;
     }
     begin(describe(failure));
@@ -210,26 +210,26 @@ final class Quarantine {
   }
 
   /** Returns the position that was noted last; the start if there is none that can be read. */
-  Position position() {
+  AppliedIndex position() {
     try {
       byte[] content = Files.readAllBytes(positionFile);
-      Position found = Position.read(ByteBuffer.wrap(Arrays.copyOf(content, ROW_BYTES)));
-      return Arrays.equals(content, encode(found)) ? found : Position.START;
+      AppliedIndex found = AppliedIndex.read(ByteBuffer.wrap(Arrays.copyOf(content, ROW_BYTES)));
+      return Arrays.equals(content, encode(found)) ? found : AppliedIndex.START;
     } catch (NoSuchFileException _) {
-      return Position.START;
+      return AppliedIndex.START;
     } catch (IOException e) {
       throw StoreErrors.io("read " + positionFile, String.valueOf(e.getMessage()), e);
     }
   }
 
   /** Notes the position of the store on stable storage. One thread at a time. */
-  void notePosition(Position position) {
+  void notePosition(AppliedIndex position) {
     if (!position.equals(position())) {
       DurableFiles.write(positionFile, encode(position));
     }
   }
 
-  private static byte[] encode(Position position) {
+  private static byte[] encode(AppliedIndex position) {
     byte[] row = position.toRow();
     CRC32C sum = new CRC32C();
     sum.update(row);

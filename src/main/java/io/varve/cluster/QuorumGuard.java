@@ -33,11 +33,11 @@ final class QuorumGuard {
 
   private final ClusterSettings settings;
   private final ClusterParts parts;
-  private final OtherNodes others;
+  private final PeerClient others;
   private final MemberLifecycle lifecycle;
 
   QuorumGuard(
-      ClusterSettings settings, ClusterParts parts, OtherNodes others, MemberLifecycle lifecycle) {
+      ClusterSettings settings, ClusterParts parts, PeerClient others, MemberLifecycle lifecycle) {
     this.settings = settings;
     this.parts = parts;
     this.others = others;
@@ -67,7 +67,7 @@ final class QuorumGuard {
     long neededNanos = beganNanos;
     for (boolean isFirst = true; ; isFirst = false) {
       lifecycle.enter(StopPhase.STOPPING);
-      Map<RaftPeerId, Greeting> greetings = greet(parts.peers().reachable());
+      Map<RaftPeerId, Handshake> greetings = greet(parts.peers().reachable());
       if (isDispensable(greetings)) {
         return;
       }
@@ -103,11 +103,11 @@ final class QuorumGuard {
   }
 
   /** Asks anew: the greeting of a probe may be older than the phase of this node. */
-  private Map<RaftPeerId, Greeting> greet(List<Member> nodes) {
-    Map<RaftPeerId, Greeting> greetings = new HashMap<>();
+  private Map<RaftPeerId, Handshake> greet(List<Member> nodes) {
+    Map<RaftPeerId, Handshake> greetings = new HashMap<>();
     for (Member member : nodes) {
       try {
-        Greeting greeting = others.greet(member);
+        Handshake greeting = others.greet(member);
         greetings.put(greeting.peerId(), greeting);
       } catch (IOException e) {
         log.debug("Node {} does not respond", member.id(), e);
@@ -117,7 +117,7 @@ final class QuorumGuard {
   }
 
   /** Whether this node has no vote, is the only member, or the others have a majority. */
-  private boolean isDispensable(Map<RaftPeerId, Greeting> greetings) {
+  private boolean isDispensable(Map<RaftPeerId, Handshake> greetings) {
     RaftServer.Division division = parts.node().division();
     if (division == null) {
       return true;
@@ -128,7 +128,7 @@ final class QuorumGuard {
       return true;
     }
     for (RaftPeerId voter : quorum.voters()) {
-      Greeting greeting = greetings.get(voter);
+      Handshake greeting = greetings.get(voter);
       quorum.count(voter, greeting != null && stays(greeting));
     }
     return quorum.result().join();
@@ -138,7 +138,7 @@ final class QuorumGuard {
     return members.stream().map(RaftPeer::getId).toList();
   }
 
-  private static boolean stays(Greeting greeting) {
+  private static boolean stays(Handshake greeting) {
     MemberState state = greeting.state();
     return greeting.stopPhase() != StopPhase.STOPPING
         && (state == null // an older version
@@ -147,7 +147,7 @@ final class QuorumGuard {
             || state == MemberState.DISK_FULL);
   }
 
-  private boolean keepsClusterAlive(Collection<Greeting> members) {
+  private boolean keepsClusterAlive(Collection<Handshake> members) {
     // A removed node may never get the entry that says so.
     return parts.watch().leader() != null
         && !parts.node().isRemovedForLeader(members)
@@ -155,7 +155,7 @@ final class QuorumGuard {
             || greet(joining()).values().stream().anyMatch(QuorumGuard::isRunning));
   }
 
-  private static boolean isRunning(Greeting greeting) {
+  private static boolean isRunning(Handshake greeting) {
     return greeting.stopPhase() == StopPhase.RUNNING;
   }
 
@@ -166,7 +166,7 @@ final class QuorumGuard {
   }
 
   /** A node that stays should lead: this one may be killed, and may have an old list of members. */
-  private void handOver(Collection<Greeting> members) {
+  private void handOver(Collection<Handshake> members) {
     try {
       if (lifecycle.state() == MemberState.LEADER) {
         members.stream()

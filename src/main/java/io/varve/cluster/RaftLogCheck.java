@@ -26,7 +26,7 @@ public final class RaftLogCheck {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted().toList()) {
         LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
-        if (segment != null && LogTail.isDamaged(segment)) {
+        if (segment != null && TornWriteRepair.isDamaged(segment)) {
           damaged.add(file);
         }
       }

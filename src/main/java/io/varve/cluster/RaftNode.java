@@ -86,8 +86,8 @@ final class RaftNode implements AutoCloseable {
   }
 
   /** Returns what this node tells others about itself. */
-  Greeting greeting() {
-    return Greeting.of(
+  Handshake greeting() {
+    return Handshake.of(
         settings,
         incarnation,
         process,
@@ -97,14 +97,14 @@ final class RaftNode implements AutoCloseable {
   }
 
   /** Whether another node, which is in the group, does not know this one as a member of it. */
-  boolean isRemovedFor(Greeting other) {
+  boolean isRemovedFor(Handshake other) {
     return other.isInGroup()
         && !other.members().contains(server.getId().toString())
         && members().size() > 1;
   }
 
   /** Whether one of these nodes leads, and has removed this one or is about to. */
-  boolean isRemovedForLeader(Collection<Greeting> others) {
+  boolean isRemovedForLeader(Collection<Handshake> others) {
     return others.stream()
         .anyMatch(other -> other.state() == MemberState.LEADER && isRemovedFor(other));
   }
@@ -158,7 +158,7 @@ final class RaftNode implements AutoCloseable {
       return call.run();
     } catch (IOException | CompletionException e) {
       Throwable cause = e instanceof CompletionException ? e.getCause() : e;
-      throw cause instanceof GroupStateMachine.Refusal refusal
+      throw cause instanceof RaftStateMachine.Refusal refusal
           ? StoreErrors.unavailable(String.valueOf(refusal.getMessage()))
           : StoreErrors.io(operation, String.valueOf(e.getMessage()), e);
     }
@@ -463,7 +463,7 @@ final class RaftNode implements AutoCloseable {
           if (ended != null) {
             long flushedIndex = ended.getRaftLog().getFlushIndex();
             for (LogSegmentPath each : LogSegmentPath.getLogSegmentPaths(ended.getRaftStorage())) {
-              LogTail.mend(each, flushedIndex);
+              TornWriteRepair.mend(each, flushedIndex);
             }
           }
           return true;

@@ -131,7 +131,7 @@ final class ReadIndex {
 
   /** Asks a node of a version without {@link PeerCall#TERM}. A commit takes a majority itself. */
   private CompletableFuture<Boolean> commitBarrier(long term) {
-    return node.submit(RaftClientRequest.writeRequestType(), GroupEntry.BARRIER)
+    return node.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER)
         .thenApply(reply -> reply.isSuccess() && node.term() == term);
   }
 

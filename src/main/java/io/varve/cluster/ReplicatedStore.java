@@ -11,7 +11,7 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Replica;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +49,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private static final Duration RAISE_EVERY = Duration.ofSeconds(10);
 
   private final StoreReplacement replacement;
-  private final StoreCopies copies;
+  private final SnapshotTransfer copies;
   private final ExecutorService proposing = thread("varve-propose");
   private final ExecutorService changes = thread("varve-cluster");
 
@@ -61,7 +61,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private final Quarantine quarantine;
 
   /** Set once, before anything is applied. */
-  private @Nullable StoreSessions sessions;
+  private @Nullable StoreManager sessions;
 
   /** Null until the node has started. */
   private volatile @Nullable Peers peers;
@@ -92,11 +92,11 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     this.replacement = new StoreReplacement(this, dataDirectory);
     this.quarantine = new Quarantine(dataDirectory, settings);
     this.position = new StorePosition(applying, this::sessions, quarantine);
-    this.copies = new StoreCopies(dataDirectory, this::copyTo);
+    this.copies = new SnapshotTransfer(dataDirectory, this::copyTo);
   }
 
   /** Copies for other members, and from them. */
-  StoreCopies copies() {
+  SnapshotTransfer copies() {
     return copies;
   }
 
@@ -117,9 +117,9 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /** Copies the store with everything applied so far; returns the position of the copy. */
-  Position copyTo(Path target) {
+  AppliedIndex copyTo(Path target) {
     quarantine.requireTrusted();
-    Position place = position.noteApplied();
+    AppliedIndex place = position.noteApplied();
     MvccStore store = sessions().store();
     var _ = store.checkpoint(target);
     store.verifyManifest(); // the receiver could take damage there for a torn write
@@ -152,7 +152,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   @Override
   public long revisionAt(byte[] noted) {
-    return Position.read(ByteBuffer.wrap(noted)).revision();
+    return AppliedIndex.read(ByteBuffer.wrap(noted)).revision();
   }
 
   @Override
@@ -180,13 +180,13 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /** To be called once, when the store is open and before the node joins its group. */
-  void start(StoreSessions store) {
+  void start(StoreManager store) {
     sessions = store;
     replacement.closeIfQuarantined();
     position.rewind();
   }
 
-  StoreSessions sessions() {
+  StoreManager sessions() {
     if (sessions == null) {
       throw new IllegalStateException("The store is not open yet.");
     }
@@ -234,7 +234,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    *
    * @param own the proposal where it was made by this process, else null
    */
-  void apply(TermIndex place, GroupEntry entry, @Nullable Proposal own) {
+  void apply(TermIndex place, RaftEntry entry, @Nullable Proposal own) {
     applying.lock();
     try {
       awaitRole();

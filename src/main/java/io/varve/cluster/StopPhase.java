@@ -1,6 +1,6 @@
 package io.varve.cluster;
 
-/** How far a node is on its way to a stop. The names are part of the {@link Greeting}. */
+/** How far a node is on its way to a stop. The names are part of the {@link Handshake}. */
 enum StopPhase {
   /** It was not told to stop. */
   RUNNING,

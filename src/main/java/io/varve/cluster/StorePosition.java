@@ -3,7 +3,7 @@ package io.varve.cluster;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Revision;
 import io.varve.mvcc.Replica;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -14,31 +14,31 @@ final class StorePosition {
   /** The lock of the {@link ReplicatedStore}, so that nothing is noted while it is opened again. */
   private final ReentrantLock applying;
 
-  private final Supplier<StoreSessions> sessions;
+  private final Supplier<StoreManager> sessions;
   private final Quarantine quarantine;
 
   /** The last entry that was applied. */
-  private volatile Position applied = Position.START;
+  private volatile AppliedIndex applied = AppliedIndex.START;
 
   /** A position that the store will have flushed before long. */
   @GuardedBy("applying")
-  private Position next = Position.START;
+  private AppliedIndex next = AppliedIndex.START;
 
   /** The last position that is known to be flushed, and was noted. */
-  private volatile Position noted = Position.START;
+  private volatile AppliedIndex noted = AppliedIndex.START;
 
   /** Not {@link #applying}, which is held for as long as a disk hangs. */
   private final ReentrantLock waiting = new ReentrantLock();
 
   private final Condition moved = waiting.newCondition();
 
-  StorePosition(ReentrantLock applying, Supplier<StoreSessions> sessions, Quarantine quarantine) {
+  StorePosition(ReentrantLock applying, Supplier<StoreManager> sessions, Quarantine quarantine) {
     this.quarantine = quarantine;
     this.applying = applying;
     this.sessions = sessions;
   }
 
-  Position applied() {
+  AppliedIndex applied() {
     return applied;
   }
 
@@ -59,7 +59,7 @@ final class StorePosition {
     }
   }
 
-  private void moveTo(Position place) {
+  private void moveTo(AppliedIndex place) {
     waiting.lock();
     try {
       applied = place;
@@ -70,7 +70,7 @@ final class StorePosition {
   }
 
   /** The last entry whose effects are in sorted files, or one before it. */
-  Position flushed() {
+  AppliedIndex flushed() {
     return noted;
   }
 
@@ -85,21 +85,21 @@ final class StorePosition {
 
   /** Returns to the position that the store has noted, from which entries will come again. */
   void rewind() {
-    beginAt(quarantine.isClosed() ? quarantine.position() : Position.of(replica()));
+    beginAt(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
   }
 
   /** Moves to the position of a copy that has just replaced the store. */
   void rewindToCopy() {
-    beginAt(Position.of(replica()));
+    beginAt(AppliedIndex.of(replica()));
   }
 
   /** Forgets where the store was in the log of another group, to begin a new one with it. */
   void beginGroup() {
-    replica().notePosition(Position.START.toRow());
-    beginAt(Position.START);
+    replica().notePosition(AppliedIndex.START.toRow());
+    beginAt(AppliedIndex.START);
   }
 
-  private void beginAt(Position place) {
+  private void beginAt(AppliedIndex place) {
     applying.lock();
     try {
       quarantine.notePosition(place);
@@ -120,15 +120,15 @@ final class StorePosition {
   void advance(TermIndex place, long revision) {
     applying.lock();
     try {
-      moveTo(new Position(place, Math.max(revision, applied.revision())));
+      moveTo(new AppliedIndex(place, Math.max(revision, applied.revision())));
     } finally {
       applying.unlock();
     }
   }
 
   /** Flushes and notes what is applied by now, so that a new member can get a copy. */
-  Position noteApplied() {
-    Position place = applied;
+  AppliedIndex noteApplied() {
+    AppliedIndex place = applied;
     var _ = sessions.get().store().flush();
     note(place);
     return place;
@@ -138,7 +138,7 @@ final class StorePosition {
    * Notes how far the store has flushed the decisions of the group, and returns that position.
    * Entries up to it are no longer needed. Called by the thread that applies them.
    */
-  Position noteFlushed() {
+  AppliedIndex noteFlushed() {
     applying.lock();
     try {
       if (!quarantine.isClosed() && next.revision() <= replica().flushed().value()) {
@@ -152,7 +152,7 @@ final class StorePosition {
   }
 
   /** Notes a position up to which everything is flushed. */
-  private void note(Position place) {
+  private void note(AppliedIndex place) {
     applying.lock();
     try {
       if (place.entry().compareTo(noted.entry()) > 0) {

@@ -133,7 +133,7 @@ final class StoreRepair {
       var _ = host.supervisor.submit(() -> install(copy, repair)).get();
     } finally {
       quarantine.setAwaitingCopy(false);
-      StoreCopies.delete(copy);
+      SnapshotTransfer.delete(copy);
     }
   }
 

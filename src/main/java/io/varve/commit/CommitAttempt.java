@@ -1,6 +1,6 @@
 package io.varve.commit;
 
-import io.varve.overlay.PreparedWrites;
+import io.varve.memtable.PreparedWrites;
 
 /**
  * The callbacks of one commit: a last check before it is ordered, and a notice when it is settled.

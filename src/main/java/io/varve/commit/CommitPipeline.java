@@ -7,16 +7,16 @@ import io.varve.log.LogRecord;
 import io.varve.log.VersionValueCodec;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTableLimits;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.PreparedWrites;
 import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
-import io.varve.model.OutcomeRecord;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.OverlayGeneration;
-import io.varve.overlay.OverlayLimits;
-import io.varve.overlay.PreparedWrites;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -66,14 +66,14 @@ public final class CommitPipeline {
   private static final int WRITE_BYTES = 10;
 
   private final ReentrantLock lock;
-  private final Overlay overlay;
-  private final OverlayLimits limits;
-  private final RevisionSource revisions;
+  private final MemTables overlay;
+  private final MemTableLimits limits;
+  private final RevisionAllocator revisions;
   private final CommitLog log;
-  private final Visibility visibility;
-  private final WriteGate gate;
+  private final Watermarks visibility;
+  private final StoreStateMachine gate;
   private final CommitObserver observer;
-  private final WriteRoom room = new WriteRoom();
+  private final WriteStall room = new WriteStall();
 
   /** Commits that are ordered and not settled, in order. */
   private final Queue<CommitTicket> pending = new ConcurrentLinkedQueue<>();
@@ -87,12 +87,12 @@ public final class CommitPipeline {
   /** {@code lock} is the commit lock, which {@code overlay} and {@code revisions} have too. */
   public CommitPipeline(
       ReentrantLock lock,
-      Overlay overlay,
-      OverlayLimits limits,
-      RevisionSource revisions,
+      MemTables overlay,
+      MemTableLimits limits,
+      RevisionAllocator revisions,
       CommitLog log,
-      Visibility visibility,
-      WriteGate gate,
+      Watermarks visibility,
+      StoreStateMachine gate,
       CommitObserver observer) {
     this.lock = lock;
     this.overlay = overlay;
@@ -105,7 +105,7 @@ public final class CommitPipeline {
   }
 
   /** The recent commits, for conflict checks. */
-  public Overlay overlay() {
+  public MemTables overlay() {
     return overlay;
   }
 
@@ -139,7 +139,7 @@ public final class CommitPipeline {
    * Prepares writes for {@link #commit}, as far as that can be done before they have a revision.
    * The outcomes are kept if and only if the writes are; either may be empty.
    */
-  public PreparedWrites prepare(WriteSet changes, List<OutcomeRecord> outcomes) {
+  public PreparedWrites prepare(WriteSet changes, List<IdempotencyRecord> outcomes) {
     return PreparedWrites.of(changes, outcomes, limits.largeCommit());
   }
 
@@ -205,9 +205,9 @@ public final class CommitPipeline {
       bytes += write.key().length() + VersionValueCodec.size(write.value());
     }
     for (KeyRange range : prepared.deletedRanges()) {
-      bytes += WRITE_BYTES + OverlayGeneration.estimateBytes(range);
+      bytes += WRITE_BYTES + MemTable.estimateBytes(range);
     }
-    for (OutcomeRecord outcome : prepared.outcomes()) {
+    for (IdempotencyRecord outcome : prepared.outcomes()) {
       bytes += outcome.estimateBytes();
     }
     for (Key pending : prepared.changes().appended()) {
@@ -355,7 +355,7 @@ public final class CommitPipeline {
 
   /**
    * Refuses writes from now on: what the store holds is not certain. Only opening the store again
-   * can cure that, which {@code io.varve.session.StoreSessions} does.
+   * can cure that, which {@code io.varve.session.StoreManager} does.
    */
   public void becomeReadOnly(String reason, Throwable cause) {
     if (gate.failed(reason)) {

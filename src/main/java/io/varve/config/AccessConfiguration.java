@@ -3,16 +3,16 @@ package io.varve.config;
 import io.varve.clock.StoreClock;
 import io.varve.security.AccessRules;
 import io.varve.security.AccessRules.Listener;
+import io.varve.security.AuthenticationMode;
 import io.varve.security.CertificateCallers;
 import io.varve.security.ConfigurationFiles;
-import io.varve.security.Identification;
-import io.varve.security.IssuerWatch;
+import io.varve.security.IssuerMonitor;
 import io.varve.security.KnownTokens;
-import io.varve.security.SecurityKeys;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
 import io.varve.security.TokenReload;
 import io.varve.security.TokenTable;
+import io.varve.security.UnknownPropertyCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class AccessConfiguration {
       ServerProperties server,
       ManagementServerProperties management,
       StoreClock clock) {
-    SecurityKeys.check(environment); // before they are bound, which may print them
+    UnknownPropertyCheck.check(environment); // before they are bound, which may print them
     SecurityProperties written = security.getObject();
     return new AccessRules(
         written,
@@ -84,25 +84,26 @@ public final class AccessConfiguration {
   }
 
   @Bean
-  IssuerWatch issuerWatch() {
-    return new IssuerWatch();
+  IssuerMonitor issuerWatch() {
+    return new IssuerMonitor();
   }
 
   @Bean
-  Identification identification(
+  AuthenticationMode identification(
       AccessRules rules,
       KnownTokens tokens,
-      IssuerWatch issuers,
+      IssuerMonitor issuers,
       ServerProperties server,
       Environment environment) {
     rules.checkCertificates(
         asksForCertificates(server.getSsl()),
         environment.getProperty("varve.cluster.enabled", Boolean.class, false));
     return switch (rules.security().mode()) {
-      case NONE -> Identification.NOT_NEEDED;
+      case NONE -> AuthenticationMode.NOT_NEEDED;
       case TOKEN ->
-          new Identification(new ProviderManager(tokens), new CertificateCallers(tokens, rules));
-      case JWT -> new Identification(rules.jwtCallers(issuers), null);
+          new AuthenticationMode(
+              new ProviderManager(tokens), new CertificateCallers(tokens, rules));
+      case JWT -> new AuthenticationMode(rules.jwtCallers(issuers), null);
     };
   }
 

@@ -6,7 +6,7 @@ import io.varve.jobs.JobRunner;
 import io.varve.jobs.JobSchedules;
 import io.varve.log.LogReplication;
 import io.varve.model.StoreId;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.Checkpoint;
 import io.varve.session.checkpoint.CheckpointEngine;
 import io.varve.session.checkpoint.CheckpointManifest;
@@ -66,7 +66,7 @@ final class CheckpointConfiguration {
    */
   @Bean
   CheckpointService checkpointService(
-      ObjectProvider<StoreSessions> sessions,
+      ObjectProvider<StoreManager> sessions,
       CheckpointSettings settings,
       CheckpointEngine engine,
       InstantSource clock) {

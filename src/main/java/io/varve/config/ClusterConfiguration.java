@@ -2,13 +2,13 @@ package io.varve.config;
 
 import io.varve.admission.WriteAdmission;
 import io.varve.clock.StoreClock;
+import io.varve.cluster.ClusterNode;
 import io.varve.cluster.ClusterSettings;
-import io.varve.cluster.GroupMember;
 import io.varve.cluster.ReplicatedStore;
 import io.varve.metrics.ClusterMeters;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
-import io.varve.web.gate.GroupHttp;
+import io.varve.web.gate.ClusterHttpSettings;
 import io.varve.web.watch.ReadinessMonitor;
 import java.time.Duration;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -52,13 +52,13 @@ final class ClusterConfiguration {
 
   /** Started and closed by {@link ClusterLifecycle}. */
   @Bean(destroyMethod = "")
-  GroupMember groupMember(
+  ClusterNode groupMember(
       ClusterSettings settings,
       ReplicatedStore replicated,
       StoreClock clock,
       CheckpointEngine engine,
       WriteAdmission admission) {
-    return new GroupMember(
+    return new ClusterNode(
         settings, replicated, clock, engine, () -> admission.ruling().isDiskFull());
   }
 
@@ -67,9 +67,10 @@ final class ClusterConfiguration {
    * group.
    */
   @Bean
-  GroupHttp groupHttp(ClusterProperties cluster, ServerProperties server, SslBundles bundles) {
+  ClusterHttpSettings groupHttp(
+      ClusterProperties cluster, ServerProperties server, SslBundles bundles) {
     if (server.getSsl() == null || !server.getSsl().isEnabled()) {
-      return new GroupHttp(null);
+      return new ClusterHttpSettings(null);
     }
     if (cluster.sslBundle() == null) {
       throw new InvalidConfigurationPropertyValueException(
@@ -77,7 +78,7 @@ final class ClusterConfiguration {
           null,
           "The HTTP API is encrypted, so the nodes need an SSL bundle to send requests on.");
     }
-    return new GroupHttp(NodeCertificates.follow(bundles, cluster.sslBundle()).forHttp());
+    return new ClusterHttpSettings(NodeCertificates.follow(bundles, cluster.sslBundle()).forHttp());
   }
 
   @Bean(name = READINESS_SCHEDULER, defaultCandidate = false)
@@ -88,8 +89,8 @@ final class ClusterConfiguration {
   /** The grace period covers an election whose first vote is split: two timeouts, and a margin. */
   @Bean
   ApplicationRunner readinessTimer(
-      GroupMember member,
-      StoreSessions sessions,
+      ClusterNode member,
+      StoreManager sessions,
       ClusterProperties cluster,
       @Qualifier(READINESS_SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     Duration grace = cluster.electionTimeout().multipliedBy(5).dividedBy(2);
@@ -103,8 +104,8 @@ final class ClusterConfiguration {
 
   /** Replaces Spring Boot's indicator, which has the same name. */
   @Bean
-  GroupReadiness readinessStateHealthIndicator(
-      ApplicationAvailability availability, GroupMember member) {
-    return new GroupReadiness(availability, member);
+  ClusterReadinessIndicator readinessStateHealthIndicator(
+      ApplicationAvailability availability, ClusterNode member) {
+    return new ClusterReadinessIndicator(availability, member);
   }
 }

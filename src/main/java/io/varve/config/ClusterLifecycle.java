@@ -1,7 +1,7 @@
 package io.varve.config;
 
-import io.varve.cluster.GroupMember;
-import io.varve.session.StoreSessions;
+import io.varve.cluster.ClusterNode;
+import io.varve.session.StoreManager;
 import java.time.Duration;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -15,12 +15,12 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
   /** Starts after the store, and before the jobs and the web server. */
   private static final int PHASE = Integer.MIN_VALUE + 2000;
 
-  private final GroupMember member;
-  private final StoreSessions sessions;
+  private final ClusterNode member;
+  private final StoreManager sessions;
   private final Duration stopTimeout;
   private volatile boolean isRunning;
 
-  ClusterLifecycle(GroupMember member, StoreSessions sessions, ClusterProperties cluster) {
+  ClusterLifecycle(ClusterNode member, StoreManager sessions, ClusterProperties cluster) {
     this.stopTimeout = cluster.stopTimeout();
     this.member = member;
     this.sessions = sessions;

@@ -1,6 +1,6 @@
 package io.varve.config;
 
-import io.varve.cluster.Departure;
+import io.varve.cluster.ForceStandalone;
 import io.varve.cluster.Member;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +57,7 @@ final class ClusterMode implements ApplicationContextInitializer<ConfigurableApp
       return listed > 1 && !Files.exists(ClusterRestart.standaloneFile(store));
     }
     return listed > 1
-        || (!store.recovery().leaveGroup() && new Departure(raftDirectory, true).needsOtherNodes());
+        || (!store.recovery().leaveGroup()
+            && new ForceStandalone(raftDirectory, true).needsOtherNodes());
   }
 }

@@ -9,10 +9,10 @@ import io.varve.evm.rpc.RpcListener;
 import io.varve.metrics.EvmMeters;
 import io.varve.metrics.EvmReadings;
 import io.varve.metrics.RpcMeters;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.evm.EvmPools;
 import io.varve.web.evm.EvmPortFactory;
-import io.varve.web.limits.Admission;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import java.security.SecureRandom;
@@ -51,7 +51,7 @@ final class EvmConfiguration {
       EvmProperties evm,
       MemoryBudget memory,
       WebLimits limits,
-      Admission admission,
+      Bulkheads admission,
       WorkPools shared) {
     int callThreads =
         new ContractMemory(memory.heapBytes()).callThreads(evm, limits.pools().work());
@@ -63,7 +63,7 @@ final class EvmConfiguration {
   Chain chain(
       EvmProperties evm,
       ChainSettings settings,
-      StoreSessions sessions,
+      StoreManager sessions,
       WriteAdmission admission,
       InstantSource clock,
       ChainListener listener) {

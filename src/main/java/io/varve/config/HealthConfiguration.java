@@ -4,8 +4,8 @@ import io.varve.health.AllocatorInfo;
 import io.varve.health.StorageHealthIndicator;
 import io.varve.health.StoreHealthEndpoint;
 import io.varve.health.WritesHealthIndicator;
-import io.varve.jobs.WriteWatch;
-import io.varve.session.StoreSessions;
+import io.varve.jobs.WriteMonitor;
+import io.varve.session.StoreManager;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpointGroups;
@@ -30,7 +30,7 @@ final class HealthConfiguration {
   }
 
   @Bean
-  StorageHealthIndicator storageHealthIndicator(StoreSessions sessions) {
+  StorageHealthIndicator storageHealthIndicator(StoreManager sessions) {
     return new StorageHealthIndicator(sessions, PATIENCE);
   }
 
@@ -40,7 +40,7 @@ final class HealthConfiguration {
   }
 
   @Bean
-  WritesHealthIndicator writesHealthIndicator(StoreSessions sessions, WriteWatch watch) {
+  WritesHealthIndicator writesHealthIndicator(StoreManager sessions, WriteMonitor watch) {
     return new WritesHealthIndicator(sessions, watch);
   }
 }

@@ -1,7 +1,7 @@
 package io.varve.config;
 
 import io.varve.admission.WriteAdmission;
-import io.varve.admission.WriteWatchStats;
+import io.varve.admission.WriteMonitorStats;
 import io.varve.jobs.CompactJob;
 import io.varve.jobs.ExpireTransactionsJob;
 import io.varve.jobs.FlushJob;
@@ -10,13 +10,13 @@ import io.varve.jobs.JobIntervals;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.JobSchedules;
+import io.varve.jobs.PruneAndCompact;
 import io.varve.jobs.PruneJob;
-import io.varve.jobs.RoomMaker;
 import io.varve.jobs.SpaceReclaimer;
-import io.varve.jobs.WriteWatch;
+import io.varve.jobs.WriteMonitor;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.PruneResult;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -46,7 +46,7 @@ final class JobsConfiguration {
   }
 
   @Bean
-  FlushJob flushJob(StoreSessions sessions, StoreProperties store) {
+  FlushJob flushJob(StoreManager sessions, StoreProperties store) {
     return new FlushJob(sessions::store, store.flush().minBytes().toBytes());
   }
 
@@ -56,7 +56,7 @@ final class JobsConfiguration {
   }
 
   @Bean
-  PruneJob pruneJob(StoreSessions sessions, StoreProperties store) {
+  PruneJob pruneJob(StoreManager sessions, StoreProperties store) {
     return new PruneJob(sessions::store, store.prune().budget());
   }
 
@@ -66,23 +66,23 @@ final class JobsConfiguration {
   }
 
   @Bean
-  JobRunner<Long> compactRunner(StoreSessions sessions, JobListener listener) {
+  JobRunner<Long> compactRunner(StoreManager sessions, JobListener listener) {
     return new JobRunner<>(new CompactJob(sessions::store), System::nanoTime, listener);
   }
 
   @Bean
-  JobRunner<Integer> expireRunner(StoreSessions sessions, JobListener listener) {
+  JobRunner<Integer> expireRunner(StoreManager sessions, JobListener listener) {
     return new JobRunner<>(new ExpireTransactionsJob(sessions), System::nanoTime, listener);
   }
 
   @Bean
-  WriteWatch writeWatch(
-      StoreSessions sessions,
+  WriteMonitor writeWatch(
+      StoreManager sessions,
       WriteAdmission admission,
       StoreProperties store,
       LogProperties log,
-      RoomMaker roomMaker) {
-    return new WriteWatch(
+      SpaceReclaimer roomMaker) {
+    return new WriteMonitor(
         sessions,
         admission,
         store.toRules(),
@@ -92,24 +92,24 @@ final class JobsConfiguration {
   }
 
   @Bean
-  RoomMaker roomMaker(
+  SpaceReclaimer roomMaker(
       JobRunner<FlushResult> flush,
       JobRunner<PruneResult> prune,
       PruneJob pruneJob,
       JobRunner<Long> compact,
       @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
-    return new RoomMaker(prunes, CompactJob.THREAD, flush, prune, pruneJob, compact);
+    return new SpaceReclaimer(prunes, CompactJob.THREAD, flush, prune, pruneJob, compact);
   }
 
   @Bean
-  SpaceReclaimer spaceReclaimer(
-      StoreSessions sessions,
-      WriteWatch watch,
+  PruneAndCompact spaceReclaimer(
+      StoreManager sessions,
+      WriteMonitor watch,
       PruneJob pruneJob,
       JobRunner<PruneResult> prune,
       JobRunner<Long> compact,
       @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
-    return new SpaceReclaimer(
+    return new PruneAndCompact(
         () -> sessions.latest().store(),
         () -> watch.stats().reading().freeBytes() - watch.stats().reserveBytes(),
         pruneJob,
@@ -120,7 +120,7 @@ final class JobsConfiguration {
   }
 
   @Bean
-  JobRunner<WriteWatchStats> watchRunner(WriteWatch watch, JobListener listener) {
+  JobRunner<WriteMonitorStats> watchRunner(WriteMonitor watch, JobListener listener) {
     return new JobRunner<>(watch, System::nanoTime, listener);
   }
 

@@ -8,22 +8,22 @@ import io.varve.clock.StoreClock;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobIntervals;
 import io.varve.jobs.ScrubJob;
-import io.varve.jobs.WriteWatch;
+import io.varve.jobs.WriteMonitor;
 import io.varve.metrics.EngineMeters;
 import io.varve.metrics.JobMeters;
+import io.varve.metrics.MaintenanceMeters;
 import io.varve.metrics.MeteredListener;
+import io.varve.metrics.MirrorMeters;
 import io.varve.metrics.PeriodicReadings;
 import io.varve.metrics.ProcessMeters;
 import io.varve.metrics.RecentTransactions;
 import io.varve.metrics.RevisionMeters;
 import io.varve.metrics.SlowTransactionLog;
 import io.varve.metrics.StoreMeters;
-import io.varve.metrics.SyncMeters;
 import io.varve.metrics.TransactionMeters;
-import io.varve.metrics.UpkeepMeters;
-import io.varve.security.IssuerWatch;
+import io.varve.security.IssuerMonitor;
 import io.varve.security.TokenReload;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.TransactionRates;
@@ -46,8 +46,8 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
   TransactionMeters.class,
   PeriodicReadings.class,
   StoreMeters.class,
-  UpkeepMeters.class,
-  SyncMeters.class
+  MaintenanceMeters.class,
+  MirrorMeters.class
 })
 final class MetricsConfiguration {
   static final String SCHEDULER = "metricsScheduler";
@@ -98,22 +98,23 @@ final class MetricsConfiguration {
 
   @Bean
   MeterBinder revisionMeters(
-      StoreSessions sessions, WriteWatch watch, PeriodicReadings readings, StoreClock clock) {
+      StoreManager sessions, WriteMonitor watch, PeriodicReadings readings, StoreClock clock) {
     return new RevisionMeters(sessions, watch::lastStatus, readings, clock);
   }
 
   @Bean
-  MeterBinder engineMeters(WriteWatch watch) {
+  MeterBinder engineMeters(WriteMonitor watch) {
     return new EngineMeters(watch::lastStatus);
   }
 
   @Bean
-  CertificateWatch certificateWatch(SslBundles bundles, SslProperties ssl) {
-    return new CertificateWatch(bundles, ssl.getBundle());
+  CertificateMonitor certificateWatch(SslBundles bundles, SslProperties ssl) {
+    return new CertificateMonitor(bundles, ssl.getBundle());
   }
 
   @Bean
-  MeterBinder accessMeters(TokenReload tokens, IssuerWatch issuers, CertificateWatch certificates) {
+  MeterBinder accessMeters(
+      TokenReload tokens, IssuerMonitor issuers, CertificateMonitor certificates) {
     Map<String, BooleanSupplier> reloads =
         Map.of(
             "tokens", tokens::isFailing,
@@ -157,7 +158,7 @@ final class MetricsConfiguration {
   ApplicationRunner metricsTimer(
       RecentTransactions recent,
       PeriodicReadings readings,
-      CertificateWatch certificates,
+      CertificateMonitor certificates,
       @Qualifier(SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
       var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES);

@@ -5,7 +5,7 @@ import io.varve.jobs.JobRunner;
 import io.varve.jobs.ScrubJob;
 import io.varve.jobs.ScrubSchedule;
 import io.varve.metrics.ScrubMeters;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointService;
 import java.time.InstantSource;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -25,7 +25,7 @@ final class ScrubConfiguration {
 
   @Bean
   ScrubJob scrubJob(
-      StoreSessions sessions,
+      StoreManager sessions,
       CheckpointService checkpoints,
       ScrubProperties scrub,
       StoreProperties store,

@@ -33,7 +33,7 @@ final class SettingsCheck implements EnvironmentPostProcessor {
           ScrubProperties.class,
           SecurityProperties.class,
           StoreProperties.class,
-          SyncProperties.class,
+          MirrorProperties.class,
           TracingProperties.class,
           TransactionProperties.class,
           WatchProperties.class);

@@ -1,6 +1,6 @@
 package io.varve.config;
 
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.storage.StorageService;
 import io.varve.txn.MvccTransactionManager;
 import org.jspecify.annotations.Nullable;
@@ -13,14 +13,14 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 final class StoreAccessConfiguration implements SmartInitializingSingleton {
   /*
-   * The beans look StoreSessions up at their first call. So injecting them does not open the store,
+   * The beans look StoreManager up at their first call. So injecting them does not open the store,
    * and a bean that the store depends on may inject them without a cycle. The lookup happens at the
    * end of the start at the latest: on a closed context, it would open the store a second time.
    */
-  private final ObjectProvider<StoreSessions> provider;
-  private volatile @Nullable StoreSessions sessions;
+  private final ObjectProvider<StoreManager> provider;
+  private volatile @Nullable StoreManager sessions;
 
-  StoreAccessConfiguration(ObjectProvider<StoreSessions> provider) {
+  StoreAccessConfiguration(ObjectProvider<StoreManager> provider) {
     this.provider = provider;
   }
 
@@ -39,8 +39,8 @@ final class StoreAccessConfiguration implements SmartInitializingSingleton {
     var _ = sessions();
   }
 
-  private StoreSessions sessions() {
-    StoreSessions found = sessions;
+  private StoreManager sessions() {
+    StoreManager found = sessions;
     if (found == null) {
       found = provider.getObject();
       sessions = found;

@@ -12,15 +12,15 @@ import io.varve.model.StoreException;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.ReopenState;
 import io.varve.mvcc.StoreLogs;
-import io.varve.mvcc.Survivors;
 import io.varve.security.AccessRules;
+import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.session.StoreSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.txn.AdaptiveBatchSettings;
-import io.varve.txn.ReadLeases;
-import io.varve.txn.RequestOutcomes;
+import io.varve.txn.IdempotentRequests;
+import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionRegistry;
@@ -92,7 +92,7 @@ final class StoreConfiguration {
 
   /** Closed by {@link StoreLifecycle}. */
   @Bean(destroyMethod = "")
-  StoreSessions storeSessions(
+  StoreManager storeSessions(
       RocksDbSettings engine,
       MvccSettings settings,
       InstantSource clock,
@@ -114,8 +114,8 @@ final class StoreConfiguration {
         });
     // Backing off spares the readers of a failed store. In a cluster they use other nodes, and what
     // counts is how soon this one is back.
-    StoreSessions.ReopenSettings pauses = store.reopen().toSettings();
-    return new StoreSessions(
+    StoreManager.ReopenSettings pauses = store.reopen().toSettings();
+    return new StoreManager(
         (listener, before) -> openOrPlaceholder(engine, settings, clock, listener, before),
         factory,
         events,
@@ -139,7 +139,7 @@ final class StoreConfiguration {
       MvccSettings settings,
       InstantSource clock,
       MvccListener listener,
-      @Nullable Survivors before) {
+      @Nullable ReopenState before) {
     try {
       return open(engine, settings, clock, listener, before);
     } catch (StoreException e) {
@@ -163,7 +163,7 @@ final class StoreConfiguration {
       MvccSettings settings,
       InstantSource clock,
       MvccListener listener,
-      @Nullable Survivors before) {
+      @Nullable ReopenState before) {
     return new StoreOpener(engine, settings, clock).open(listener, before);
   }
 
@@ -196,8 +196,8 @@ final class StoreConfiguration {
               transactions.toRegistrySettings(properties.outcomes().keepTransactions()),
               random,
               clock),
-          new RequestOutcomes(store, transactions.commitTimeout()),
-          new ReadLeases(store, page.lease(), page.maxLeases(), System::nanoTime),
+          new IdempotentRequests(store, transactions.commitTimeout()),
+          new PageSnapshots(store, page.lease(), page.maxLeases(), System::nanoTime),
           new Feed(
               store.durableCommits(),
               FeedLimits.ofHeap(Runtime.getRuntime().maxMemory()),

@@ -2,7 +2,7 @@ package io.varve.config;
 
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,14 +20,14 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
   /** Starts before everything else and stops after it. */
   private static final int PHASE = Integer.MIN_VALUE + 1000;
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final StoreProperties settings;
   private final MemoryBudget memory;
   private final AtomicBoolean closing = new AtomicBoolean();
   private volatile boolean running;
   private volatile boolean closed;
 
-  StoreLifecycle(StoreSessions sessions, StoreProperties settings, MemoryBudget memory) {
+  StoreLifecycle(StoreManager sessions, StoreProperties settings, MemoryBudget memory) {
     this.sessions = sessions;
     this.settings = settings;
     this.memory = memory;

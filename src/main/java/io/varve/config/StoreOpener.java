@@ -7,7 +7,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Survivors;
+import io.varve.mvcc.ReopenState;
 import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource clock) {
   /** Throws what {@link RocksDbStorageService#open} and {@link MvccStore#open} throw. */
-  MvccStore open(MvccListener listener, @Nullable Survivors before) {
+  MvccStore open(MvccListener listener, @Nullable ReopenState before) {
     try (RocksDbLock _ = RocksDbLock.take(engine.directory())) {
       DataDirectoryRestore.finish(settings.directory()); // a restore may have been cut short
     }
@@ -59,7 +59,7 @@ record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource 
 
   /** Throws {@code reason} if there is no store yet, or if commits in the heap would be lost. */
   private MvccStore openReadOnly(
-      MvccListener listener, @Nullable Survivors before, StoreException reason) {
+      MvccListener listener, @Nullable ReopenState before, StoreException reason) {
     boolean mustWrite = before != null && before.hasCommits();
     StorageService unchanged = mustWrite ? null : RocksDbStorageService.openUnchanged(engine);
     if (unchanged == null) {

@@ -1,6 +1,6 @@
 package io.varve.config;
 
-import io.varve.cluster.Departure;
+import io.varve.cluster.ForceStandalone;
 import io.varve.log.LogReplication;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreFormat;
@@ -41,9 +41,9 @@ record StorePreparation(
               + " varve.cluster.enabled=false and varve.recovery.leave-group=true, and begin a new"
               + " group with it.");
     }
-    Departure departure =
+    ForceStandalone departure =
         group == null && Files.exists(groupDirectory)
-            ? new Departure(groupDirectory, store.recovery().leaveGroup())
+            ? new ForceStandalone(groupDirectory, store.recovery().leaveGroup())
             : null;
     try (RocksDbLock _ = RocksDbLock.take(store.engineDirectory())) {
       if (checkpointToRestore == null || !checkpoints.willRestoreAtStart(checkpointToRestore)) {

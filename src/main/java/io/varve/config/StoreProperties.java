@@ -2,13 +2,13 @@ package io.varve.config;
 
 import io.varve.admission.WriteRules;
 import io.varve.log.LogRetention;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.HoldLimits;
 import io.varve.model.Retention;
+import io.varve.mvcc.IdempotencyLimits;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.OutcomeLimits;
-import io.varve.overlay.OverlayLimits;
-import io.varve.session.StoreSessions.ReopenSettings;
+import io.varve.session.StoreManager.ReopenSettings;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.Max;
@@ -302,14 +302,14 @@ public record StoreProperties(
     return new MvccSettings(
             dataDir,
             wal.toDurability(),
-            new OverlayLimits(
+            new MemTableLimits(
                 flush.maxBytes().toBytes(), flush.maxCommits(), overlay.maxBytes().toBytes()),
             cache.maxBytes().toBytes(),
             new Retention(prune.keepVersions(), prune.keepAge()),
             log,
             recovery.acceptDataLoss(),
             revisionBlock)
-        .with(new OutcomeLimits(outcomes.maxCount(), outcomes.maxBytes().toBytes()))
+        .with(new IdempotencyLimits(outcomes.maxCount(), outcomes.maxBytes().toBytes()))
         .with(new HoldLimits(holds.max(), holds.maxTtl()));
   }
 }

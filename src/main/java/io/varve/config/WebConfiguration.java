@@ -6,14 +6,14 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.TransactionLimits;
 import io.varve.web.data.PageTokens;
 import io.varve.web.gate.EdgeSettings;
 import io.varve.web.limits.CallerLimits;
 import io.varve.web.limits.WebLimits;
-import io.varve.web.watch.WatchPlaces;
 import io.varve.web.watch.WatchSettings;
+import io.varve.web.watch.WatcherLimit;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
@@ -71,13 +71,13 @@ final class WebConfiguration {
   }
 
   @Bean
-  WatchPlaces watchPlaces(WatchSettings settings) {
-    return new WatchPlaces(settings, System::nanoTime);
+  WatcherLimit watchPlaces(WatchSettings settings) {
+    return new WatcherLimit(settings, System::nanoTime);
   }
 
   /** Page tokens stay valid across a restart, since their secret is in the store. */
   @Bean
-  PageTokens pageTokens(StoreSessions sessions) {
+  PageTokens pageTokens(StoreManager sessions) {
     return new PageTokens(() -> sessions.latest().pageSecret());
   }
 

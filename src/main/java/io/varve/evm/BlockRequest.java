@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * @param limit the most transactions
  * @param prepare runs at the start of each attempt
  */
-record BlockRequest(int limit, boolean evenIfEmpty, Consumer<Turn> prepare) {
+record BlockRequest(int limit, boolean evenIfEmpty, Consumer<BlockBuilder> prepare) {
   /** Makes the block, waits until it is durable, and returns whether more transactions may wait. */
   boolean mine(Sequencer sequencer) {
     int size = limit;

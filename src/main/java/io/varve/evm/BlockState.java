@@ -3,8 +3,8 @@ package io.varve.evm;
 import static io.varve.evm.ChainException.Kind.UNSUPPORTED;
 
 import io.varve.evm.machine.BlockContext;
+import io.varve.evm.machine.Evm;
 import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.Machine;
 import io.varve.evm.machine.State;
 import io.varve.evm.machine.Tracer;
 import io.varve.evm.model.Account;
@@ -96,7 +96,7 @@ public final class BlockState {
     if (!chain.settings().stateRoot()) {
       throw UNSUPPORTED.because("Proofs need a chain that began with varve.evm.state-root=true.");
     }
-    Rows rows = chain.rows();
+    ChainStorage rows = chain.rows();
     return StateTrie.prove(path -> rows.get(rows.keys().trieNode(path)), address, slots);
   }
 
@@ -113,12 +113,12 @@ public final class BlockState {
    */
   public Execution call(Transaction transaction, Address from, @Nullable Tracer tracer) {
     checkDeadline.run();
-    return Machine.execute(
+    return Evm.execute(
         state,
         context,
         transaction.withGasLimit(allowance(transaction, from)),
         from,
-        new Machine.Options(true, tracer, checkDeadline));
+        new Evm.Options(true, tracer, checkDeadline));
   }
 
   private long allowance(Transaction transaction, Address from) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockWriter {
   private final ChainView chain;
   private final BlockContext context;
-  private final Writes writes;
+  private final ChainWriteBatch writes;
   private final ChainKeys keys;
   private final List<SignedTransaction> transactions = new ArrayList<>();
   private final List<byte[]> receipts = new ArrayList<>();
@@ -34,7 +34,7 @@ final class BlockWriter {
   private int logs;
   private int failed;
 
-  BlockWriter(ChainView chain, BlockContext context, Writes writes) {
+  BlockWriter(ChainView chain, BlockContext context, ChainWriteBatch writes) {
     this.chain = chain;
     this.context = context;
     this.writes = writes;

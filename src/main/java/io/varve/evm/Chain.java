@@ -210,7 +210,7 @@ public final class Chain implements AutoCloseable {
 
   /** Drops expired transactions, and makes blocks of the others until one is not full. */
   void mine() {
-    sequencer.write(Turn::expire).await();
+    sequencer.write(BlockBuilder::expire).await();
     int limit = minesAtOnce() ? 1 : settings.blocks().maxTransactions();
     var request = new BlockRequest(limit, false, _ -> {});
     while (!miner.isShutdown() && request.mine(sequencer)) {}

@@ -4,8 +4,8 @@ import static io.varve.evm.ChainException.Kind.LIMIT;
 import static io.varve.evm.ChainException.Kind.MISSING_STATE;
 
 import io.varve.evm.machine.BlockContext;
+import io.varve.evm.machine.Evm;
 import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.Machine;
 import io.varve.evm.machine.State;
 import io.varve.evm.machine.Tracer;
 import io.varve.evm.model.Account;
@@ -46,7 +46,7 @@ public final class ChainView {
   private final InstantSource clock;
   private final StoreTransactionManager transactions;
   private final ChainKeys keys;
-  private final Rows rows;
+  private final ChainStorage rows;
   private final Head head;
 
   ChainView(
@@ -60,7 +60,7 @@ public final class ChainView {
     this.clock = clock;
     this.transactions = transactions;
     this.keys = layout.keys();
-    this.rows = new Rows(keys, view);
+    this.rows = new ChainStorage(keys, view);
     this.head =
         Objects.requireNonNullElse(
             rows.get(keys.head(), item -> Head.decode(item, settings)), Head.NONE);
@@ -68,7 +68,7 @@ public final class ChainView {
 
   /** Returns the newest block. */
   public Block head() {
-    return Rows.required(block(head.number()));
+    return ChainStorage.required(block(head.number()));
   }
 
   /** Returns the block with this number, or null. */
@@ -103,7 +103,7 @@ public final class ChainView {
   }
 
   private Receipt receiptAt(long position) {
-    return Rows.required(rows.get(keys.receipt(position), Receipt::decode));
+    return ChainStorage.required(rows.get(keys.receipt(position), Receipt::decode));
   }
 
   /** Returns a transaction that waits in the mempool, or null. */
@@ -150,7 +150,7 @@ public final class ChainView {
     void examine(long position) {
       Receipt receipt = receiptAt(position);
       if (block.number() != receipt.blockNumber()) {
-        block = Rows.required(block(receipt.blockNumber()));
+        block = ChainStorage.required(block(receipt.blockNumber()));
       }
       for (int i = 0; i < receipt.logs().size(); i++) {
         Log log = receipt.logs().get(i);
@@ -192,11 +192,11 @@ public final class ChainView {
 
   /** Executes a transaction again, for {@code tracer}. Throws MISSING_STATE and LIMIT. */
   public Execution trace(Receipt receipt, Tracer tracer) {
-    Block block = Rows.required(block(receipt.blockNumber()));
+    Block block = ChainStorage.required(block(receipt.blockNumber()));
     BlockContext context = context(block.header());
     Runnable deadline = deadline();
     return after(
-        Rows.required(block(block.number() - 1)),
+        ChainStorage.required(block(block.number() - 1)),
         past -> {
           StateOverlay state = new StateOverlay(past.accounts());
           for (int index = 0; index < receipt.index(); index++) {
@@ -217,12 +217,12 @@ public final class ChainView {
       SignedTransaction signed,
       @Nullable Tracer tracer,
       Runnable deadline) {
-    return Machine.execute(
+    return Evm.execute(
         state,
         context,
         signed.transaction(),
         signed.sender(),
-        new Machine.Options(false, tracer, deadline));
+        new Evm.Options(false, tracer, deadline));
   }
 
   /**
@@ -333,7 +333,7 @@ public final class ChainView {
 
     @Override
     public Word apply(long number) {
-      return known.computeIfAbsent(number, _ -> Rows.required(block(number)).hash());
+      return known.computeIfAbsent(number, _ -> ChainStorage.required(block(number)).hash());
     }
   }
 
@@ -354,7 +354,7 @@ public final class ChainView {
     return head;
   }
 
-  Rows rows() {
+  ChainStorage rows() {
     return rows;
   }
 

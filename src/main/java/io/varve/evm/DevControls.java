@@ -57,7 +57,7 @@ public final class DevControls {
     new BlockRequest(blockSize, true, turn -> setTime(turn, timestamp)).mine(sequencer);
   }
 
-  private static void setTime(Turn turn, @Nullable Long timestamp) {
+  private static void setTime(BlockBuilder turn, @Nullable Long timestamp) {
     if (timestamp != null) {
       requireBetween("timestamp", timestamp, turn.chain().tip().timestamp(), MAX_TIMESTAMP);
       turn.setTime(timestamp, timestamp - turn.chain().clockSeconds());
@@ -115,7 +115,7 @@ public final class DevControls {
     return true;
   }
 
-  private static long returnTo(Mark mark, Turn turn) {
+  private static long returnTo(Mark mark, BlockBuilder turn) {
     try {
       return turn.chain()
           .at(mark.revision().value(), mark.head(), past -> restore(past.rows(), turn));
@@ -130,7 +130,7 @@ public final class DevControls {
   }
 
   /** Writes the past value of each key that has changed since, and returns their bytes. */
-  private static long restore(Rows past, Turn turn) {
+  private static long restore(ChainStorage past, BlockBuilder turn) {
     long bytes = 0;
     for (KeyRange rest = past.keys().all(); rest != null; ) {
       ChangePage page = turn.update().changes(rest, past.view().readRevision(), PAGE);

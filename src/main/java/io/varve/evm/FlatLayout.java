@@ -37,22 +37,22 @@ public final class FlatLayout {
 
   /** Returns the state that {@code view} shows. It is thread-safe if the view is. */
   public State state(ReadView view) {
-    return new Stored(new Rows(keys, view));
+    return new Stored(new ChainStorage(keys, view));
   }
 
   /** Returns the writes that apply {@code changes} to the state {@code before}. */
   public WriteSet writes(State before, StateChanges changes) {
-    Writes writes = new Writes();
+    ChainWriteBatch writes = new ChainWriteBatch();
     write(before, changes, writes);
     return writes.toWriteSet();
   }
 
-  void write(State before, StateChanges changes, Writes writes) {
+  void write(State before, StateChanges changes, ChainWriteBatch writes) {
     changes.codes().forEach((hash, code) -> writes.set(keys.code(hash), code.array()));
     changes.accounts().forEach((address, change) -> write(before, address, change, writes));
   }
 
-  private void write(State before, Address address, AccountChange change, Writes writes) {
+  private void write(State before, Address address, AccountChange change, ChainWriteBatch writes) {
     Account account = change.account();
     // Most calls change the slots of a contract, but not its account.
     boolean mayBeUnchanged = account == null || !change.slots().isEmpty();
@@ -87,9 +87,9 @@ public final class FlatLayout {
   }
 
   private final class Stored implements State {
-    private final Rows rows;
+    private final ChainStorage rows;
 
-    Stored(Rows rows) {
+    Stored(ChainStorage rows) {
       this.rows = rows;
     }
 
@@ -108,7 +108,7 @@ public final class FlatLayout {
     public Code code(Word hash) {
       Code code = hash.equals(Account.NO_CODE) ? Code.EMPTY : codes.get(hash);
       if (code == null) {
-        code = Code.of(hash, Rows.required(rows.get(keys.code(hash))));
+        code = Code.of(hash, ChainStorage.required(rows.get(keys.code(hash))));
         if (codes.size() >= MAX_CACHED_CODES) {
           codes.clear();
         }

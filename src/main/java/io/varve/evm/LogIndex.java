@@ -38,7 +38,7 @@ record LogIndex(ChainKeys keys) {
   private static final long END = Long.MAX_VALUE;
   private static final byte[] NOTHING = {};
 
-  void write(Receipt receipt, Writes writes) {
+  void write(Receipt receipt, ChainWriteBatch writes) {
     Word position = Word.of(receipt.position());
     for (Log log : receipt.logs()) {
       termsOf(log).forEach(term -> writes.set(ChainKeys.numbered(term, position), NOTHING));
@@ -59,7 +59,7 @@ record LogIndex(ChainKeys keys) {
   /**
    * Passes {@code found} the position of each transaction that may match, in order. Throws LIMIT.
    */
-  void search(Rows rows, LogFilter filter, Runnable checkDeadline, LongConsumer found) {
+  void search(ChainStorage rows, LogFilter filter, Runnable checkDeadline, LongConsumer found) {
     long end = ChainKeys.position(filter.toBlock() + 1, 0);
     List<List<Cursor>> clauses = new ArrayList<>();
     for (List<Key> terms : clausesOf(filter)) {
@@ -134,12 +134,12 @@ record LogIndex(ChainKeys keys) {
 
   /** Reads the positions of one term, forward only. */
   private static final class Cursor {
-    private final Rows rows;
+    private final ChainStorage rows;
     private final Key term;
     private final long end;
     private final Deque<Long> page = new ArrayDeque<>();
 
-    Cursor(Rows rows, Key term, long end) {
+    Cursor(ChainStorage rows, Key term, long end) {
       this.rows = rows;
       this.term = term;
       this.end = end;

@@ -81,7 +81,7 @@ final class Mempool {
   record Size(int count, long bytes, long changes, Word stamp) {
     static final Size EMPTY = new Size(0, 0, 0, Word.ZERO);
 
-    static Size read(Rows rows) {
+    static Size read(ChainStorage rows) {
       return Objects.requireNonNullElse(rows.get(rows.keys().mempoolSize(), Size::decode), EMPTY);
     }
 
@@ -113,7 +113,7 @@ final class Mempool {
   }
 
   /** Makes this copy equal to the mempool in {@code rows}. */
-  void refresh(Rows rows) {
+  void refresh(ChainStorage rows) {
     Size stored = Size.read(rows);
     if (!stored.equals(size)) {
       List<Waiting> all =
@@ -130,7 +130,7 @@ final class Mempool {
    * Adds a transaction whose nonce is not below that of {@code account}, its sender. It replaces
    * one with the same nonce and lower fees. Throws REFUSED and LIMIT.
    */
-  void add(SignedTransaction signed, Account account, long nowMs, Writes writes) {
+  void add(SignedTransaction signed, Account account, long nowMs, ChainWriteBatch writes) {
     long nonce = signed.transaction().nonce();
     long distance = nonce - account.nonce();
     if (Long.compareUnsigned(distance, bounds.maxPerAccount()) >= 0) {
@@ -204,7 +204,7 @@ final class Mempool {
   }
 
   /** Removes a transaction that waits. */
-  void remove(SignedTransaction signed, Writes writes) {
+  void remove(SignedTransaction signed, ChainWriteBatch writes) {
     long nonce = signed.transaction().nonce();
     resize(-1, signed, writes);
     NavigableMap<Long, Waiting> ofSender = of(signed.sender());
@@ -275,7 +275,7 @@ final class Mempool {
         .put(waiting.nonce(), waiting);
   }
 
-  private void resize(int sign, SignedTransaction signed, Writes writes) {
+  private void resize(int sign, SignedTransaction signed, ChainWriteBatch writes) {
     size = size.plus(sign, signed);
     writes.set(keys.mempoolSize(), size.encoded());
   }

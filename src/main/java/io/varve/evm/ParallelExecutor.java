@@ -1,8 +1,8 @@
 package io.varve.evm;
 
 import io.varve.evm.machine.BlockContext;
+import io.varve.evm.machine.Evm;
 import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.Machine;
 import io.varve.evm.machine.State;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.StateChanges;
@@ -92,8 +92,7 @@ public final class ParallelExecutor implements AutoCloseable {
     private final BlockContext block;
     private final List<SignedTransaction> transactions;
     private final AtomicReferenceArray<@Nullable Speculation> speculations;
-    private final Machine.Options cancellable =
-        new Machine.Options(false, null, this::requireRunsAhead);
+    private final Evm.Options cancellable = new Evm.Options(false, null, this::requireRunsAhead);
 
     /** The first transaction that no thread has taken. */
     private final AtomicInteger untaken = new AtomicInteger();
@@ -148,7 +147,7 @@ public final class ParallelExecutor implements AutoCloseable {
           runsAhead = false;
         }
       }
-      return execute(state, index, Machine.Options.DEFAULTS);
+      return execute(state, index, Evm.Options.DEFAULTS);
     }
 
     void runAhead() {
@@ -179,9 +178,9 @@ public final class ParallelExecutor implements AutoCloseable {
       return true;
     }
 
-    private Execution execute(State from, int index, Machine.Options options) {
+    private Execution execute(State from, int index, Evm.Options options) {
       SignedTransaction signed = transactions.get(index);
-      return Machine.execute(from, block, signed.transaction(), signed.sender(), options);
+      return Evm.execute(from, block, signed.transaction(), signed.sender(), options);
     }
 
     private void requireRunsAhead() {

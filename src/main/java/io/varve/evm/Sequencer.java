@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
-import io.varve.txn.RangeUpdate;
+import io.varve.txn.OwnedRangeTransaction;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
 import java.time.InstantSource;
@@ -75,7 +75,7 @@ final class Sequencer implements AutoCloseable {
    * Runs {@code work} in a turn, again after a conflict. Writes the first block before, if it is
    * missing.
    */
-  <T> Ordered<T> write(Function<Turn, T> work) {
+  <T> Ordered<T> write(Function<BlockBuilder, T> work) {
     for (int attempt = 1; ; attempt++) {
       try {
         Supplier<Ordered<T>> outcome;
@@ -96,11 +96,12 @@ final class Sequencer implements AutoCloseable {
 
   /** Takes a turn, and returns what is left to do without the lock. */
   @GuardedBy("lock")
-  private <T> Supplier<Ordered<T>> attempt(Function<Turn, T> work) {
+  private <T> Supplier<Ordered<T>> attempt(Function<BlockBuilder, T> work) {
     StoreTransactionManager transactions = store.get();
-    try (RangeUpdate update = transactions.beginUpdate(layout.keys().all())) {
+    try (OwnedRangeTransaction update = transactions.beginUpdate(layout.keys().all())) {
       ChainView chain = new ChainView(settings, layout, clock, transactions, update.view());
-      Turn turn = new Turn(update, chain, mempool, layout, executor, clock.millis());
+      BlockBuilder turn =
+          new BlockBuilder(update, chain, mempool, layout, executor, clock.millis());
       if (!chain.exists()) {
         turn.writeGenesis();
         turn.commit(listener).run();

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.Commit;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
-import io.varve.mvcc.DurableCommits;
+import io.varve.mvcc.CommitReader;
 import io.varve.mvcc.LogPins;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,8 +31,8 @@ public final class Feed {
   /** A watcher joins the index once it is within this distance of the newest routed revision. */
   private static final long NEAR_REVISIONS = 10_000;
 
-  private final DurableCommits commits;
-  private final DurableCommits.Reader reader;
+  private final CommitReader commits;
+  private final CommitReader.Reader reader;
   private final FeedLimits limits;
   private final RandomGenerator random;
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
@@ -55,7 +55,7 @@ public final class Feed {
    * Starts a feed at the newest commit. {@code random} need not be secure, but clients must not
    * know its values.
    */
-  public Feed(DurableCommits commits, FeedLimits limits, RandomGenerator random) {
+  public Feed(CommitReader commits, FeedLimits limits, RandomGenerator random) {
     this.commits = commits;
     this.reader = commits.fromNewest();
     this.limits = limits;
@@ -68,7 +68,7 @@ public final class Feed {
 
   /**
    * Watches the keys of {@code range} from a revision on, exclusive. Throws what {@link
-   * DurableCommits#after} throws. The watcher must be closed.
+   * CommitReader#after} throws. The watcher must be closed.
    */
   public Watcher watch(KeyRange range, Revision after) {
     Watcher watcher = new Watcher(this, range, commits.after(after));
@@ -106,7 +106,7 @@ public final class Feed {
     }
     try {
       reader.seek(routed);
-      DurableCommits.Stretch next = reader.next(STEP_BYTES);
+      CommitReader.Stretch next = reader.next(STEP_BYTES);
       if (next.upTo() <= routed) {
         return false;
       }
@@ -118,7 +118,7 @@ public final class Feed {
     return true;
   }
 
-  private synchronized void route(DurableCommits.Stretch next) {
+  private synchronized void route(CommitReader.Stretch next) {
     for (Commit commit : next.commits()) {
       if (commit.revision() > routed) {
         route(new FeedEvent(commit));

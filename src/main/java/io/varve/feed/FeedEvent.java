@@ -2,11 +2,11 @@ package io.varve.feed;
 
 import io.varve.log.Commit;
 import io.varve.log.Write;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
+import io.varve.model.MirrorPosition;
 import io.varve.model.StoreId;
-import io.varve.model.SyncPosition;
 import io.varve.model.Value;
 import java.util.HashMap;
 import java.util.List;
@@ -55,8 +55,8 @@ public final class FeedEvent {
 
   /** The stores that the commit has passed through, oldest first; empty if it was made here. */
   public List<StoreId> origins() {
-    for (OutcomeRecord outcome : commit.outcomes()) {
-      SyncPosition position = SyncPosition.of(outcome);
+    for (IdempotencyRecord outcome : commit.outcomes()) {
+      MirrorPosition position = MirrorPosition.of(outcome);
       if (position != null) {
         return position.origins();
       }

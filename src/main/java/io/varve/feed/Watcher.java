@@ -3,7 +3,7 @@ package io.varve.feed;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.Commit;
 import io.varve.model.KeyRange;
-import io.varve.mvcc.DurableCommits;
+import io.varve.mvcc.CommitReader;
 import io.varve.mvcc.LogPins;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ public final class Watcher implements AutoCloseable {
 
   private final Feed feed;
   private final KeyRange range;
-  private final DurableCommits.Reader reader;
+  private final CommitReader.Reader reader;
 
   /** All commits up to this revision were taken. Written by the thread that takes. */
   private volatile long position;
@@ -57,7 +57,7 @@ public final class Watcher implements AutoCloseable {
   private volatile @Nullable Thread waiting;
   private volatile @Nullable FeedEnd end;
 
-  Watcher(Feed feed, KeyRange range, DurableCommits.Reader reader) {
+  Watcher(Feed feed, KeyRange range, CommitReader.Reader reader) {
     this.feed = feed;
     this.range = range;
     this.reader = reader;
@@ -167,7 +167,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   private Batch readLog(LongPredicate hasRoom) {
-    DurableCommits.Stretch next = reader.next(STEP_BYTES);
+    CommitReader.Stretch next = reader.next(STEP_BYTES);
     long limit = joinedAt == NOT_JOINED ? Long.MAX_VALUE : joinedAt;
     List<FeedEvent> events = new ArrayList<>();
     long bytes = 0;

@@ -3,7 +3,7 @@ package io.varve.health;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.StoreException;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.ReadPoint;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -24,7 +24,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 public final class StorageHealthIndicator implements HealthIndicator {
   private static final Key PROBE = Key.of("health");
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final Duration patience;
   private final AtomicReference<@Nullable FutureTask<@Nullable StoreException>> probe =
       new AtomicReference<>();
@@ -34,7 +34,7 @@ public final class StorageHealthIndicator implements HealthIndicator {
    *
    * @param patience how long a read may take
    */
-  public StorageHealthIndicator(StoreSessions sessions, Duration patience) {
+  public StorageHealthIndicator(StoreManager sessions, Duration patience) {
     this.sessions = sessions;
     this.patience = patience;
   }

@@ -1,10 +1,10 @@
 package io.varve.health;
 
 import io.varve.admission.WriteAdmission.Admitted;
-import io.varve.admission.WriteWatchStats;
-import io.varve.jobs.WriteWatch;
+import io.varve.admission.WriteMonitorStats;
+import io.varve.jobs.WriteMonitor;
 import io.varve.model.StoreState;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
@@ -13,17 +13,17 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  * than none, and a restart does not make room on a disk.
  */
 public final class WritesHealthIndicator implements HealthIndicator {
-  private final StoreSessions sessions;
-  private final WriteWatch watch;
+  private final StoreManager sessions;
+  private final WriteMonitor watch;
 
-  public WritesHealthIndicator(StoreSessions sessions, WriteWatch watch) {
+  public WritesHealthIndicator(StoreManager sessions, WriteMonitor watch) {
     this.sessions = sessions;
     this.watch = watch;
   }
 
   @Override
   public Health health() {
-    WriteWatchStats seen = watch.stats();
+    WriteMonitorStats seen = watch.stats();
     StoreState state = sessions.state();
     boolean stuck = sessions.latest().transactions().isStuck();
     Admitted admitted = seen.verdict().ruling().admitted();

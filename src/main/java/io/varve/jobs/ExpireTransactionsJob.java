@@ -1,8 +1,8 @@
 package io.varve.jobs;
 
 import io.varve.model.StoreException;
+import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.session.StoreSessions;
 import io.varve.txn.KeyExpiry;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -15,9 +15,9 @@ public final class ExpireTransactionsJob implements Job<Integer> {
   /** How often a run begins again while expired keys are left; each time takes about a second. */
   private static final int MAX_ROUNDS = 10;
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
 
-  public ExpireTransactionsJob(StoreSessions sessions) {
+  public ExpireTransactionsJob(StoreManager sessions) {
     this.sessions = sessions;
   }
 

@@ -1,6 +1,6 @@
 package io.varve.jobs;
 
-import io.varve.admission.WriteWatchStats;
+import io.varve.admission.WriteMonitorStats;
 import io.varve.mvcc.FlushResult;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -20,15 +20,15 @@ public final class JobSchedules {
   private static final String WATCH_INTERVAL = "#{@jobIntervals.watch().toString()}";
 
   private final JobRunner<FlushResult> flush;
-  private final SpaceReclaimer prune;
+  private final PruneAndCompact prune;
   private final JobRunner<Integer> expire;
-  private final JobRunner<WriteWatchStats> watch;
+  private final JobRunner<WriteMonitorStats> watch;
 
   public JobSchedules(
       JobRunner<FlushResult> flush,
-      SpaceReclaimer prune,
+      PruneAndCompact prune,
       JobRunner<Integer> expire,
-      JobRunner<WriteWatchStats> watch) {
+      JobRunner<WriteMonitorStats> watch) {
     this.flush = flush;
     this.prune = prune;
     this.expire = expire;

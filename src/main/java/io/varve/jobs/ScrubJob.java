@@ -8,7 +8,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,7 @@ public final class ScrubJob implements Job<Long> {
 
   private static final Logger log = LoggerFactory.getLogger(ScrubJob.class);
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final Supplier<List<ScrubTask>> checkpoints;
   private final Settings settings;
   private final InstantSource clock;
@@ -79,7 +79,7 @@ public final class ScrubJob implements Job<Long> {
 
   /** Creates a job that continues at the saved position. {@code clock} must never step back. */
   public ScrubJob(
-      StoreSessions sessions,
+      StoreManager sessions,
       Supplier<List<ScrubTask>> checkpoints,
       Settings settings,
       InstantSource clock) {

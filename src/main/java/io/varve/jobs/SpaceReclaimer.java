@@ -1,51 +1,96 @@
 package io.varve.jobs;
 
-import io.varve.model.Revision;
+import io.varve.admission.WriteMonitorStats;
 import io.varve.model.StoreException;
-import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.PruneResult;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the scheduled prune, and compacts if it has removed much, so that the space of deleted data
- * comes back. While nothing is committed, a prune that has run out of time continues at once.
- *
- * @param store the latest store, open or not
- * @param freeBytes the free space of its disk
- * @param prunes the thread of scheduled prunes
- * @param compactions runs compactions, which may take long
+ * Makes room when the disk or the store is full: flushes, prunes, trims the log down to its newest
+ * file, and compacts if much was pruned. Only one such run is under way at a time. Thread-safe.
  */
-public record SpaceReclaimer(
-    Supplier<MvccStore> store,
-    LongSupplier freeBytes,
-    PruneJob pruneJob,
-    JobRunner<PruneResult> prune,
-    JobRunner<Long> compact,
-    Executor prunes,
-    Executor compactions)
-    implements Runnable {
+public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
   private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
 
+  /**
+   * If a smaller part of the store than one in this many was pruned, the engine compacts by itself.
+   */
+  private static final int WORTH_COMPACTING = 16;
+
+  private final Executor thread;
+  private final Executor compactions;
+  private final JobRunner<FlushResult> flush;
+  private final JobRunner<PruneResult> prune;
+  private final PruneJob pruneJob;
+  private final JobRunner<Long> compact;
+  private final AtomicBoolean underWay = new AtomicBoolean();
+
+  /** Bytes that had been removed when the last compaction was started here. */
+  private long compactedAtBytes;
+
+  /**
+   * Makes room with these jobs.
+   *
+   * @param thread runs flush and prune
+   * @param compactions runs compactions, which may take long
+   */
+  public SpaceReclaimer(
+      Executor thread,
+      Executor compactions,
+      JobRunner<FlushResult> flush,
+      JobRunner<PruneResult> prune,
+      PruneJob pruneJob,
+      JobRunner<Long> compact) {
+    this.thread = thread;
+    this.compactions = compactions;
+    this.flush = flush;
+    this.prune = prune;
+    this.pruneJob = pruneJob;
+    this.compact = compact;
+  }
+
+  /** Starts to make room, unless that is under way, and returns at once. */
   @Override
-  public void run() {
-    MvccStore now = store.get();
-    Revision visible = now.visible();
-    long removed = pruneJob.stats().work().versions();
-    prune.runIfDue();
-    PruneResult after = pruneJob.stats().work();
+  public void accept(WriteMonitorStats seen) {
+    if (!underWay.compareAndSet(false, true)) {
+      return;
+    }
     try {
-      if (!after.complete() && after.versions() > removed && now.visible().equals(visible)) {
-        prunes.execute(this);
-      } else if (now.isWorthCompacting(freeBytes.getAsLong())) {
-        compact.start(compactions, () -> now.compactGarbage(freeBytes.getAsLong()));
+      thread.execute(() -> makeRoom(seen));
+    } catch (RejectedExecutionException _) {
+      underWay.set(false); // the service is stopping
+    }
+  }
+
+  private void makeRoom(WriteMonitorStats seen) {
+    try {
+      flush.runNext();
+      prune.runNext(pruneJob::makeRoom);
+      compactIfWorthwhile(seen);
+    } finally {
+      underWay.set(false);
+    }
+  }
+
+  /** Compacts if much was removed, and the disk has room for a second copy of the store. */
+  private void compactIfWorthwhile(WriteMonitorStats seen) {
+    try {
+      long removed = pruneJob.removedBytes();
+      compactedAtBytes = Math.min(compactedAtBytes, removed); // a reopened store counts anew
+      long storeBytes = seen.reading().storeBytes();
+      boolean isWorthwhile = removed - compactedAtBytes > storeBytes / WORTH_COMPACTING;
+      if (isWorthwhile && seen.reading().freeBytes() > storeBytes) {
+        compact.start(compactions);
+        compactedAtBytes = removed;
       }
-    } catch (StoreException | RejectedExecutionException e) {
-      log.debug("A compaction runs already, or the store closes: the next prune tries again", e);
+    } catch (StoreException e) {
+      log.info("{} It will be tried again while the alarm lasts.", e.getMessage());
     }
   }
 }

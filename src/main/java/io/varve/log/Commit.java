@@ -1,8 +1,8 @@
 package io.varve.log;
 
 import io.varve.model.Entry;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ public record Commit(
     long timeMs,
     @Nullable String transactionId,
     @Nullable String label,
-    List<OutcomeRecord> outcomes,
+    List<IdempotencyRecord> outcomes,
     List<KeyRange> deletedRanges,
     List<Write> writes)
     implements LogRecord {
@@ -50,7 +50,7 @@ public record Commit(
     for (KeyRange range : deletedRanges) {
       bytes += range.heapBytes();
     }
-    for (OutcomeRecord outcome : outcomes) {
+    for (IdempotencyRecord outcome : outcomes) {
       bytes += outcome.estimateBytes();
     }
     return bytes;

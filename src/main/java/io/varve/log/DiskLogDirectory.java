@@ -15,7 +15,7 @@ public record DiskLogDirectory(Path directory) implements LogDirectory {
   public Claim claim(LogIdentity identity, boolean mayBeMade) throws IOException {
     String name = identity.directoryName();
     return mayBeMade || Files.isDirectory(directory.resolve(name))
-        ? LogClaim.take(directory, name)
+        ? LogLock.take(directory, name)
         : () -> {};
   }
 
@@ -33,7 +33,7 @@ public record DiskLogDirectory(Path directory) implements LogDirectory {
   @Override
   public void delete(String name) throws IOException {
     Path doomed = directory.resolve(name);
-    if (!Files.isDirectory(doomed) || LogClaim.isOpenElsewhere(directory, name)) {
+    if (!Files.isDirectory(doomed) || LogLock.isOpenElsewhere(directory, name)) {
       return;
     }
     List<Path> files;
@@ -44,7 +44,7 @@ public record DiskLogDirectory(Path directory) implements LogDirectory {
       Files.delete(file);
     }
     Files.delete(doomed);
-    LogClaim.forget(directory, name);
+    LogLock.forget(directory, name);
     DiskLogFiles.sync(directory);
   }
 }

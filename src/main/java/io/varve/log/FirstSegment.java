@@ -1,6 +1,6 @@
 package io.varve.log;
 
-import io.varve.log.GroupCodec.RawRecord;
+import io.varve.log.BatchCodec.RawRecord;
 import io.varve.model.StoreErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,13 +23,13 @@ final class FirstSegment {
   private final SegmentHeader header;
 
   private ByteBuffer buffer = ByteBuffer.allocateDirect(GROUP_BYTES);
-  private LogPlace end;
+  private LogPosition end;
 
   FirstSegment(LogFiles files, LogSettings settings, SegmentHeader header) {
     this.files = files;
     this.settings = settings;
     this.header = header;
-    this.end = LogPlace.startOf(header);
+    this.end = LogPosition.startOf(header);
   }
 
   /** A segment and the file to write it with. */
@@ -45,7 +45,7 @@ final class FirstSegment {
     String name = SegmentName.of(header);
     String temporary = name + SegmentName.TEMPORARY;
     // Groups that are cut anew may need more heads, but any two in a row hold about a megabyte.
-    long heads = GroupCodec.HEAD_BYTES + GroupCodec.ALIGNMENT;
+    long heads = BatchCodec.HEAD_BYTES + BatchCodec.ALIGNMENT;
     long needed = bytes + (2 * bytes / GROUP_BYTES + 4) * heads + SegmentHeader.BYTES;
     long size = Math.max(settings.firstSegmentBytes(), needed);
     files.delete(temporary); // what a start that was cut short has left
@@ -70,14 +70,14 @@ final class FirstSegment {
   private void copy(SegmentedCursor records, LogFile file) throws IOException {
     LogRecordCodec.Head last = null;
     int count = 0;
-    buffer.clear().position(GroupCodec.HEAD_BYTES);
+    buffer.clear().position(BatchCodec.HEAD_BYTES);
     for (RawRecord logged = records.nextRaw(); logged != null; logged = records.nextRaw()) {
-      if (last != null && buffer.remaining() < logged.length() + GroupCodec.ALIGNMENT) {
+      if (last != null && buffer.remaining() < logged.length() + BatchCodec.ALIGNMENT) {
         write(last, count, file);
         count = 0;
       }
       makeRoom(logged.length());
-      GroupCodec.copy(buffer, logged);
+      BatchCodec.copy(buffer, logged);
       last = logged.head();
       count++;
     }
@@ -88,19 +88,19 @@ final class FirstSegment {
 
   /** Enlarges the buffer for a record that is larger than a group. */
   private void makeRoom(int length) {
-    if (buffer.remaining() < length + GroupCodec.ALIGNMENT) {
-      buffer = ByteBuffer.allocateDirect(GroupCodec.HEAD_BYTES + length + GroupCodec.ALIGNMENT);
-      buffer.position(GroupCodec.HEAD_BYTES);
+    if (buffer.remaining() < length + BatchCodec.ALIGNMENT) {
+      buffer = ByteBuffer.allocateDirect(BatchCodec.HEAD_BYTES + length + BatchCodec.ALIGNMENT);
+      buffer.position(BatchCodec.HEAD_BYTES);
     }
   }
 
   private void write(LogRecordCodec.Head last, int count, LogFile file) throws IOException {
-    GroupCodec.close(
-        buffer, 0, header.nonce(), end.position(), header.synced(), GroupCodec.KIND_RECORDS, count);
+    BatchCodec.close(
+        buffer, 0, header.nonce(), end.position(), header.synced(), BatchCodec.KIND_RECORDS, count);
     int bytes = buffer.position();
     file.write(buffer.flip(), end.position());
-    end = new LogPlace(end.position() + bytes, last.revision(), last.timeMs());
-    buffer.clear().position(GroupCodec.HEAD_BYTES);
+    end = new LogPosition(end.position() + bytes, last.revision(), last.timeMs());
+    buffer.clear().position(BatchCodec.HEAD_BYTES);
   }
 
   /** Throws {@code STORAGE_CORRUPTED} if there is a segment already. */

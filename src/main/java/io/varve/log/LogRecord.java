@@ -1,8 +1,8 @@
 package io.varve.log;
 
 import io.varve.model.Hold;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Retention;
 import java.util.Arrays;
 import java.util.List;
@@ -38,7 +38,7 @@ public sealed interface LogRecord
   }
 
   /** The outcomes that are kept for clients that ask again. */
-  default List<OutcomeRecord> outcomes() {
+  default List<IdempotencyRecord> outcomes() {
     return List.of();
   }
 

@@ -1,8 +1,8 @@
 package io.varve.log;
 
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.StoreErrors;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * every record:
  *        | kind, 1 byte | time in ms since 1970, 8 bytes | revision - previous revision, varint | rest |
  * kind 01, a commit:
- *        | transaction id | label | outcomes of OutcomeCodec: each length (varint), bytes; empty if none |
+ *        | transaction id | label | outcomes of IdempotencyRecordCodec: each length (varint), bytes; empty if none |
  *        | number of operations, varint |
  *        | each operation: key length (varint), key, row length (varint), row of VersionValueCodec |
  * kind 05, a commit that deletes ranges: as 01, and before the number of operations:
@@ -67,7 +67,7 @@ final class LogRecordCodec {
   private static int commitSize(Commit commit) {
     List<Write> writes = commit.writes();
     int size = sized(utf8(commit.transactionId()).length) + sized(utf8(commit.label()).length);
-    size += sized(OutcomeCodec.size(commit.outcomes())) + Varints.size(writes.size());
+    size += sized(IdempotencyRecordCodec.size(commit.outcomes())) + Varints.size(writes.size());
     if (!commit.deletedRanges().isEmpty()) {
       size += Varints.size(commit.deletedRanges().size());
       for (KeyRange range : commit.deletedRanges()) {
@@ -84,8 +84,8 @@ final class LogRecordCodec {
   private static void writeCommit(ByteBuffer target, Commit commit) {
     putSized(target, utf8(commit.transactionId()));
     putSized(target, utf8(commit.label()));
-    Varints.put(target, OutcomeCodec.size(commit.outcomes()));
-    OutcomeCodec.write(target, commit.outcomes());
+    Varints.put(target, IdempotencyRecordCodec.size(commit.outcomes()));
+    IdempotencyRecordCodec.write(target, commit.outcomes());
     if (!commit.deletedRanges().isEmpty()) {
       Varints.put(target, commit.deletedRanges().size());
       for (KeyRange range : commit.deletedRanges()) {
@@ -145,7 +145,7 @@ final class LogRecordCodec {
   private static Commit readCommit(Head head, ByteBuffer record) {
     String id = text(Varints.getBytes(record));
     String label = text(Varints.getBytes(record));
-    List<OutcomeRecord> outcomes = OutcomeCodec.read(sizedSlice(record));
+    List<IdempotencyRecord> outcomes = IdempotencyRecordCodec.read(sizedSlice(record));
     List<KeyRange> ranges =
         head.kind == KIND_RANGE_COMMIT ? ranges(head.revision, record) : List.of();
     List<Write> writes = operations(record);

@@ -28,7 +28,7 @@ final class LogRecovery {
   private final LogFiles files;
   private final LogStart start;
   private final List<FoundSegment> found;
-  private final FoundChain chain;
+  private final SegmentLoader chain;
 
   private final List<Segment> segments = new ArrayList<>();
   private @Nullable String damage;
@@ -37,10 +37,10 @@ final class LogRecovery {
   private long claimed;
 
   private int writeAfter = -1;
-  private LogPlace writeFrom = new LogPlace(0, 0, 0);
+  private LogPosition writeFrom = new LogPosition(0, 0, 0);
   private @Nullable String passedDamage;
 
-  private LogRecovery(LogFiles files, FoundChain chain, LogStart start) {
+  private LogRecovery(LogFiles files, SegmentLoader chain, LogStart start) {
     this.files = files;
     this.chain = chain;
     this.found = chain.segments();
@@ -62,13 +62,13 @@ final class LogRecovery {
       List<Segment> segments,
       @Nullable String damage,
       int writeAfter,
-      LogPlace writeFrom,
+      LogPosition writeFrom,
       List<String> leftOver,
       @Nullable String passedDamage) {}
 
   /** Throws {@code STORAGE_CORRUPTED} if there is no segment of this log at all. */
   static Recovered run(LogFiles files, LogIdentity identity, LogStart start) throws IOException {
-    FoundChain chain = FoundChain.read(files, identity);
+    SegmentLoader chain = SegmentLoader.read(files, identity);
     if (chain.segments().isEmpty()) {
       String why = chain.newestDamage();
       throw StoreErrors.corrupted(
@@ -121,9 +121,9 @@ final class LogRecovery {
   private void addUnread(int i) throws IOException {
     FoundSegment segment = found.get(i);
     SegmentHeader next = found.get(i + 1).header();
-    LogPlace end =
+    LogPosition end =
         next.predecessor() == segment.header().nonce()
-            ? new LogPlace(next.predecessorEnd(), next.base(), next.baseTimeMs())
+            ? new LogPosition(next.predecessorEnd(), next.base(), next.baseTimeMs())
             : new SegmentScan(files, segment, segment.size(), LogStart.NOTHING_FLUSHED).run().end();
     if (end.revision() < next.base()) {
       pass(found.get(i + 1).problem());
@@ -131,7 +131,7 @@ final class LogRecovery {
     add(segment, end);
   }
 
-  private void add(FoundSegment segment, LogPlace end) {
+  private void add(FoundSegment segment, LogPosition end) {
     segments.add(new Segment(files, segment.header(), segment.size(), end));
   }
 

@@ -12,7 +12,7 @@ public final class RecordsCodec {
   public static int size(List<? extends LogRecord> records) {
     int size = 0;
     for (LogRecord logged : records) {
-      size += GroupCodec.recordBytes(logged);
+      size += BatchCodec.recordBytes(logged);
     }
     return size;
   }
@@ -20,7 +20,7 @@ public final class RecordsCodec {
   /** Writes records at the position of {@code target}. */
   public static void write(ByteBuffer target, List<? extends LogRecord> records) {
     for (LogRecord logged : records) {
-      GroupCodec.write(target, logged);
+      BatchCodec.write(target, logged);
     }
   }
 
@@ -28,7 +28,7 @@ public final class RecordsCodec {
    * The records that fill {@code bytes}. Throws {@code STORAGE_CORRUPTED} if these are not records.
    */
   public static List<LogRecord> read(ByteBuffer bytes) {
-    GroupCodec.Records records = new GroupCodec.Records(bytes.slice());
+    BatchCodec.Records records = new BatchCodec.Records(bytes.slice());
     List<LogRecord> read = new ArrayList<>();
     while (records.hasNext()) {
       read.add(records.next());

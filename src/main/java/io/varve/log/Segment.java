@@ -41,7 +41,7 @@ final class Segment {
   @GuardedBy("this")
   private boolean isClosed;
 
-  Segment(LogFiles files, SegmentHeader header, long fileBytes, LogPlace end) {
+  Segment(LogFiles files, SegmentHeader header, long fileBytes, LogPosition end) {
     this.files = files;
     this.header = header;
     this.name = SegmentName.of(header);

@@ -121,7 +121,7 @@ final class SegmentPool {
 
   /** How large a file must be to have room for a group of {@code bytes}, and for its seal. */
   static long fileBytes(long bytes) {
-    return SegmentHeader.BYTES + bytes + 2 * GroupCodec.HEAD_BYTES;
+    return SegmentHeader.BYTES + bytes + 2 * BatchCodec.HEAD_BYTES;
   }
 
   /** Writes zeros and syncs them: blocks that are allocated, with the size that the file keeps. */

@@ -38,30 +38,30 @@ public record SegmentReport(long bytes, List<Damage> damage) {
       if (!header.equals(SegmentHeader.decode(first.flip()))) {
         damage.add(new Damage(0, header.base(), header.base()));
       }
-      damage.addAll(walk(new GroupReader(file, header.nonce()), segment, end));
+      damage.addAll(walk(new BatchReader(file, header.nonce()), segment, end));
       return new SegmentReport(end, damage);
     } catch (NoSuchFileException _) {
       return new SegmentReport(0, List.of(new Damage(0, header.base(), segment.last())));
     }
   }
 
-  private static List<Damage> walk(GroupReader groups, Segment segment, long end)
+  private static List<Damage> walk(BatchReader groups, Segment segment, long end)
       throws IOException {
     List<Damage> damage = new ArrayList<>();
     long revision = segment.header().base();
     long position = SegmentHeader.BYTES;
     while (position < end) {
-      Group group = groups.read(position, end);
+      RecordBatch group = groups.read(position, end);
       if (group == null) {
         group = nextWithRecords(groups, position, end);
         long upTo =
-            group == null ? segment.last() : new GroupCodec.Records(group).nextHead().previous();
+            group == null ? segment.last() : new BatchCodec.Records(group).nextHead().previous();
         damage.add(new Damage(position, revision, upTo));
       }
       if (group == null) {
         break;
       }
-      for (var records = new GroupCodec.Records(group); records.hasNext(); ) {
+      for (var records = new BatchCodec.Records(group); records.hasNext(); ) {
         revision = records.nextHead().revision();
       }
       position = group.end();
@@ -69,9 +69,9 @@ public record SegmentReport(long bytes, List<Damage> damage) {
     return damage;
   }
 
-  private static @Nullable Group nextWithRecords(GroupReader groups, long position, long end)
+  private static @Nullable RecordBatch nextWithRecords(BatchReader groups, long position, long end)
       throws IOException {
-    Group group = groups.find(position, end);
+    RecordBatch group = groups.find(position, end);
     while (group != null && group.count() == 0) {
       group = groups.find(group.end(), end);
     }

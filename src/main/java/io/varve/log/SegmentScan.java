@@ -16,8 +16,8 @@ final class SegmentScan {
   private final long limit;
   private final LogStart start;
 
-  private LogPlace end;
-  private LogPlace settledEnd;
+  private LogPosition end;
+  private LogPosition settledEnd;
   private boolean isSealed;
   private long claimed;
   private boolean passedDamage;
@@ -33,8 +33,8 @@ final class SegmentScan {
    * @param passedDamage whether flushed records are damaged or missing
    */
   record Scanned(
-      LogPlace end,
-      LogPlace settledEnd,
+      LogPosition end,
+      LogPosition settledEnd,
       boolean isWhole,
       boolean isSealed,
       long claimed,
@@ -48,16 +48,16 @@ final class SegmentScan {
     this.segment = segment;
     this.limit = Math.min(limit, segment.size());
     this.start = start;
-    this.end = LogPlace.startOf(segment.header());
+    this.end = LogPosition.startOf(segment.header());
     this.settledEnd = end;
   }
 
   Scanned run() throws IOException {
     claimed = segment.header().synced();
     try (LogFile file = files.openToRead(SegmentName.of(segment.header()))) {
-      GroupReader groups = new GroupReader(file, segment.header().nonce());
+      BatchReader groups = new BatchReader(file, segment.header().nonce());
       walk(groups);
-      for (Group later = groups.find(end.position(), limit);
+      for (RecordBatch later = groups.find(end.position(), limit);
           later != null;
           later = groups.find(later.end(), limit)) {
         claimed = Math.max(claimed, later.synced());
@@ -65,7 +65,7 @@ final class SegmentScan {
       }
       if (end.revision() < start.flushed() && claimed <= start.flushed() && endsAtFlushed(groups)) {
         passedDamage = true;
-        end = new LogPlace(end.position(), start.flushed(), end.timeMs());
+        end = new LogPosition(end.position(), start.flushed(), end.timeMs());
         settledEnd = end;
       }
     }
@@ -77,20 +77,20 @@ final class SegmentScan {
    * store has none, or a sound group without records closes the segment there, or the damage lies
    * within the last group, which ends there.
    */
-  private boolean endsAtFlushed(GroupReader groups) throws IOException {
+  private boolean endsAtFlushed(BatchReader groups) throws IOException {
     if (start.isAllFlushed()) {
       return true;
     }
-    Group later = groups.find(end.position(), limit);
+    RecordBatch later = groups.find(end.position(), limit);
     if (later != null) {
       return later.count() == 0 && later.synced() == start.flushed();
     }
     ByteBuffer damaged = groups.recordsOfDamagedEnd(end.position(), limit);
-    return damaged != null && lastRevision(new GroupCodec.Records(damaged)) == start.flushed();
+    return damaged != null && lastRevision(new BatchCodec.Records(damaged)) == start.flushed();
   }
 
   /** The revision of the last record; 0 if the records are malformed or do not rise. */
-  private long lastRevision(GroupCodec.Records records) {
+  private long lastRevision(BatchCodec.Records records) {
     long last = end.revision();
     try {
       while (records.hasNext()) {
@@ -106,12 +106,12 @@ final class SegmentScan {
     }
   }
 
-  private void walk(GroupReader groups) throws IOException {
+  private void walk(BatchReader groups) throws IOException {
     while (end.position() < limit) {
-      Group group = groups.read(end.position(), limit);
-      LogPlace next = group == null ? null : placeAfter(group, end.revision());
+      RecordBatch group = groups.read(end.position(), limit);
+      LogPosition next = group == null ? null : placeAfter(group, end.revision());
       if (next == null) {
-        group = groups.find(end.position() + GroupCodec.ALIGNMENT, limit);
+        group = groups.find(end.position() + BatchCodec.ALIGNMENT, limit);
         next = group == null ? null : placeAfterDamage(group);
       }
       if (group == null || next == null) {
@@ -131,16 +131,16 @@ final class SegmentScan {
    * Returns the place after a group behind damage, or null if the log ends before it. Damage to
    * flushed records only fails reads of them, so the log continues behind it.
    */
-  private @Nullable LogPlace placeAfterDamage(Group group) {
+  private @Nullable LogPosition placeAfterDamage(RecordBatch group) {
     if (end.revision() >= start.flushed() || group.count() == 0) {
       return null;
     }
     try {
-      long previous = new GroupCodec.Records(group).nextHead().previous();
-      LogPlace place = previous <= start.flushed() ? placeAfter(group, previous) : null;
+      long previous = new BatchCodec.Records(group).nextHead().previous();
+      LogPosition place = previous <= start.flushed() ? placeAfter(group, previous) : null;
       if (place != null) {
         passedDamage = true;
-        settledEnd = new LogPlace(group.start(), previous, end.timeMs());
+        settledEnd = new LogPosition(group.start(), previous, end.timeMs());
       }
       return place;
     } catch (StoreException _) {
@@ -149,8 +149,8 @@ final class SegmentScan {
   }
 
   /** Where the log is after the group, or null if its records do not follow {@code last}. */
-  private @Nullable LogPlace placeAfter(Group group, long last) {
-    GroupCodec.Records records = new GroupCodec.Records(group);
+  private @Nullable LogPosition placeAfter(RecordBatch group, long last) {
+    BatchCodec.Records records = new BatchCodec.Records(group);
     long revision = last;
     long timeMs = end.timeMs();
     try {
@@ -165,6 +165,6 @@ final class SegmentScan {
     } catch (StoreException _) {
       return null;
     }
-    return new LogPlace(group.end(), revision, timeMs);
+    return new LogPosition(group.end(), revision, timeMs);
   }
 }

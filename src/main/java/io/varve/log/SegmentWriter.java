@@ -68,7 +68,7 @@ final class SegmentWriter {
    */
   synchronized boolean writeIfShort(List<? extends LogRecord> records) throws IOException {
     if (failure != null
-        || GroupCodec.groupBytes(bytes(records)) > LogFile.MAX_UNINTERRUPTIBLE_BYTES
+        || BatchCodec.groupBytes(bytes(records)) > LogFile.MAX_UNINTERRUPTIBLE_BYTES
         || fitting(records, 0) < records.size()) {
       return false;
     }
@@ -89,9 +89,9 @@ final class SegmentWriter {
       while (from < records.size()) {
         int to = fitting(records, from);
         if (to == from) {
-          roll(GroupCodec.groupBytes(GroupCodec.recordBytes(records.get(from))));
+          roll(BatchCodec.groupBytes(BatchCodec.recordBytes(records.get(from))));
         } else {
-          writeGroup(records.subList(from, to), GroupCodec.KIND_RECORDS);
+          writeGroup(records.subList(from, to), BatchCodec.KIND_RECORDS);
           from = to;
         }
       }
@@ -105,12 +105,12 @@ final class SegmentWriter {
    * The end of the longest run of records that fits the segment and is not too long for a group.
    */
   private int fitting(List<? extends LogRecord> records, int from) {
-    long room = segment.fileBytes() - segment.end() - GroupCodec.HEAD_BYTES;
+    long room = segment.fileBytes() - segment.end() - BatchCodec.HEAD_BYTES;
     long length = 0;
     int to = from;
     while (to < records.size()) {
-      length += GroupCodec.recordBytes(records.get(to));
-      if (GroupCodec.groupBytes(length) > room || (to > from && length > GROUP_BYTES)) {
+      length += BatchCodec.recordBytes(records.get(to));
+      if (BatchCodec.groupBytes(length) > room || (to > from && length > GROUP_BYTES)) {
         break;
       }
       to++;
@@ -121,19 +121,19 @@ final class SegmentWriter {
   private static long bytes(List<? extends LogRecord> records) {
     long bytes = 0;
     for (int i = 0; i < records.size(); i++) {
-      bytes += GroupCodec.recordBytes(records.get(i));
+      bytes += BatchCodec.recordBytes(records.get(i));
     }
     return bytes;
   }
 
   private void writeGroup(List<? extends LogRecord> records, int kind) throws IOException {
-    int bytes = Math.toIntExact(GroupCodec.groupBytes(bytes(records)));
+    int bytes = Math.toIntExact(BatchCodec.groupBytes(bytes(records)));
     if (buffer.capacity() < bytes) {
       buffer = ByteBuffer.allocateDirect(bytes);
     }
     long position = segment.end();
     buffer.clear();
-    GroupCodec.write(buffer, segment.header().nonce(), position, durable, kind, records);
+    BatchCodec.write(buffer, segment.header().nonce(), position, durable, kind, records);
     file.write(buffer.flip(), position);
     if (!records.isEmpty()) {
       LogRecord last = records.getLast();
@@ -163,8 +163,8 @@ final class SegmentWriter {
     spare.file().force();
     files.rename(spare.name(), SegmentName.of(header));
     files.syncDirectory();
-    writeGroup(List.of(), GroupCodec.KIND_SEAL);
-    segment = new Segment(files, header, spare.bytes(), LogPlace.startOf(header));
+    writeGroup(List.of(), BatchCodec.KIND_SEAL);
+    segment = new Segment(files, header, spare.bytes(), LogPosition.startOf(header));
     file = spare.file();
     chain.add(segment);
     pool.prepareLater(0);
@@ -225,8 +225,8 @@ final class SegmentWriter {
         long before = durable;
         sync();
         boolean hasNews = durable > before || segment.end() > SegmentHeader.BYTES;
-        if (hasNews && segment.fileBytes() - segment.end() >= 2 * GroupCodec.HEAD_BYTES) {
-          writeGroup(List.of(), GroupCodec.KIND_RECORDS);
+        if (hasNews && segment.fileBytes() - segment.end() >= 2 * BatchCodec.HEAD_BYTES) {
+          writeGroup(List.of(), BatchCodec.KIND_RECORDS);
           file.force();
         }
       }

@@ -26,7 +26,7 @@ public final class SegmentedCommitLog implements CommitLog {
   private final LogRecovery.@Nullable Recovered recovered;
 
   private volatile SegmentChain chain;
-  private volatile SegmentRetirement retirement;
+  private volatile SegmentRecycler retirement;
 
   /** What writes the log; null while it is open for reading only. */
   private volatile @Nullable Writing writing;
@@ -44,7 +44,7 @@ public final class SegmentedCommitLog implements CommitLog {
     this.settings = settings;
     this.chain = chain;
     this.recovered = recovered;
-    this.retirement = new SegmentRetirement(settings, null);
+    this.retirement = new SegmentRecycler(settings, null);
   }
 
   /**
@@ -54,7 +54,8 @@ public final class SegmentedCommitLog implements CommitLog {
   public static SegmentedCommitLog create(
       LogFiles files, LogSettings settings, long base, long baseTimeMs) {
     try {
-      WriteStart.Begun begun = WriteStart.create(files, settings, base, baseTimeMs);
+      ActiveSegmentOpener.Begun begun =
+          ActiveSegmentOpener.create(files, settings, base, baseTimeMs);
       SegmentedCommitLog log = new SegmentedCommitLog(files, settings, begun.chain(), null);
       log.writeTo(begun.first());
       return log;
@@ -118,7 +119,7 @@ public final class SegmentedCommitLog implements CommitLog {
       throw StoreErrors.corrupted(found.damage(), null);
     }
     try {
-      WriteStart.Begun begun = new WriteStart(files, settings, found).run(base);
+      ActiveSegmentOpener.Begun begun = new ActiveSegmentOpener(files, settings, found).run(base);
       chain = begun.chain();
       writeTo(begun.first());
     } catch (IOException e) {
@@ -132,7 +133,7 @@ public final class SegmentedCommitLog implements CommitLog {
 
   private void writeTo(FirstSegment.Opened first) {
     SegmentPool pool = new SegmentPool(files, settings);
-    retirement = new SegmentRetirement(settings, pool);
+    retirement = new SegmentRecycler(settings, pool);
     SegmentWriter writer = new SegmentWriter(files, settings, pool, chain, first);
     writing = new Writing(writer, pool, new AppendQueue(settings, writer));
     pool.prepareLater(0);
@@ -307,7 +308,7 @@ public final class SegmentedCommitLog implements CommitLog {
       return false;
     }
     Segment newest = chain.last();
-    long needed = SegmentPool.fileBytes(now.queue.bytes() + GroupCodec.groupBytes(bytes));
+    long needed = SegmentPool.fileBytes(now.queue.bytes() + BatchCodec.groupBytes(bytes));
     if (needed <= newest.fileBytes() - newest.end() || needed <= now.pool.bytes()) {
       return true;
     }
@@ -318,7 +319,7 @@ public final class SegmentedCommitLog implements CommitLog {
   /** The most bytes that records can take. */
   static long bytesFor(List<? extends LogRecord> group) {
     return group.stream()
-        .mapToLong(logged -> GroupCodec.groupBytes(GroupCodec.recordBytes(logged)))
+        .mapToLong(logged -> BatchCodec.groupBytes(BatchCodec.recordBytes(logged)))
         .sum();
   }
 

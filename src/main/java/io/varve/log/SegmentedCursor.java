@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentedCursor implements LogCursor {
   private final SegmentChain chain;
-  private final SegmentRetirement retirement;
+  private final SegmentRecycler retirement;
 
   private final LogListener listener;
   private long after;
   private Segment segment;
   private long position;
-  private @Nullable GroupReader reader;
-  private GroupCodec.@Nullable Records records;
+  private @Nullable BatchReader reader;
+  private BatchCodec.@Nullable Records records;
 
   private @Nullable StoreException failure;
 
   SegmentedCursor(
-      SegmentChain chain, SegmentRetirement retirement, LogListener listener, long after) {
+      SegmentChain chain, SegmentRecycler retirement, LogListener listener, long after) {
     this.chain = chain;
     this.listener = listener;
     this.retirement = retirement;
@@ -38,7 +38,7 @@ final class SegmentedCursor implements LogCursor {
 
   /** Begins at a place in a segment, without a look at what is before it, which may be damaged. */
   SegmentedCursor(
-      SegmentChain chain, SegmentRetirement retirement, Segment segment, LogPlace place) {
+      SegmentChain chain, SegmentRecycler retirement, Segment segment, LogPosition place) {
     this.chain = chain;
     this.retirement = retirement;
     this.after = place.revision();
@@ -59,7 +59,7 @@ final class SegmentedCursor implements LogCursor {
 
   @Override
   public @Nullable LogRecord next() {
-    GroupCodec.Records ahead = advance();
+    BatchCodec.Records ahead = advance();
     if (ahead == null) {
       return null;
     }
@@ -78,7 +78,7 @@ final class SegmentedCursor implements LogCursor {
 
   @Override
   public @Nullable LogRecord nextStateChange() {
-    GroupCodec.RawRecord found = nextRaw();
+    BatchCodec.RawRecord found = nextRaw();
     while (found != null && found.head().isCommit()) {
       found = nextRaw();
     }
@@ -89,12 +89,12 @@ final class SegmentedCursor implements LogCursor {
    * Reads the next record like {@link #next}, without decoding it. The record is valid until the
    * next call.
    */
-  GroupCodec.@Nullable RawRecord nextRaw() {
-    GroupCodec.Records ahead = advance();
+  BatchCodec.@Nullable RawRecord nextRaw() {
+    BatchCodec.Records ahead = advance();
     if (ahead == null) {
       return null;
     }
-    GroupCodec.RawRecord logged = ahead.nextRaw();
+    BatchCodec.RawRecord logged = ahead.nextRaw();
     passed(logged.head().previous(), logged.head().revision());
     return logged;
   }
@@ -110,12 +110,12 @@ final class SegmentedCursor implements LogCursor {
    * Moves to the next record to be read. Returns the records of its group from there on, or null if
    * there is none.
    */
-  private GroupCodec.@Nullable Records advance() {
+  private BatchCodec.@Nullable Records advance() {
     if (failure != null) {
       throw failure;
     }
     while (true) {
-      GroupCodec.Records ahead = records;
+      BatchCodec.Records ahead = records;
       while (ahead != null && ahead.hasNext()) {
         if (ahead.peekRevision() > after) {
           return ahead;
@@ -138,9 +138,9 @@ final class SegmentedCursor implements LogCursor {
     Segment successor = chain.after(segment);
     long limit = segment.end();
     boolean hasMore = position < limit;
-    Group group = hasMore ? read(limit) : null;
+    RecordBatch group = hasMore ? read(limit) : null;
     if (group != null) {
-      records = new GroupCodec.Records(group);
+      records = new BatchCodec.Records(group);
       position = group.end();
       return true;
     }
@@ -168,7 +168,7 @@ final class SegmentedCursor implements LogCursor {
   }
 
   /** Reads the next sound group; null if there is none, or the segment was trimmed. */
-  private @Nullable Group read(long limit) {
+  private @Nullable RecordBatch read(long limit) {
     LogFile file = null;
     try {
       file = segment.pin();
@@ -176,15 +176,15 @@ final class SegmentedCursor implements LogCursor {
         return null;
       }
       if (reader == null) {
-        reader = new GroupReader(file, segment.header().nonce());
+        reader = new BatchReader(file, segment.header().nonce());
       }
-      Group group = reader.read(position, limit);
+      RecordBatch group = reader.read(position, limit);
       if (group == null) {
         segment.noteDamage();
-        group = reader.find(position + GroupCodec.ALIGNMENT, Math.min(limit, file.size()));
+        group = reader.find(position + BatchCodec.ALIGNMENT, Math.min(limit, file.size()));
       }
       if (group != null && group.count() > 0) {
-        segment.index().note(new GroupCodec.Records(group).nextHead().previous(), group.start());
+        segment.index().note(new BatchCodec.Records(group).nextHead().previous(), group.start());
       }
       return group;
     } catch (NoSuchFileException _) {

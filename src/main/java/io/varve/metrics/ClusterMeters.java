@@ -4,9 +4,9 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.varve.cluster.GroupMember;
-import io.varve.cluster.GroupStatus;
-import io.varve.cluster.GroupStatus.MemberStatus;
+import io.varve.cluster.ClusterNode;
+import io.varve.cluster.ClusterStatus;
+import io.varve.cluster.ClusterStatus.MemberStatus;
 import io.varve.cluster.MemberState;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
@@ -15,9 +15,9 @@ import java.util.function.ToDoubleFunction;
 public final class ClusterMeters implements MeterBinder {
   private static final double MS_PER_SECOND = 1000;
 
-  private final GroupMember member;
+  private final ClusterNode member;
 
-  public ClusterMeters(GroupMember member) {
+  public ClusterMeters(ClusterNode member) {
     this.member = member;
   }
 
@@ -32,7 +32,7 @@ public final class ClusterMeters implements MeterBinder {
     Gauge.builder("varve.cluster.leading", member, self -> self.isLeader() ? 1 : 0)
         .description("Whether this node leads, and takes the writes")
         .register(registry);
-    gauge("varve.cluster.term", GroupStatus::term)
+    gauge("varve.cluster.term", ClusterStatus::term)
         .description("How often a leader was looked for")
         .register(registry);
     gauge("varve.cluster.lag", group -> group.lagMs() / MS_PER_SECOND)
@@ -54,7 +54,7 @@ public final class ClusterMeters implements MeterBinder {
         .description(
             "Whether this node could not commit as the leader, and has not caught up since")
         .register(registry);
-    FunctionCounter.builder("varve.cluster.stalls", member, GroupMember::stalls)
+    FunctionCounter.builder("varve.cluster.stalls", member, ClusterNode::stalls)
         .description("Times that the entries of this node stopped committing while it led")
         .register(registry);
   }
@@ -64,7 +64,7 @@ public final class ClusterMeters implements MeterBinder {
         .description(
             "Whether this node replaces its store with a copy, or needs one and looks for it")
         .register(registry);
-    FunctionCounter.builder("varve.cluster.repairs", member, GroupMember::repairs)
+    FunctionCounter.builder("varve.cluster.repairs", member, ClusterNode::repairs)
         .description("Times that this node began to replace a store that differed or was damaged")
         .register(registry);
     Gauge.builder(
@@ -75,11 +75,11 @@ public final class ClusterMeters implements MeterBinder {
         .register(registry);
   }
 
-  private Gauge.Builder<GroupMember> gauge(String name, ToDoubleFunction<GroupStatus> value) {
+  private Gauge.Builder<ClusterNode> gauge(String name, ToDoubleFunction<ClusterStatus> value) {
     return Gauge.builder(name, member, self -> value.applyAsDouble(self.status()));
   }
 
-  private static double answering(GroupStatus group) {
+  private static double answering(ClusterStatus group) {
     if (!group.nodeId().equals(group.leader())) {
       return 0;
     }
@@ -90,7 +90,7 @@ public final class ClusterMeters implements MeterBinder {
     return member.silentMs() != null && member.silentMs() < 2 * MS_PER_SECOND;
   }
 
-  private static double missing(GroupStatus group) {
+  private static double missing(ClusterStatus group) {
     return group.members().stream()
         .map(MemberStatus::missing)
         .filter(Objects::nonNull)

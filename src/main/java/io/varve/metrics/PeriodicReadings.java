@@ -1,8 +1,8 @@
 package io.varve.metrics;
 
 import io.varve.model.StoreException;
+import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.session.StoreSessions;
 import io.varve.session.checkpoint.Checkpoint;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointService;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * a disk, least of all one that hangs. Written by one thread, read by all.
  */
 public final class PeriodicReadings {
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final CheckpointService checkpoints;
 
   private volatile double keys = Double.NaN;
@@ -23,7 +23,7 @@ public final class PeriodicReadings {
   private volatile @Nullable CheckpointManifest newest;
 
   /** Readings from these sources; there are none yet. */
-  public PeriodicReadings(StoreSessions sessions, CheckpointService checkpoints) {
+  public PeriodicReadings(StoreManager sessions, CheckpointService checkpoints) {
     this.sessions = sessions;
     this.checkpoints = checkpoints;
   }

@@ -8,8 +8,8 @@ import io.varve.clock.StoreClock;
 import io.varve.model.Hold;
 import io.varve.model.StoreException;
 import io.varve.model.StoreStatus;
+import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.session.StoreSessions;
 import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -20,14 +20,14 @@ public final class RevisionMeters implements MeterBinder {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double MS_PER_SECOND = 1e3;
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final Supplier<@Nullable StoreStatus> status;
   private final PeriodicReadings readings;
   private final StoreClock clock;
 
   /** Meters of the store in use; {@code status} returns its last known status. */
   public RevisionMeters(
-      StoreSessions sessions,
+      StoreManager sessions,
       Supplier<@Nullable StoreStatus> status,
       PeriodicReadings readings,
       StoreClock clock) {

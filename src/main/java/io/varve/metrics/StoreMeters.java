@@ -6,11 +6,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.admission.WriteAdmission.Admitted;
 import io.varve.admission.WriteAdmission.Ruling;
+import io.varve.admission.WriteMonitorStats;
 import io.varve.admission.WriteRules.Alarm;
-import io.varve.admission.WriteWatchStats;
-import io.varve.jobs.WriteWatch;
+import io.varve.jobs.WriteMonitor;
 import io.varve.model.StoreState;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -22,10 +22,10 @@ public final class StoreMeters implements MeterBinder {
   private static final int STOPPED = 2;
   private static final double NANOS_PER_SECOND = 1e9;
 
-  private final StoreSessions sessions;
-  private final WriteWatch watch;
+  private final StoreManager sessions;
+  private final WriteMonitor watch;
 
-  public StoreMeters(StoreSessions sessions, WriteWatch watch) {
+  public StoreMeters(StoreManager sessions, WriteMonitor watch) {
     this.sessions = sessions;
     this.watch = watch;
   }
@@ -38,7 +38,7 @@ public final class StoreMeters implements MeterBinder {
           .description("1 for what the store does now, 0 for everything else")
           .register(registry);
     }
-    FunctionCounter.builder("varve.engine.reopenings", sessions, StoreSessions::reopenings)
+    FunctionCounter.builder("varve.engine.reopenings", sessions, StoreManager::reopenings)
         .description("How often the store was opened again after an error")
         .register(registry);
     Gauge.builder("varve.store.damaged", () -> watch.isDamaged() ? 1 : 0)
@@ -100,7 +100,7 @@ public final class StoreMeters implements MeterBinder {
       MeterRegistry registry,
       String name,
       String description,
-      ToLongFunction<WriteWatchStats> value) {
+      ToLongFunction<WriteMonitorStats> value) {
     Gauge.builder(name, () -> value.applyAsLong(watch.stats()))
         .baseUnit("bytes")
         .description(description)

@@ -20,13 +20,13 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Counts and times transactions and groups of commits. Thread-safe.
  *
- * <p>Every transaction is counted; {@link TimedShare} selects those that are timed.
+ * <p>Every transaction is counted; {@link TimingSampler} selects those that are timed.
  */
 public final class TransactionMeters implements TransactionListener {
   private final LongAdder begun = new LongAdder();
   private final Map<TransactionOutcome, LongAdder> completed = adders(TransactionOutcome.class);
   private final Map<ConflictKind, LongAdder> conflicts = adders(ConflictKind.class);
-  private final TimedShare share = new TimedShare();
+  private final TimingSampler share = new TimingSampler();
   private final SlowTransactionLog slow;
   private final Timer duration;
 
@@ -127,7 +127,7 @@ public final class TransactionMeters implements TransactionListener {
   }
 
   /** Selects the transactions that are timed. */
-  TimedShare share() {
+  TimingSampler share() {
     return share;
   }
 

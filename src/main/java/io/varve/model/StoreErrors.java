@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the errors of reads, of administrative calls, and of the store's files. The others are in
- * {@link LimitErrors}, {@link TransactionErrors}, {@link AccessErrors} and {@link SyncErrors}: no
+ * {@link LimitErrors}, {@link TransactionErrors}, {@link AccessErrors} and {@link MirrorErrors}: no
  * other class words a {@link StoreException}.
  */
 public final class StoreErrors {

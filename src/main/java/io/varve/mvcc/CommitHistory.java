@@ -3,18 +3,18 @@ package io.varve.mvcc;
 import io.varve.log.Commit;
 import io.varve.log.CommitLog;
 import io.varve.log.LogBounds;
+import io.varve.memtable.MemTables;
 import io.varve.model.CommitRecord;
 import io.varve.model.CommitRecord.KeyWrite;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.overlay.Overlay;
 import java.time.Instant;
 import java.util.List;
 
 /** Looks up past commits in the overlay, or else in the log as far as it goes back. */
-record CommitHistory(Overlay overlay, CommitLog log) {
+record CommitHistory(MemTables overlay, CommitLog log) {
   /**
    * Returns the commit of {@code revision}, which must be visible, with at most {@code maxWrites}
    * of its writes to keys in {@code shown}. If it changed no such key, only its time is returned.

@@ -1,13 +1,13 @@
 package io.varve.mvcc;
 
-import io.varve.commit.Visibility;
+import io.varve.commit.Watermarks;
 import io.varve.log.LogRecord;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.OverlayGeneration;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTables;
 import java.time.Instant;
 
 /** Maps revisions to commit times and back, from the overlay or else from the time index. */
-record CommitTimes(Overlay overlay, Visibility visibility, TimeIndex index) {
+record CommitTimes(MemTables overlay, Watermarks visibility, TimeIndex index) {
   /** Bounds what one prune adds to the time that a flush may have to wait. */
   private static final int ROWS_TO_THIN = 10_000;
 
@@ -24,7 +24,7 @@ record CommitTimes(Overlay overlay, Visibility visibility, TimeIndex index) {
 
   /** Returns the last visible revision committed at or before {@code timeMs}; 0 if none was. */
   long lastRevisionAt(long timeMs) {
-    for (OverlayGeneration generation : overlay.view().unflushed()) {
+    for (MemTable generation : overlay.view().unflushed()) {
       LogRecord last = generation.lastRecordAt(timeMs);
       if (last != null) {
         return Math.min(last.revision(), visibility.visible());

@@ -4,12 +4,12 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.VersionValueCodec;
 import io.varve.log.Write;
+import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
-import io.varve.overlay.FrozenGenerations;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
@@ -94,7 +94,7 @@ final class ExpiryTable {
   }
 
   /** Returns the expiries of a flush, and adds a row for each that it does not supersede. */
-  List<Expiry> addFlushed(StorageBatch rows, FrozenGenerations frozen) {
+  List<Expiry> addFlushed(StorageBatch rows, ImmutableMemTables frozen) {
     long revision = frozen.lastRevision();
     List<Expiry> flushed =
         recent.stream().filter(expiry -> expiry.revision().value() <= revision).toList();

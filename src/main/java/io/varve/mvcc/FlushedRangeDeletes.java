@@ -1,11 +1,11 @@
 package io.varve.mvcc;
 
 import io.varve.log.VersionValueCodec;
+import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
-import io.varve.overlay.FrozenGenerations;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRows;
 import io.varve.storage.StorageIterator;
@@ -32,7 +32,7 @@ final class FlushedRangeDeletes {
       new ScanOptions(KEYS_AT_A_TIME, Long.MAX_VALUE, false, true);
 
   private final StorageService storage;
-  private final FrozenGenerations frozen;
+  private final ImmutableMemTables frozen;
   private final ReadCache cache;
   private final SortedRows target;
 
@@ -48,7 +48,7 @@ final class FlushedRangeDeletes {
   private record Live(Key key, long revision) {}
 
   FlushedRangeDeletes(
-      StorageService storage, FrozenGenerations frozen, ReadCache cache, SortedRows target) {
+      StorageService storage, ImmutableMemTables frozen, ReadCache cache, SortedRows target) {
     this.storage = storage;
     this.frozen = frozen;
     this.cache = cache;

@@ -3,14 +3,14 @@ package io.varve.mvcc;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.VersionValueCodec;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.memtable.ImmutableMemTables.KeyVisitor;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.VersionNode;
 import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
-import io.varve.overlay.FrozenGenerations;
-import io.varve.overlay.FrozenGenerations.KeyVisitor;
-import io.varve.overlay.OverlayGeneration;
-import io.varve.overlay.VersionNode;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.SortedRows;
@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Writes frozen overlay generations out as sorted files. Used by one maintenance thread. */
-record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention> cutoff) {
+record Flusher(StoreParts parts, GcSafePoint floor, ToLongFunction<Retention> cutoff) {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
    * and must not outrun it. Then one synced batch writes the time index, the outcomes, the
@@ -43,7 +43,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
    * @param held the revisions in use before they were frozen. A hold whose row is written here may
    *     have been released since, and a checkpoint will have the row without the release
    */
-  FlushResult flush(FrozenGenerations frozen, long[] held) {
+  FlushResult flush(ImmutableMemTables frozen, long[] held) {
     long started = System.nanoTime();
     StorageBatch rows = new StorageBatch();
     new TimeIndex(parts.storage).addFlushed(rows, frozen.oldestFirst());
@@ -56,7 +56,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
     Written written = ingestVersions(frozen, planCollapse(frozen, held));
     frozen.forEachKey(this::cacheNewest, this::cacheNewest);
     long oldestSnapshot = parts.registry.oldestReader();
-    for (OverlayGeneration generation : frozen.oldestFirst()) {
+    for (MemTable generation : frozen.oldestFirst()) {
       parts.overlay.drop(generation, oldestSnapshot);
     }
     return new FlushResult(
@@ -70,7 +70,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
   }
 
   /** The records that change something other than keys, in order. */
-  private static List<LogRecord> stateChanges(FrozenGenerations frozen) {
+  private static List<LogRecord> stateChanges(ImmutableMemTables frozen) {
     List<LogRecord> changes = new ArrayList<>();
     frozen.forEachRecord(
         logged -> {
@@ -90,7 +90,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
    * Returns where the second half of the rows goes: to separate files if another thread writes
    * them.
    */
-  private static SortedRows restIfLarge(SortedIngest files, FrozenGenerations frozen) {
+  private static SortedRows restIfLarge(SortedIngest files, ImmutableMemTables frozen) {
     return frozen.isLarge() ? files.rest() : files;
   }
 
@@ -98,23 +98,23 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
    * Decides which versions are no longer needed, or returns null if all must stay. Stores and
    * publishes the floor that dropping them requires.
    */
-  private @Nullable VersionFate planCollapse(FrozenGenerations frozen, long[] heldBefore) {
+  private @Nullable RetentionFilter planCollapse(ImmutableMemTables frozen, long[] heldBefore) {
     long oldEnough = cutoff.applyAsLong(parts.settings.retention());
     if (oldEnough < frozen.firstRevision()) {
       return null;
     }
     int keepVersions = parts.settings.retention().keepVersions();
-    long[] held = RetentionFloor.union(heldBefore, floor.held());
-    VersionFate plan = new VersionFate(keepVersions, oldEnough, held);
+    long[] held = GcSafePoint.union(heldBefore, floor.held());
+    RetentionFilter plan = new RetentionFilter(keepVersions, oldEnough, held);
     long raised = floorOf(plan, frozen);
     if (raised == 0) {
       return null;
     }
-    return new VersionFate(
+    return new RetentionFilter(
         keepVersions, oldEnough, floor.raise(raised, frozen.lastRevision(), held));
   }
 
-  private static long floorOf(VersionFate plan, FrozenGenerations frozen) {
+  private static long floorOf(RetentionFilter plan, ImmutableMemTables frozen) {
     HighestFloor lower = new HighestFloor(plan);
     HighestFloor upper = new HighestFloor(plan);
     frozen.forEachKey(lower, upper);
@@ -123,10 +123,10 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
 
   /** Finds the floor that a plan requires for the keys it visits. */
   private static final class HighestFloor implements KeyVisitor {
-    private final VersionFate plan;
+    private final RetentionFilter plan;
     private long floor;
 
-    HighestFloor(VersionFate plan) {
+    HighestFloor(RetentionFilter plan) {
       this.plan = plan;
     }
 
@@ -140,7 +140,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
 
   private record Written(long versions, long collapsed, long bytes) {}
 
-  private Written ingestVersions(FrozenGenerations frozen, @Nullable VersionFate fate) {
+  private Written ingestVersions(ImmutableMemTables frozen, @Nullable RetentionFilter fate) {
     try (SortedIngest files = parts.storage.ingest(ColumnFamily.VERSIONS)) {
       if (fate != null) {
         files.put(VersionedKeyCodec.FLOOR, VersionedKeyCodec.revisionBytes(floor.current()));
@@ -168,7 +168,7 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
    * these tombstones.
    */
   private long writeWithRangeDeletes(
-      FrozenGenerations frozen, SortedRows target, VersionRows versions) {
+      ImmutableMemTables frozen, SortedRows target, VersionRows versions) {
     FlushedRangeDeletes deletes =
         new FlushedRangeDeletes(parts.storage, frozen, parts.cache, target);
     KeyVisitor both =
@@ -185,11 +185,11 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
   /** Writes and counts the versions that stay of the keys it visits. */
   private static final class VersionRows implements KeyVisitor {
     private final SortedRows rows;
-    private final @Nullable VersionFate fate;
+    private final @Nullable RetentionFilter fate;
     private long written;
     private long collapsed;
 
-    VersionRows(SortedRows rows, @Nullable VersionFate fate) {
+    VersionRows(SortedRows rows, @Nullable RetentionFilter fate) {
       this.rows = rows;
       this.fate = fate;
     }
@@ -218,7 +218,8 @@ record Flusher(StoreParts parts, RetentionFloor floor, ToLongFunction<Retention>
     }
   }
 
-  private static VersionFate.Verdict judge(VersionFate fate, List<VersionNode> newestFirst) {
+  private static RetentionFilter.Verdict judge(
+      RetentionFilter fate, List<VersionNode> newestFirst) {
     long[] revisions = new long[newestFirst.size()];
     long[] renewed = new long[revisions.length];
     for (int i = 0; i < revisions.length; i++) {

@@ -2,7 +2,7 @@ package io.varve.mvcc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.commit.CommitTicket;
-import io.varve.commit.WriteGate;
+import io.varve.commit.StoreStateMachine;
 import io.varve.log.LogRecord;
 import io.varve.model.Hold;
 import io.varve.model.HoldLimits;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps revisions readable, across restarts, until their holds are released or expire. Thread-safe.
- * Each change is a record of the log, see {@link StateLog}; a flush writes the rows of {@link
+ * Each change is a record of the log, see {@link MetadataLog}; a flush writes the rows of {@link
  * HoldCodec}.
  */
 public final class Holds {
@@ -46,10 +46,10 @@ public final class Holds {
   private static final long LONGEST_RETRY_MS = 3_600_000;
 
   private final StorageService storage;
-  private final StateLog state;
+  private final MetadataLog state;
   private final SnapshotRegistry snapshots;
   private final Function<@Nullable Revision, SnapshotRegistry.Lease> register;
-  private final WriteGate gate;
+  private final StoreStateMachine gate;
   private final InstantSource clock;
   private final HoldLimits limits;
 
@@ -67,10 +67,10 @@ public final class Holds {
 
   Holds(
       StorageService storage,
-      StateLog state,
+      MetadataLog state,
       SnapshotRegistry snapshots,
       Function<@Nullable Revision, SnapshotRegistry.Lease> register,
-      WriteGate gate,
+      StoreStateMachine gate,
       InstantSource clock,
       HoldLimits limits) {
     this.storage = storage;
@@ -188,7 +188,7 @@ public final class Holds {
   private void requireKeptByAll(SnapshotRegistry.Lease lease) {
     long floor = state.groupFloor();
     Revision revision = new Revision(lease.revision());
-    if (floor != StateLog.ALONE
+    if (floor != MetadataLog.ALONE
         && revision.value() < floor
         && entries.values().stream().noneMatch(held -> held.hold.revision().equals(revision))) {
       lease.close();

@@ -1,16 +1,16 @@
 package io.varve.mvcc;
 
 import io.varve.commit.CommitPipeline;
-import io.varve.commit.Visibility;
-import io.varve.commit.WriteGate;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 
 /** Syncs the log, and notes how far it is synced. A failed sync is not tried again. */
 record LogSync(
     CommitLog log,
     SyncedFile syncedFile,
-    Visibility visibility,
-    WriteGate gate,
+    Watermarks visibility,
+    StoreStateMachine gate,
     CommitPipeline commits) {
   /** Puts every record up to {@code revision} on stable storage. */
   void sync(long revision) {

@@ -2,12 +2,12 @@ package io.varve.mvcc;
 
 import io.varve.log.CommitLog;
 import io.varve.log.LogRetention;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTables;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.mvcc.VersionPruner.ScanEnd;
-import io.varve.overlay.FrozenGenerations;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.OverlayGeneration;
 import io.varve.storage.ColumnFamily;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ final class Maintenance {
   private static final int WORTH_A_SCAN = 64;
 
   private final StoreParts parts;
-  private final Overlay overlay;
+  private final MemTables overlay;
   private final SnapshotRegistry snapshots;
   private final StoreMeta meta;
   private final MvccSettings settings;
@@ -64,7 +64,7 @@ final class Maintenance {
     this.settings = parts.settings;
     this.log = parts.log.log();
     this.flushed = VersionedKeyCodec.flushed(parts.storage);
-    RetentionFloor floor = new RetentionFloor(meta, snapshots);
+    GcSafePoint floor = new GcSafePoint(meta, snapshots);
     this.flusher = new Flusher(parts, floor, this::cutoff);
     PruneStep step =
         new PruneStep(
@@ -112,8 +112,8 @@ final class Maintenance {
     FlushResult result = FlushResult.none(new Revision(flushed));
     long[] held = snapshots.held(); // before the freeze, for what is frozen may hold some of these
     if (overlay.freeze() != null) {
-      List<OverlayGeneration> oldestFirst = overlay.view().frozen();
-      FrozenGenerations frozen = new FrozenGenerations(oldestFirst);
+      List<MemTable> oldestFirst = overlay.view().frozen();
+      ImmutableMemTables frozen = new ImmutableMemTables(oldestFirst);
       prepare.accept(frozen.lastRevision());
       result = flusher.flush(frozen, held);
       flushed = frozen.lastRevision();

@@ -1,10 +1,10 @@
 package io.varve.mvcc;
 
 import io.varve.log.LogRetention;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.HoldLimits;
 import io.varve.model.Retention;
-import io.varve.overlay.OverlayLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -26,12 +26,12 @@ import java.time.Duration;
 public record MvccSettings(
     Path directory,
     Durability durability,
-    OverlayLimits overlay,
+    MemTableLimits overlay,
     long cacheMaxBytes,
     Retention retention,
     LogRetention log,
     boolean acceptDataLoss,
-    OutcomeLimits outcomes,
+    IdempotencyLimits outcomes,
     HoldLimits holds,
     long revisionBlock,
     StoreLogs logs) {
@@ -41,7 +41,7 @@ public record MvccSettings(
   public MvccSettings(
       Path directory,
       Durability durability,
-      OverlayLimits overlay,
+      MemTableLimits overlay,
       long cacheMaxBytes,
       Retention retention,
       LogRetention log,
@@ -55,7 +55,7 @@ public record MvccSettings(
         retention,
         log,
         acceptDataLoss,
-        OutcomeLimits.DEFAULTS,
+        IdempotencyLimits.DEFAULTS,
         HoldLimits.DEFAULTS,
         revisionBlock,
         StoreLogs.in(directory.resolve("log")));
@@ -66,7 +66,7 @@ public record MvccSettings(
     return new MvccSettings(
         directory,
         Durability.SYNC_ON_COMMIT,
-        new OverlayLimits(64 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE),
+        new MemTableLimits(64 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE),
         64 * MEBIBYTE,
         new Retention(10, Duration.ofMinutes(5)),
         new LogRetention(Duration.ofHours(1), 1L << 30),
@@ -78,7 +78,7 @@ public record MvccSettings(
     return replacing(changed);
   }
 
-  public MvccSettings with(OverlayLimits changed) {
+  public MvccSettings with(MemTableLimits changed) {
     return replacing(changed);
   }
 
@@ -90,7 +90,7 @@ public record MvccSettings(
     return replacing(changed);
   }
 
-  public MvccSettings with(OutcomeLimits changed) {
+  public MvccSettings with(IdempotencyLimits changed) {
     return replacing(changed);
   }
 
@@ -112,12 +112,12 @@ public record MvccSettings(
     return new MvccSettings(
         directory,
         changed instanceof Durability other ? other : durability,
-        changed instanceof OverlayLimits other ? other : overlay,
+        changed instanceof MemTableLimits other ? other : overlay,
         cacheMaxBytes,
         changed instanceof Retention other ? other : retention,
         changed instanceof LogRetention other ? other : log,
         changed instanceof Boolean other ? other : acceptDataLoss,
-        changed instanceof OutcomeLimits other ? other : outcomes,
+        changed instanceof IdempotencyLimits other ? other : outcomes,
         changed instanceof HoldLimits other ? other : holds,
         revisionBlock,
         changed instanceof StoreLogs other ? other : logs);

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.varve.commit.CommitPipeline;
 import io.varve.log.SegmentReport;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTableView;
 import io.varve.model.CommitRecord;
 import io.varve.model.Durability;
 import io.varve.model.Expiry;
@@ -18,8 +20,6 @@ import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
 import io.varve.model.Value;
-import io.varve.overlay.OverlayGeneration;
-import io.varve.overlay.OverlayView;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
@@ -46,9 +46,9 @@ public final class MvccStore implements AutoCloseable {
 
   private final StoreParts parts;
   private final Upkeep upkeep;
-  private final Supplier<@Nullable Survivors> survivors;
+  private final Supplier<@Nullable ReopenState> survivors;
 
-  MvccStore(StoreParts parts, Upkeep upkeep, Supplier<@Nullable Survivors> survivors) {
+  MvccStore(StoreParts parts, Upkeep upkeep, Supplier<@Nullable ReopenState> survivors) {
     this.survivors = survivors;
     this.parts = parts;
     this.upkeep = upkeep;
@@ -81,7 +81,7 @@ public final class MvccStore implements AutoCloseable {
       InstantSource clock,
       StoreId idOfNewStore,
       MvccListener listener,
-      @Nullable Survivors before) {
+      @Nullable ReopenState before) {
     try {
       MvccStore store =
           StoreRecovery.open(storage, settings, clock, idOfNewStore, listener, before, null);
@@ -107,7 +107,7 @@ public final class MvccStore implements AutoCloseable {
       MvccSettings settings,
       InstantSource clock,
       MvccListener listener,
-      @Nullable Survivors before,
+      @Nullable ReopenState before,
       StoreException reason) {
     try {
       StoreId id = new StoreMeta(storage).storeId();
@@ -182,7 +182,7 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** The commits that survive any crash, in order. */
-  public DurableCommits durableCommits() {
+  public CommitReader durableCommits() {
     return parts.durableCommits;
   }
 
@@ -272,7 +272,7 @@ public final class MvccStore implements AutoCloseable {
     parts.logSync.noteSynced();
   }
 
-  public OutcomeTable outcomes() {
+  public IdempotencyTable outcomes() {
     return parts.outcomes;
   }
 
@@ -400,7 +400,7 @@ public final class MvccStore implements AutoCloseable {
 
   /** Returns the current status, with statistics of the engine that were just read. */
   public StoreStatus status(StorageStats engine) {
-    OverlayView view = parts.overlay.view();
+    MemTableView view = parts.overlay.view();
     long visible = parts.visibility.visible();
     return new StoreStatus(
         parts.storeId,
@@ -415,8 +415,8 @@ public final class MvccStore implements AutoCloseable {
             parts.lost.ranges()),
         new StoreStatus.Unflushed(
             view.bytes(),
-            view.unflushed().stream().mapToLong(OverlayGeneration::versions).sum(),
-            view.unflushed().stream().mapToLong(OverlayGeneration::keyCount).sum(),
+            view.unflushed().stream().mapToLong(MemTable::versions).sum(),
+            view.unflushed().stream().mapToLong(MemTable::keyCount).sum(),
             view.oldestCommitMs()),
         new StoreStatus.Snapshots(
             parts.registry.size(),
@@ -544,7 +544,7 @@ public final class MvccStore implements AutoCloseable {
    * What a store that was closed or abandoned leaves to the one that replaces it. A store that was
    * opened read-only passes on what it got, which may be null.
    */
-  public @Nullable Survivors survivors() {
+  public @Nullable ReopenState survivors() {
     return survivors.get();
   }
 

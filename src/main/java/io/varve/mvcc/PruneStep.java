@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PruneStep(
     StorageService storage,
-    RetentionFloor floor,
+    GcSafePoint floor,
     ExpiryTable expiries,
     Garbage garbage,
     Predicate<Key> hasUnflushed) {
@@ -65,7 +65,7 @@ record PruneStep(
 
   /** The versions of a key, newest first; {@code buried} if the newest is a tombstone. */
   private record Chain(Key key, List<Row> rows, boolean buried) {
-    VersionFate.Verdict judge(VersionFate fate) {
+    RetentionFilter.Verdict judge(RetentionFilter fate) {
       long[] revisions = new long[rows.size()];
       long[] renewed = new long[revisions.length];
       for (int i = 0; i < revisions.length; i++) {
@@ -80,20 +80,20 @@ record PruneStep(
   Outcome run(Collection<Key> keys, Rule rule) {
     List<Chain> chains = read(keys, rule.flushed());
     long[] held = floor.held();
-    VersionFate plan = new VersionFate(rule.keepVersions(), rule.cutoff(), held);
+    RetentionFilter plan = new RetentionFilter(rule.keepVersions(), rule.cutoff(), held);
     long raised = 0;
     for (Chain chain : chains) {
       raised = Math.max(raised, chain.judge(plan).floor());
     }
-    VersionFate fate =
+    RetentionFilter fate =
         rule.dryRun()
             ? plan
-            : new VersionFate(
+            : new RetentionFilter(
                 rule.keepVersions(), rule.cutoff(), floor.raise(raised, rule.flushed(), held));
     return remove(keys.size(), chains, fate, rule);
   }
 
-  private Outcome remove(int keys, List<Chain> chains, VersionFate fate, Rule rule) {
+  private Outcome remove(int keys, List<Chain> chains, RetentionFilter fate, Rule rule) {
     Set<Key> deferred = new TreeSet<>();
     List<Expiry> expiring = new ArrayList<>();
     long versions = 0;
@@ -104,7 +104,7 @@ record PruneStep(
         removals.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(rule.position()));
       }
       for (Chain chain : chains) {
-        VersionFate.Verdict verdict = chain.judge(fate);
+        RetentionFilter.Verdict verdict = chain.judge(fate);
         if (verdict.deferred()) {
           deferred.add(chain.key());
         }

@@ -1,20 +1,20 @@
 package io.varve.mvcc;
 
 import io.varve.log.VersionValueCodec;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.VersionNode;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.VersionNode;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves {@linkplain Value#renewal renewals} to the values that they renew. {@link VersionFate}
- * keeps such a value as long as one of its renewals. Thread-safe.
+ * Resolves {@linkplain Value#renewal renewals} to the values that they renew. {@link
+ * RetentionFilter} keeps such a value as long as one of its renewals. Thread-safe.
  */
-record Renewals(Overlay overlay, StorageService storage) {
+record Renewals(MemTables overlay, StorageService storage) {
   /** Values up to this size are written again instead: that is cheap, and saves reads a lookup. */
   static final int MAX_COPIED_BYTES = 1024;
 

@@ -1,8 +1,8 @@
 package io.varve.mvcc;
 
-import io.varve.commit.RevisionSource;
-import io.varve.commit.Visibility;
-import io.varve.commit.WriteGate;
+import io.varve.commit.RevisionAllocator;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.FirstDamage;
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /** Opens snapshots, and refuses revisions and times that cannot be read. Thread-safe. */
 record Snapshots(
     SnapshotRegistry registry,
-    Visibility visibility,
-    RevisionSource revisions,
-    WriteGate gate,
+    Watermarks visibility,
+    RevisionAllocator revisions,
+    StoreStateMachine gate,
     LostHistory lost,
     CommitTimes times,
     VersionReader reader,

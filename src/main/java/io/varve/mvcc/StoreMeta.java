@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *                                       Replica} |
  * </pre>
  *
- * <p>The rows of outcomes belong to {@link OutcomeTable}, those of holds to {@link HoldCodec},
+ * <p>The rows of outcomes belong to {@link IdempotencyTable}, those of holds to {@link HoldCodec},
  * those of commit times to {@link TimeIndex}, and those of lost revisions to {@link LostHistory}.
  *
  * <p>Every write is synced. Thread-safe: it keeps no state of its own.

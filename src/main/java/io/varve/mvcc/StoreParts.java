@@ -2,15 +2,15 @@ package io.varve.mvcc;
 
 import io.varve.commit.CommitObserver;
 import io.varve.commit.CommitPipeline;
-import io.varve.commit.RevisionSource;
-import io.varve.commit.Visibility;
-import io.varve.commit.WriteGate;
+import io.varve.commit.RevisionAllocator;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTables;
 import io.varve.model.Durability;
 import io.varve.model.FirstDamage;
 import io.varve.model.StoreId;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.OverlayGeneration;
 import io.varve.storage.ReadOnlyStorage;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
@@ -21,9 +21,9 @@ import java.util.function.LongConsumer;
 /** The parts of a store, wired: what a start recovers, upkeep works on, and readers use. */
 final class StoreParts {
   final ReentrantLock commitLock = new ReentrantLock();
-  final WriteGate gate = new WriteGate();
+  final StoreStateMachine gate = new StoreStateMachine();
   final FirstDamage damage = new FirstDamage();
-  final Visibility visibility = new Visibility();
+  final Watermarks visibility = new Watermarks();
 
   final StorageService storage;
   final ReadOnlyStorage readOnlyStorage;
@@ -36,10 +36,10 @@ final class StoreParts {
   final InstantSource clock;
 
   final SnapshotRegistry registry;
-  final Overlay overlay;
-  final DeletedSpans deleted;
-  final RevisionSource revisions;
-  final OutcomeTable outcomes;
+  final MemTables overlay;
+  final RecentDeletes deleted;
+  final RevisionAllocator revisions;
+  final IdempotencyTable outcomes;
   final ExpiryTable expiries;
   final LostHistory lost;
   final CommitTimes times;
@@ -47,11 +47,11 @@ final class StoreParts {
   final ReadCache cache;
   final Snapshots snapshots;
   final LogPins pins;
-  final DurableCommits durableCommits;
+  final CommitReader durableCommits;
   final CommitObserver observer;
   final CommitPipeline commits;
   final LogSync logSync;
-  final StateLog state;
+  final MetadataLog state;
   final Holds holds;
   final Garbage garbage;
   final Maintenance maintenance;
@@ -76,15 +76,16 @@ final class StoreParts {
     this.clock = clock;
     this.registry = new SnapshotRegistry(new KeyChanges(log.log())::noneBetween);
     // Room for what was flushed while the oldest transaction ran, as much as may wait for a flush.
-    this.overlay = new Overlay(commitLock, settings.overlay().maxBytes());
-    DeletedRuns runs = new DeletedRuns(overlay);
+    this.overlay = new MemTables(commitLock, settings.overlay().maxBytes());
+    TombstoneRunCache runs = new TombstoneRunCache(overlay);
     VersionScan scan = new VersionScan(overlay, runs, storage);
-    this.deleted = new DeletedSpans(runs, scan, registry, visibility, DeletedSpans.LOOK_AFTER);
+    this.deleted = new RecentDeletes(runs, scan, registry, visibility, RecentDeletes.LOOK_AFTER);
     this.revisions =
-        new RevisionSource(
+        new RevisionAllocator(
             commitLock, reservation(meta, settings), clock, settings.revisionBlock());
-    LogTime logTime = new LogTime();
-    this.outcomes = new OutcomeTable(storage, isOfGroup() ? logTime : clock, settings.outcomes());
+    CommitClock logTime = new CommitClock();
+    this.outcomes =
+        new IdempotencyTable(storage, isOfGroup() ? logTime : clock, settings.outcomes());
     this.expiries = new ExpiryTable(storage, clock);
     this.lost = new LostHistory(storage, clock);
     this.times = new CommitTimes(overlay, visibility, new TimeIndex(storage));
@@ -106,7 +107,7 @@ final class StoreParts {
             damage,
             clock);
     this.pins = new LogPins(clock);
-    this.durableCommits = new DurableCommits(overlay, log, visibility, snapshots, pins);
+    this.durableCommits = new CommitReader(overlay, log, visibility, snapshots, pins);
     this.observer = new Observer(format, deleted, outcomes, expiries, logTime, listener);
     this.commits =
         new CommitPipeline(
@@ -119,7 +120,7 @@ final class StoreParts {
             gate,
             observer);
     this.logSync = new LogSync(log.log(), syncedFile, visibility, gate, commits);
-    this.state = new StateLog(overlay, meta, commits, logSync, isOfGroup());
+    this.state = new MetadataLog(overlay, meta, commits, logSync, isOfGroup());
     this.holds =
         new Holds(storage, state, registry, snapshots::register, gate, clock, settings.holds());
     this.garbage = new Garbage(storage, this::removedMetaBytes);
@@ -132,12 +133,12 @@ final class StoreParts {
   }
 
   /** What this store leaves to the one that replaces it. */
-  Survivors survivors() {
-    List<OverlayGeneration> kept =
+  ReopenState survivors() {
+    List<MemTable> kept =
         settings.durability() == Durability.FLUSH_ONLY
             ? overlay.view().unflushed().reversed()
             : List.of();
-    return new Survivors(
+    return new ReopenState(
         storeId, visibility.durable(), revisions.lastAssigned(), visibility.visible(), kept);
   }
 
@@ -153,10 +154,10 @@ final class StoreParts {
 
   private record Observer(
       StoreFormat format,
-      DeletedSpans deleted,
-      OutcomeTable outcomes,
+      RecentDeletes deleted,
+      IdempotencyTable outcomes,
       ExpiryTable expiries,
-      LogTime logTime,
+      CommitClock logTime,
       MvccListener listener)
       implements CommitObserver {
     @Override

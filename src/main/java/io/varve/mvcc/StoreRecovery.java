@@ -2,15 +2,15 @@ package io.varve.mvcc;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.varve.commit.Visibility;
-import io.varve.commit.WriteGate;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
@@ -30,14 +30,14 @@ final class StoreRecovery {
   private final Upkeep upkeep;
   private final CommitLog log;
   private final RecoveryPlan plan;
-  private final WriteGate gate;
-  private final Visibility visibility;
+  private final StoreStateMachine gate;
+  private final Watermarks visibility;
   private final CommitApplier applier;
 
   /** The flushed revision when the start began. */
   private final long flushed;
 
-  private final @Nullable Survivors before;
+  private final @Nullable ReopenState before;
 
   /** Estimated heap bytes at which the overlay is written out before the start goes on. */
   private final long mostBytes;
@@ -45,7 +45,7 @@ final class StoreRecovery {
   /** Leases for holds that may still have to be replayed; null until a flush needs them. */
   private @Nullable List<SnapshotRegistry.Lease> heldAhead;
 
-  private StoreRecovery(StoreParts parts, Upkeep upkeep, @Nullable Survivors before) {
+  private StoreRecovery(StoreParts parts, Upkeep upkeep, @Nullable ReopenState before) {
     this.parts = parts;
     this.upkeep = upkeep;
     this.before = before;
@@ -54,7 +54,7 @@ final class StoreRecovery {
     this.plan = parts.log.plan();
     this.gate = parts.gate;
     this.visibility = parts.visibility;
-    OverlayLimits limits = parts.settings.overlay();
+    MemTableLimits limits = parts.settings.overlay();
     this.mostBytes = Math.max(limits.flushBytes(), limits.maxBytes() / 4 * 3);
     this.applier = new CommitApplier(parts, this::flushIfLarge);
   }
@@ -70,7 +70,7 @@ final class StoreRecovery {
       InstantSource clock,
       StoreId idOfNewStore,
       MvccListener listener,
-      @Nullable Survivors before,
+      @Nullable ReopenState before,
       @Nullable StoreException unwritable) {
     StoreMeta meta = new StoreMeta(storage);
     DatabaseLoss loss = new DatabaseLoss(storage, settings);
@@ -82,7 +82,7 @@ final class StoreRecovery {
     }
     boolean isOther = before == null || !before.storeId().equals(id);
     // In a group, the others have what this store promised, and what they lack was never seen.
-    Survivors left = isOther || isOfGroup ? null : before;
+    ReopenState left = isOther || isOfGroup ? null : before;
     if (left != null && unwritable == null) {
       meta.probe(); // what has failed may fail again, and should do so here
     }
@@ -92,7 +92,7 @@ final class StoreRecovery {
     long vouchedFor = isOfGroup ? 0 : synced.read(warning); // a cluster has what it vouches for
     LogEvents events = new LogEvents(listener);
     OpenedLog log =
-        new LogOpening(storage, meta, settings, clock, events, id)
+        new LogOpener(storage, meta, settings, clock, events, id)
             .open(vouchedFor, left, lostMetadata, unwritable == null);
     try {
       StoreParts parts = new StoreParts(storage, meta, id, log, synced, settings, clock, listener);

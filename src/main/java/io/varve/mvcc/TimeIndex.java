@@ -1,8 +1,8 @@
 package io.varve.mvcc;
 
 import io.varve.log.LogRecord;
-import io.varve.overlay.AppendList;
-import io.varve.overlay.OverlayGeneration;
+import io.varve.memtable.AppendList;
+import io.varve.memtable.MemTable;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * second with commits, and one for the progress of {@link #thin}:
  *
  * <pre>
- * time/        second since 1970, 8 bytes | {@link CommitSecond}
+ * time/        second since 1970, 8 bytes | {@link TimeIndexRow}
  * time-thinned                            | second of the last row that was thinned, 8 bytes
  * </pre>
  *
@@ -31,7 +31,7 @@ record TimeIndex(StorageService storage) {
   private static final long MS_PER_SECOND = 1000;
 
   /** The commits of a second, counted from 1970. */
-  record Row(long second, CommitSecond commits) {
+  record Row(long second, TimeIndexRow commits) {
     long timeOf(long revision) {
       return second * MS_PER_SECOND + commits.millisecondOf(revision);
     }
@@ -44,10 +44,10 @@ record TimeIndex(StorageService storage) {
    * <p>Times never fall in the index. They could if the clock was set back while the log was lost;
    * such commits get the time of the one before.
    */
-  void addFlushed(StorageBatch rows, List<OverlayGeneration> oldestFirst) {
+  void addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
     Row row = removeAbove(rows, oldestFirst.getFirst().records().get(0).previous());
     long timeMs = row == null ? 0 : row.timeOf(row.commits().lastRevision());
-    for (OverlayGeneration generation : oldestFirst) {
+    for (MemTable generation : oldestFirst) {
       AppendList<LogRecord> records = generation.records();
       for (int i = 0; i < records.size(); i++) {
         LogRecord logged = records.get(i);
@@ -55,7 +55,7 @@ record TimeIndex(StorageService storage) {
         long second = timeMs / MS_PER_SECOND;
         if (row == null || row.second() != second) {
           put(rows, row);
-          row = new Row(second, new CommitSecond());
+          row = new Row(second, new TimeIndexRow());
         }
         row.commits().add((int) (timeMs % MS_PER_SECOND), logged.revision());
       }
@@ -99,7 +99,7 @@ record TimeIndex(StorageService storage) {
     long timeMs = Math.max(nowMs, timeOf(lastRevision()));
     long second = timeMs / MS_PER_SECOND;
     byte[] known = storage.get(ColumnFamily.META, key(second));
-    CommitSecond commits = known == null ? new CommitSecond() : CommitSecond.decode(known);
+    TimeIndexRow commits = known == null ? new TimeIndexRow() : TimeIndexRow.decode(known);
     commits.add((int) (timeMs % MS_PER_SECOND), revision);
     put(rows, new Row(second, commits));
   }
@@ -123,7 +123,7 @@ record TimeIndex(StorageService storage) {
       rows.seekForPrev(key(second));
       if (isOnRow(rows) && second(rows) == second) {
         int millisecond = (int) (timeMs % MS_PER_SECOND);
-        long last = CommitSecond.decode(rows.value()).lastRevisionAt(millisecond);
+        long last = TimeIndexRow.decode(rows.value()).lastRevisionAt(millisecond);
         if (last != 0) {
           return last;
         }
@@ -259,6 +259,6 @@ record TimeIndex(StorageService storage) {
   }
 
   private static @Nullable Row row(StorageIterator rows) {
-    return isOnRow(rows) ? new Row(second(rows), CommitSecond.decode(rows.value())) : null;
+    return isOnRow(rows) ? new Row(second(rows), TimeIndexRow.decode(rows.value())) : null;
   }
 }

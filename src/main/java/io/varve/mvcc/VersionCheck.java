@@ -1,8 +1,8 @@
 package io.varve.mvcc;
 
+import io.varve.memtable.MemTableView;
+import io.varve.memtable.VersionNode;
 import io.varve.model.Expiry;
-import io.varve.overlay.OverlayView;
-import io.varve.overlay.VersionNode;
 import io.varve.storage.StorageIterator;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VersionCheck implements AutoCloseable {
   private final long snapshot;
-  private final OverlayView view;
+  private final MemTableView view;
   private final StorageIterator rows;
 
   /** The row that was looked for last, or null. */
@@ -23,7 +23,7 @@ public final class VersionCheck implements AutoCloseable {
   private byte @Nullable [] row;
 
   /** The cursor must have been opened after the view was taken. */
-  VersionCheck(long snapshot, OverlayView view, StorageIterator rows) {
+  VersionCheck(long snapshot, MemTableView view, StorageIterator rows) {
     this.snapshot = snapshot;
     this.view = view;
     this.rows = rows;

@@ -1,16 +1,16 @@
 package io.varve.mvcc;
 
 import io.varve.log.VersionValueCodec;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTableView;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.VersionNode;
 import io.varve.model.Entry;
 import io.varve.model.HistoryEntry;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.OverlayGeneration;
-import io.varve.overlay.OverlayView;
-import io.varve.overlay.VersionNode;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
@@ -21,7 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single keys: the overlay first, then the read cache, then one seek. Thread-safe. */
-record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, CommitTimes times) {
+record VersionReader(
+    MemTables overlay, ReadCache cache, StorageService storage, CommitTimes times) {
   /** The entry of {@code key} at {@code snapshot}, which the caller has registered, or null. */
   @Nullable Entry get(Key key, long snapshot) {
     Entry stored = stored(key, snapshot);
@@ -31,7 +32,7 @@ record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, C
   }
 
   VersionCheck checkVersions(long snapshot) {
-    OverlayView view = overlay.view();
+    MemTableView view = overlay.view();
     return new VersionCheck(snapshot, view, storage.iterate(ColumnFamily.VERSIONS));
   }
 
@@ -42,7 +43,7 @@ record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, C
   /** As {@link #get}, but the value may be a renewal. */
   @Nullable Entry stored(Key key, long snapshot) {
     int stamp = cache.stamp(key);
-    OverlayView view = overlay.view();
+    MemTableView view = overlay.view();
     VersionNode unflushed = view.find(key, snapshot);
     if (unflushed != null) {
       return entry(key, unflushed.revision(), unflushed.value());
@@ -86,9 +87,9 @@ record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, C
    * Stops once their values hold {@code maxBytes}.
    */
   List<HistoryEntry> history(Key key, long snapshot, int limit, long maxBytes) {
-    OverlayView view = overlay.view();
+    MemTableView view = overlay.view();
     History versions = new History(key, view, snapshot, limit, maxBytes);
-    for (OverlayGeneration generation : view.unflushed()) {
+    for (MemTable generation : view.unflushed()) {
       VersionNode node = VersionNode.at(generation.newest(key), versions.below - 1);
       while (node != null && !versions.isFull()) {
         versions.add(node.revision(), times.timeOf(node.revision()), node.value());
@@ -124,7 +125,7 @@ record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, C
   /** Collects versions, newest first, until one of the bounds is reached. */
   private final class History {
     private final Key key;
-    private final OverlayView view;
+    private final MemTableView view;
     private final boolean hasDeletedRanges;
     private final int limit;
     private final long maxBytes;
@@ -134,7 +135,7 @@ record VersionReader(Overlay overlay, ReadCache cache, StorageService storage, C
     /** The revision below which the next version lies. */
     private long below;
 
-    History(Key key, OverlayView view, long snapshot, int limit, long maxBytes) {
+    History(Key key, MemTableView view, long snapshot, int limit, long maxBytes) {
       this.key = key;
       this.view = view;
       this.hasDeletedRanges = view.hasDeletedRanges();

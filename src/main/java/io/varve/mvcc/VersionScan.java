@@ -1,5 +1,10 @@
 package io.varve.mvcc;
 
+import io.varve.memtable.MemTableCursor;
+import io.varve.memtable.MemTableView;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.RangeWrite;
+import io.varve.memtable.VersionNode;
 import io.varve.model.Change;
 import io.varve.model.ChangePage;
 import io.varve.model.Entry;
@@ -10,11 +15,6 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.OverlayCursor;
-import io.varve.overlay.OverlayView;
-import io.varve.overlay.RangeWrite;
-import io.varve.overlay.VersionNode;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads ranges: merges the unflushed generations with the flushed versions. Thread-safe. */
 record VersionScan(
-    Overlay overlay, DeletedRuns deleted, StorageService storage, ExpiryFilter filter) {
+    MemTables overlay, TombstoneRunCache deleted, StorageService storage, ExpiryFilter filter) {
   /*
    * A scan goes in steps. Each takes a fresh overlay view and then a fresh iterator, in this order,
    * so that a version which is flushed in between is met once and never missed; and it holds
@@ -40,7 +40,7 @@ record VersionScan(
   /** One key at a time, without its value. */
   private static final ScanOptions KEYS = new ScanOptions(1, Long.MAX_VALUE, false, true);
 
-  VersionScan(Overlay overlay, DeletedRuns deleted, StorageService storage) {
+  VersionScan(MemTables overlay, TombstoneRunCache deleted, StorageService storage) {
     this(overlay, deleted, storage, ExpiryFilter.NONE);
   }
 
@@ -68,7 +68,7 @@ record VersionScan(
 
   boolean hasKeys(KeyRange range, long snapshot) {
     // A few flushed keys usually give the answer, and then the unflushed ones need not be sorted.
-    OverlayView view = overlay.view();
+    MemTableView view = overlay.view();
     try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
       FlushedCursor flushed = new FlushedCursor(rows, range, snapshot, KEYS);
       for (int i = 0; i < FEW_KEYS && flushed.key() != null; i++) {
@@ -137,8 +137,8 @@ record VersionScan(
     return new Renewals(overlay, storage);
   }
 
-  private DeadStretch stretch(KeyRange range, ScanOptions options, long snapshot) {
-    return new DeadStretch(deleted, range, options.reverse(), snapshot);
+  private TombstoneRun stretch(KeyRange range, ScanOptions options, long snapshot) {
+    return new TombstoneRun(deleted, range, options.reverse(), snapshot);
   }
 
   /** Passes keys to {@code pass} until it is full. Returns what is left of the range, or null. */
@@ -153,10 +153,10 @@ record VersionScan(
   private @Nullable KeyRange step(KeyRange range, ScanOptions options, long snapshot, Pass wanted) {
     boolean reverse = options.reverse();
     long deadline = System.nanoTime() + STEP_NANOS;
-    OverlayView view = overlay.view();
+    MemTableView view = overlay.view();
     Pass pass = view.hasDeletedRanges() ? new Deleting(wanted, view, snapshot) : wanted;
     try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
-      OverlayCursor unflushed = new OverlayCursor(view, range, reverse);
+      MemTableCursor unflushed = new MemTableCursor(view, range, reverse);
       FlushedCursor flushed = new FlushedCursor(rows, range, snapshot, options);
       for (int visited = 0; ; visited++) {
         Key key = nearer(unflushed.key(), flushed.key(), reverse);
@@ -227,7 +227,7 @@ record VersionScan(
   }
 
   /** Shows keys that were deleted with a range to another pass as deleted. */
-  private record Deleting(Pass pass, OverlayView view, long snapshot) implements Pass {
+  private record Deleting(Pass pass, MemTableView view, long snapshot) implements Pass {
     @Override
     public boolean isFull() {
       return pass.isFull();
@@ -254,10 +254,10 @@ record VersionScan(
 
   /** Takes live keys, and steps over runs of deleted ones. */
   private abstract static class LiveKeys implements Pass {
-    final DeadStretch stretch;
+    final TombstoneRun stretch;
     final ExpiryFilter filter;
 
-    LiveKeys(DeadStretch stretch, ExpiryFilter filter) {
+    LiveKeys(TombstoneRun stretch, ExpiryFilter filter) {
       this.stretch = stretch;
       this.filter = filter;
     }
@@ -296,7 +296,7 @@ record VersionScan(
     private long bytes;
     private boolean hasMore;
 
-    Page(ScanOptions options, Renewals renewals, DeadStretch stretch, ExpiryFilter filter) {
+    Page(ScanOptions options, Renewals renewals, TombstoneRun stretch, ExpiryFilter filter) {
       super(stretch, filter);
       this.renewals = renewals;
       this.options = options;
@@ -330,7 +330,7 @@ record VersionScan(
     private final long limit;
     private long keys;
 
-    Count(long limit, DeadStretch stretch, ExpiryFilter filter) {
+    Count(long limit, TombstoneRun stretch, ExpiryFilter filter) {
       super(stretch, filter);
       this.limit = limit;
     }

@@ -84,7 +84,7 @@ public record AccessRules(
   }
 
   /** Creates the authentication of mode "jwt". Throws {@link AccessException}. */
-  public AuthenticationManager jwtCallers(IssuerWatch watch) {
+  public AuthenticationManager jwtCallers(IssuerMonitor watch) {
     checkNoTokens();
     return new Issuers(security).callers(clock, watch);
   }

@@ -34,7 +34,7 @@ public final class ConfigurationFiles {
    */
   public Map<String, TokenSettings> tokens() {
     ConfigurableEnvironment read = readAgain();
-    SecurityKeys.check(read);
+    UnknownPropertyCheck.check(read);
     return Binder.get(read).bind(SecurityProperties.PREFIX + ".tokens", TOKENS).orElseGet(Map::of);
   }
 

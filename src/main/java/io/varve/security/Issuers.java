@@ -28,7 +28,7 @@ final class Issuers {
   private final List<Issuer> all = new ArrayList<>();
 
   private record Issuer(String prefix, String idPrefix, JwtSettings settings) {
-    JwtCallers callers(InstantSource clock, IssuerWatch watch) {
+    JwtCallers callers(InstantSource clock, IssuerMonitor watch) {
       return settings.callers(prefix, idPrefix, clock, watch);
     }
   }
@@ -67,7 +67,7 @@ final class Issuers {
   }
 
   /** Creates the authentication of callers. Does not contact an issuer yet. */
-  AuthenticationManager callers(InstantSource clock, IssuerWatch watch) {
+  AuthenticationManager callers(InstantSource clock, IssuerMonitor watch) {
     if (all.size() == 1) {
       return all.getFirst().callers(clock, watch)::authenticate;
     }

@@ -163,7 +163,7 @@ public record JwtSettings(
    * Creates the authentication of callers. Call after {@link #check}; does not contact the issuer
    * yet.
    */
-  JwtCallers callers(String prefix, String idPrefix, InstantSource clock, IssuerWatch watch) {
+  JwtCallers callers(String prefix, String idPrefix, InstantSource clock, IssuerMonitor watch) {
     Set<JWSAlgorithm> accepted = new HashSet<>();
     algorithms.forEach(name -> accepted.add(JWSAlgorithm.parse(name)));
     URI keys = jwkSetUri == null ? null : URI.create(jwkSetUri);

@@ -13,8 +13,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * Who may use the service. {@link AccessRules} checks these settings, and {@link SecurityKeys}
- * rejects unknown keys.
+ * Who may use the service. {@link AccessRules} checks these settings, and {@link
+ * UnknownPropertyCheck} rejects unknown keys.
  *
  * @param mode "none": every client that can reach the service has all rights; "token": clients need
  *     a token, whose roles set their rights; "jwt": clients need a JSON Web Token of an issuer,

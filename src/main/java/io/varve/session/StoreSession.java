@@ -4,8 +4,8 @@ import io.varve.feed.Feed;
 import io.varve.feed.FeedEnd;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
-import io.varve.txn.ReadLeases;
-import io.varve.txn.RequestOutcomes;
+import io.varve.txn.IdempotentRequests;
+import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionRegistry;
 
@@ -20,8 +20,8 @@ public record StoreSession(
     MvccStore store,
     StoreTransactionManager transactions,
     TransactionRegistry registry,
-    RequestOutcomes outcomes,
-    ReadLeases leases,
+    IdempotentRequests outcomes,
+    PageSnapshots leases,
     Feed feed,
     byte[] newSecret) {
   /**

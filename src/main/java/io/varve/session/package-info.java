@@ -1,6 +1,6 @@
 /**
  * The store in use, with the services on top of it: opened at the start, opened again after an
- * error, and replaced by a restore. {@link io.varve.session.StoreSessions} is the entry point.
+ * error, and replaced by a restore. {@link io.varve.session.StoreManager} is the entry point.
  */
 @NullMarked
 package io.varve.session;

@@ -5,18 +5,18 @@ import io.varve.commit.CommitAttempt;
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.log.WriteSet;
+import io.varve.memtable.PreparedWrites;
 import io.varve.model.Durability;
 import io.varve.model.Expiry;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
+import io.varve.model.MirrorErrors;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.model.SyncErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
-import io.varve.overlay.PreparedWrites;
 import io.varve.txn.Reservations.Reservation;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ final class Committer implements AutoCloseable {
   private final MirroredRanges mirrored;
   private final ReadClock readClock;
   private final Reservations reservations;
-  private final FrequentConflicts frequentConflicts;
+  private final HotKeys frequentConflicts;
   private final HighestKeyCache highestKeys = new HighestKeyCache();
   private final ScheduledExecutorService timer = timer("varve-log-sync");
   private final ScheduledExecutorService watch = timer("varve-commit-watch");
@@ -75,7 +75,7 @@ final class Committer implements AutoCloseable {
     this.mirrored = new MirroredRanges(store);
     this.readClock = new ReadClock(store.clock(), settings.commitTimeout());
     this.reservations = new Reservations(readClock, settings.stallTimeout());
-    this.frequentConflicts = new FrequentConflicts(nanoTime);
+    this.frequentConflicts = new HotKeys(nanoTime);
   }
 
   Reservations reservations() {
@@ -86,7 +86,7 @@ final class Committer implements AutoCloseable {
     return readClock;
   }
 
-  FrequentConflicts frequentConflicts() {
+  HotKeys frequentConflicts() {
     return frequentConflicts;
   }
 
@@ -127,7 +127,7 @@ final class Committer implements AutoCloseable {
       WriteSet changes,
       Snapshot snapshot,
       TransactionOptions options,
-      List<OutcomeRecord> outcomes,
+      List<IdempotencyRecord> outcomes,
       PhaseTimes phases,
       @Nullable Reservation reservation) {
     admission.requireUnreserved(changes);
@@ -350,7 +350,7 @@ final class Committer implements AutoCloseable {
    * Keeps the outcomes of a transaction that wrote nothing, in a commit of their own. When this
    * returns, everything that the transaction read is visible, since it was ordered earlier.
    */
-  void keep(TransactionOptions options, List<OutcomeRecord> outcomes) {
+  void keep(TransactionOptions options, List<IdempotencyRecord> outcomes) {
     var _ = begin(options.id(), options.label(), WriteSet.NONE, outcomes, null, () -> true).get();
   }
 
@@ -372,15 +372,15 @@ final class Committer implements AutoCloseable {
       @Nullable String owner,
       BooleanSupplier isCurrent,
       WriteSet writes,
-      List<OutcomeRecord> outcomes,
+      List<IdempotencyRecord> outcomes,
       @Nullable String label) {
     return begin(null, label, writes, outcomes, owner, isCurrent);
   }
 
   /**
-   * Orders the writes of a {@link RangeUpdate}, the only ones that may touch reserved keys. The
-   * supplier returned waits until they are visible. Throws TRANSACTION_CONFLICT if {@code range}
-   * has changed since {@code snapshot}.
+   * Orders the writes of a {@link OwnedRangeTransaction}, the only ones that may touch reserved
+   * keys. The supplier returned waits until they are visible. Throws TRANSACTION_CONFLICT if {@code
+   * range} has changed since {@code snapshot}.
    */
   Supplier<Revision> beginUpdate(KeyRange range, long snapshot, WriteSet writes, String label) {
     awaitRoom(writes);
@@ -409,7 +409,7 @@ final class Committer implements AutoCloseable {
       @Nullable String id,
       @Nullable String label,
       WriteSet writes,
-      List<OutcomeRecord> outcomes,
+      List<IdempotencyRecord> outcomes,
       @Nullable String owner,
       BooleanSupplier isCurrent) {
     admission.requireUnreserved(writes);
@@ -427,7 +427,7 @@ final class Committer implements AutoCloseable {
     if (ticket == null) {
       throw owner == null
           ? StoreErrors.internal("commit writes that conflict with nothing", null)
-          : SyncErrors.superseded(owner);
+          : MirrorErrors.superseded(owner);
     }
     CommitTicket ordered = ticket;
     return () -> finish(ordered);

@@ -2,12 +2,12 @@ package io.varve.txn;
 
 import io.varve.commit.CommitPipeline;
 import io.varve.log.Commit;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.RangeWrite;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.RangeWrite;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ final class ConflictDetector {
    * @param checked the revision up to which commits were checked already; the snapshot at first
    */
   List<Conflict> find(TransactionBuffer buffer, long snapshot, long checked) {
-    Overlay recent = commits.overlay();
+    MemTables recent = commits.overlay();
     long floor = recent.conflictFloor();
     if (snapshot < floor) {
       return List.of(

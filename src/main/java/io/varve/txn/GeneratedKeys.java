@@ -2,20 +2,20 @@ package io.varve.txn;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.memtable.PreparedWrites;
 import io.varve.model.Change;
 import io.varve.model.ChangePage;
-import io.varve.model.KeptOutcome;
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
-import io.varve.overlay.PreparedWrites;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -163,10 +163,10 @@ public final class GeneratedKeys {
     }
     generated = List.copyOf(keys);
     toCache.forEach(prefix -> cache.put(prefix, Objects.requireNonNull(highest.get(prefix))));
-    List<OutcomeRecord> outcomes = new ArrayList<>(prepared.outcomes());
+    List<IdempotencyRecord> outcomes = new ArrayList<>(prepared.outcomes());
     if (isKept && !outcomes.isEmpty()) {
-      long keepMs = outcomes.stream().mapToLong(OutcomeRecord::keepMs).max().orElseThrow();
-      outcomes.add(new OutcomeRecord(idOf(revision), keepMs, encode(generated)));
+      long keepMs = outcomes.stream().mapToLong(IdempotencyRecord::keepMs).max().orElseThrow();
+      outcomes.add(new IdempotencyRecord(idOf(revision), keepMs, encode(generated)));
     }
     WriteSet changes = new WriteSet(prepared.deletedRanges(), writes, Set.of());
     return new PreparedWrites(changes, List.copyOf(outcomes), null);
@@ -177,8 +177,8 @@ public final class GeneratedKeys {
     return generated;
   }
 
-  private static OutcomeId idOf(long revision) {
-    return OutcomeId.of("varve", "keys generated at " + revision);
+  private static IdempotencyId idOf(long revision) {
+    return IdempotencyId.of("varve", "keys generated at " + revision);
   }
 
   private static byte[] encode(List<Key> keys) {
@@ -193,7 +193,7 @@ public final class GeneratedKeys {
    * it was a single request and all of them end with its revision. Thread-safe.
    */
   public static List<Key> keptAt(MvccStore store, long revision) {
-    KeptOutcome kept = store.outcomes().find(idOf(revision));
+    CommittedIdempotencyRecord kept = store.outcomes().find(idOf(revision));
     ByteBuffer content = ByteBuffer.wrap(kept == null ? new byte[0] : kept.record().content());
     List<Key> keys = new ArrayList<>();
     while (content.hasRemaining()) {

@@ -1,13 +1,13 @@
 package io.varve.txn;
 
 import io.varve.log.WriteSet;
-import io.varve.model.KeptOutcome;
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
+import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.StoreState;
-import io.varve.model.SyncErrors;
 import io.varve.mvcc.MvccStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * length of the prefix, 4 bytes; the prefix; and likewise the prefix in the source.
  */
 final class MirroredRanges {
-  private static final OutcomeId ID = OutcomeId.of("varve", "mirrored ranges");
+  private static final IdempotencyId ID = IdempotencyId.of("varve", "mirrored ranges");
   private static final Duration FOR_EVER = Duration.ofMillis(Long.MAX_VALUE);
 
   private volatile List<MirroredRange> all;
@@ -37,7 +37,7 @@ final class MirroredRanges {
   }
 
   private List<MirroredRange> read() {
-    KeptOutcome kept = store.outcomes().find(ID);
+    CommittedIdempotencyRecord kept = store.outcomes().find(ID);
     return kept == null ? List.of() : decode(ByteBuffer.wrap(kept.record().content()));
   }
 
@@ -57,7 +57,7 @@ final class MirroredRanges {
   }
 
   /** Returns the record that stores {@code ranges}. */
-  static OutcomeRecord record(List<MirroredRange> ranges) {
+  static IdempotencyRecord record(List<MirroredRange> ranges) {
     List<byte[]> parts = new ArrayList<>();
     for (MirroredRange range : ranges) {
       parts.add(range.follower().getBytes(StandardCharsets.UTF_8));
@@ -67,7 +67,7 @@ final class MirroredRanges {
     int bytes = parts.stream().mapToInt(part -> Integer.BYTES + part.length).sum();
     ByteBuffer content = ByteBuffer.allocate(bytes);
     parts.forEach(part -> content.putInt(part.length).put(part));
-    return OutcomeRecord.of(ID, FOR_EVER, content.array());
+    return IdempotencyRecord.of(ID, FOR_EVER, content.array());
   }
 
   /** The ranges now. A store that follows a leader learns of changes from its commits. */
@@ -92,7 +92,7 @@ final class MirroredRanges {
   void requireFree(WriteSet changes, @Nullable String owner) {
     for (MirroredRange range : all) {
       if (!range.follower().equals(owner) && changes.touches(range.prefix())) {
-        throw SyncErrors.mirrored(range);
+        throw MirrorErrors.mirrored(range);
       }
     }
   }

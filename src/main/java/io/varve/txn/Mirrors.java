@@ -2,17 +2,17 @@ package io.varve.txn;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
-import io.varve.model.KeptOutcome;
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.MirrorErrors;
+import io.varve.model.MirrorPosition;
 import io.varve.model.MirroredRange;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
-import io.varve.model.SyncErrors;
-import io.varve.model.SyncPosition;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
@@ -68,21 +68,21 @@ public final class Mirrors {
     boolean isKnown = after.removeIf(own -> isOf(range.follower(), own));
     for (MirroredRange other : before) {
       if (isOf(range.follower(), other) && !other.prefix().equals(range.prefix())) {
-        throw SyncErrors.elsewhere(other);
+        throw MirrorErrors.elsewhere(other);
       }
       if (!isOf(range.follower(), other) && other.overlaps(range)) {
-        throw SyncErrors.overlapping(range, other);
+        throw MirrorErrors.overlapping(range, other);
       }
     }
     if (!overwrite && !isEmpty(range)) {
-      throw SyncErrors.notEmpty(range);
+      throw MirrorErrors.notEmpty(range);
     }
     after.add(range);
-    set(after, isKnown ? List.of(SyncPosition.none(range.follower())) : List.of());
+    set(after, isKnown ? List.of(MirrorPosition.none(range.follower())) : List.of());
     // Checked again, now that no other writer can add keys to the range.
     if (!overwrite && !isEmpty(range)) {
       set(before, List.of());
-      throw SyncErrors.notEmpty(range);
+      throw MirrorErrors.notEmpty(range);
     }
   }
 
@@ -92,9 +92,9 @@ public final class Mirrors {
    */
   public void requireNotDetached(MirroredRange range) {
     boolean isAttached = ranges.all().stream().anyMatch(own -> isOf(range.follower(), own));
-    boolean wasAttached = store.outcomes().find(SyncPosition.idOf(range.follower())) != null;
+    boolean wasAttached = store.outcomes().find(MirrorPosition.idOf(range.follower())) != null;
     if (wasAttached && !isAttached && !isEmpty(range)) {
-      throw SyncErrors.detached(range);
+      throw MirrorErrors.detached(range);
     }
   }
 
@@ -113,12 +113,12 @@ public final class Mirrors {
   public synchronized void detach(String follower) {
     List<MirroredRange> after = new ArrayList<>(ranges.all());
     if (after.removeIf(range -> isOf(follower, range))) {
-      set(after, List.of(SyncPosition.none(follower)));
+      set(after, List.of(MirrorPosition.none(follower)));
     }
   }
 
-  private void set(List<MirroredRange> after, List<OutcomeRecord> more) {
-    List<OutcomeRecord> outcomes = new ArrayList<>(more);
+  private void set(List<MirroredRange> after, List<IdempotencyRecord> more) {
+    List<IdempotencyRecord> outcomes = new ArrayList<>(more);
     outcomes.add(MirroredRanges.record(after));
     var _ =
         committer
@@ -149,7 +149,7 @@ public final class Mirrors {
     Set<StoreId> origins = new LinkedHashSet<>();
     MirroredRange copied = null;
     for (MirroredRange mirrored : overlapping(range)) {
-      SyncPosition position = position(mirrored.follower());
+      MirrorPosition position = position(mirrored.follower());
       if (position != null) {
         origins.addAll(position.origins());
       }
@@ -157,10 +157,10 @@ public final class Mirrors {
     }
     origins.add(store.lineageId());
     if (origins.contains(follower)) {
-      throw SyncErrors.circle();
+      throw MirrorErrors.circle();
     }
     if (copied != null) {
-      throw SyncErrors.notReady(copied);
+      throw MirrorErrors.notReady(copied);
     }
     return List.copyOf(origins);
   }
@@ -178,28 +178,28 @@ public final class Mirrors {
    */
   public void requireWhole(KeyRange range, Revision read) {
     for (MirroredRange mirrored : overlapping(range)) {
-      SyncPosition position = position(mirrored.follower());
-      KeptOutcome whole = store.outcomes().find(wholeId(mirrored.follower()));
+      MirrorPosition position = position(mirrored.follower());
+      CommittedIdempotencyRecord whole = store.outcomes().find(wholeId(mirrored.follower()));
       if (position == null || !position.whole() || whole == null) {
-        throw SyncErrors.notWhole(mirrored);
+        throw MirrorErrors.notWhole(mirrored);
       }
       if (read.value() < whole.revision()) {
-        throw SyncErrors.notWholeThen(mirrored, new Revision(whole.revision()));
+        throw MirrorErrors.notWholeThen(mirrored, new Revision(whole.revision()));
       }
     }
   }
 
   /** The id of the outcome kept by the commit that completed a copy. */
-  private static OutcomeId wholeId(String follower) {
-    return OutcomeId.of("varve", "whole " + follower);
+  private static IdempotencyId wholeId(String follower) {
+    return IdempotencyId.of("varve", "whole " + follower);
   }
 
   /**
    * The position of a follower, in commits that may not be visible yet; null if it has not begun.
    */
-  public @Nullable SyncPosition position(String follower) {
-    KeptOutcome kept = store.outcomes().find(SyncPosition.idOf(follower));
-    return kept == null ? null : SyncPosition.of(kept.record());
+  public @Nullable MirrorPosition position(String follower) {
+    CommittedIdempotencyRecord kept = store.outcomes().find(MirrorPosition.idOf(follower));
+    return kept == null ? null : MirrorPosition.of(kept.record());
   }
 
   /**
@@ -221,20 +221,20 @@ public final class Mirrors {
    */
   public Supplier<Revision> begin(
       String follower,
-      @Nullable SyncPosition before,
-      SyncPosition after,
+      @Nullable MirrorPosition before,
+      MirrorPosition after,
       WriteSet changes,
       @Nullable String label) {
     changes.writes().forEach(write -> limits.check(write.key()));
-    List<OutcomeRecord> outcomes = new ArrayList<>(2);
+    List<IdempotencyRecord> outcomes = new ArrayList<>(2);
     outcomes.add(after.toOutcome(follower));
     if (after.whole() && (before == null || !before.whole())) {
-      outcomes.add(OutcomeRecord.of(wholeId(follower), SyncPosition.FOR_EVER, new byte[0]));
+      outcomes.add(IdempotencyRecord.of(wholeId(follower), MirrorPosition.FOR_EVER, new byte[0]));
     }
     return committer.beginOwned(follower, () -> isAt(follower, before), changes, outcomes, label);
   }
 
-  private boolean isAt(String follower, @Nullable SyncPosition position) {
+  private boolean isAt(String follower, @Nullable MirrorPosition position) {
     return ranges.all().stream().anyMatch(range -> isOf(follower, range))
         && Objects.equals(position(follower), position);
   }

@@ -3,9 +3,9 @@ package io.varve.txn;
 import io.varve.admission.WriteAdmission;
 import io.varve.model.ChangePage;
 import io.varve.model.HistoryEntry;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
@@ -157,7 +157,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   public <T> Executed<T> execute(
       TransactionOptions options,
       Function<WriteView, T> work,
-      Function<Executed<T>, List<OutcomeRecord>> outcomes) {
+      Function<Executed<T>, List<IdempotencyRecord>> outcomes) {
     return execute(
         options, () -> committer.readClock().present(store::snapshotOfOrdered), work, outcomes);
   }
@@ -170,7 +170,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       TransactionOptions options,
       Supplier<Snapshot> ordered,
       Function<? super Transaction, T> work,
-      Function<Executed<T>, List<OutcomeRecord>> outcomes) {
+      Function<Executed<T>, List<IdempotencyRecord>> outcomes) {
     Reservation reservation = null;
     try {
       for (int attempt = 1; ; attempt++) {
@@ -338,7 +338,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /** The keys that most transactions conflict on. */
-  public FrequentConflicts frequentConflicts() {
+  public HotKeys frequentConflicts() {
     return committer.frequentConflicts();
   }
 
@@ -361,8 +361,8 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /** Begins an update of {@code range} on all ordered commits, visible or not. */
-  public RangeUpdate beginUpdate(KeyRange range) {
-    return new RangeUpdate(this, committer, store.snapshotOfOrdered(), range);
+  public OwnedRangeTransaction beginUpdate(KeyRange range) {
+    return new OwnedRangeTransaction(this, committer, store.snapshotOfOrdered(), range);
   }
 
   /** The ranges that are mirrored from another store. */

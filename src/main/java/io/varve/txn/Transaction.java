@@ -4,11 +4,11 @@ import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
@@ -268,7 +268,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   /** Commits the transaction, and keeps the outcomes if and only if that succeeds. */
-  CommitResult commit(List<OutcomeRecord> outcomes) {
+  CommitResult commit(List<IdempotencyRecord> outcomes) {
     requireActive();
     if (!state.compareAndSet(TransactionState.ACTIVE, TransactionState.COMMITTING)) {
       throw refused();
@@ -299,7 +299,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     }
   }
 
-  private CommitResult commitOrKeep(List<OutcomeRecord> outcomes) {
+  private CommitResult commitOrKeep(List<IdempotencyRecord> outcomes) {
     WriteSet writes = effectiveWrites();
     long read = snapshot.revision().value();
     if (!writes.isEmpty()) {

@@ -1,11 +1,11 @@
 package io.varve.txn;
 
+import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;
-import io.varve.model.KeptOutcome;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -61,7 +61,7 @@ public final class TransactionRegistry {
   private final RandomGenerator random;
   private final InstantSource clock;
   private final EndedTransactions ended;
-  private final OwnerPlaces places;
+  private final PerOwnerLimit places;
   private final Map<TransactionRef, OpenTransaction> open = new ConcurrentHashMap<>();
 
   /** Heap bytes of open transactions. */
@@ -84,7 +84,7 @@ public final class TransactionRegistry {
     this.random = random;
     this.clock = clock;
     this.ended = new EndedTransactions(settings.maxEnded(), settings.keep(), clock);
-    this.places = new OwnerPlaces(settings.maxPerOwner());
+    this.places = new PerOwnerLimit(settings.maxPerOwner());
   }
 
   /**
@@ -226,7 +226,7 @@ public final class TransactionRegistry {
   public CommittedTransaction commit(
       TransactionRef ref,
       Consumer<KeyRange> guard,
-      Function<CommittedTransaction, List<OutcomeRecord>> more) {
+      Function<CommittedTransaction, List<IdempotencyRecord>> more) {
     return alone(
         ref,
         called -> {
@@ -237,7 +237,7 @@ public final class TransactionRegistry {
   }
 
   private CommittedTransaction commit(
-      OpenTransaction called, Function<CommittedTransaction, List<OutcomeRecord>> more) {
+      OpenTransaction called, Function<CommittedTransaction, List<IdempotencyRecord>> more) {
     Transaction transaction = called.transaction();
     boolean wrote = transaction.hasWrites();
     boolean durableWithCommit = store.durability() == Durability.SYNC_ON_COMMIT;
@@ -249,7 +249,7 @@ public final class TransactionRegistry {
             wrote,
             durableWithCommit ? read : store.durable(),
             transaction.pendingKeys());
-    List<OutcomeRecord> outcomes = new ArrayList<>(more.apply(ahead));
+    List<IdempotencyRecord> outcomes = new ArrayList<>(more.apply(ahead));
     if (transaction.options().isolation() != Isolation.READ_ONLY) {
       store.outcomes().requireRoom();
       outcomes.add(outcome(called.ref(), ahead, durableWithCommit));
@@ -267,15 +267,15 @@ public final class TransactionRegistry {
     };
   }
 
-  private OutcomeRecord outcome(
+  private IdempotencyRecord outcome(
       TransactionRef ref, CommittedTransaction ahead, boolean durableWithCommit) {
     ByteBuffer content = ByteBuffer.allocate(CONTENT_BYTES);
     content.putLong(ahead.wrote() ? OF_COMMIT : ahead.revision().value());
     content.putLong(durableWithCommit ? OF_COMMIT : ahead.durable().value());
-    return OutcomeRecord.of(outcomeId(ref), settings.keep(), content.array());
+    return IdempotencyRecord.of(outcomeId(ref), settings.keep(), content.array());
   }
 
-  private CommittedTransaction readOutcome(String id, KeptOutcome outcome) {
+  private CommittedTransaction readOutcome(String id, CommittedIdempotencyRecord outcome) {
     ByteBuffer content = ByteBuffer.wrap(outcome.record().content());
     if (content.remaining() != CONTENT_BYTES) {
       throw StoreErrors.corrupted("the outcome of a transaction cannot be read.", null);
@@ -347,18 +347,18 @@ public final class TransactionRegistry {
     if (remembered != null) {
       return remembered;
     }
-    KeptOutcome outcome =
+    CommittedIdempotencyRecord outcome =
         ID.matcher(ref.id()).matches() ? store.outcomes().find(outcomeId(ref)) : null;
     if (outcome == null) {
       throw TransactionErrors.transactionNotFound();
     }
-    RequestOutcomes.awaitVisible(store, outcome, settings.commitTimeout());
+    IdempotentRequests.awaitVisible(store, outcome, settings.commitTimeout());
     return TransactionStatus.committed(readOutcome(ref.id(), outcome));
   }
 
   /** An empty owner is left out, so that ids stay the same where clients do not authenticate. */
-  private static OutcomeId outcomeId(TransactionRef ref) {
-    return OutcomeId.of(ref.owner().isEmpty() ? SCOPE : SCOPE + "/" + ref.owner(), ref.id());
+  private static IdempotencyId outcomeId(TransactionRef ref) {
+    return IdempotencyId.of(ref.owner().isEmpty() ? SCOPE : SCOPE + "/" + ref.owner(), ref.id());
   }
 
   /**

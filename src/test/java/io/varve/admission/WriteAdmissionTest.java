@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.varve.admission.WriteAdmission.Admitted;
 import io.varve.admission.WriteAdmission.Ruling;
 import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
@@ -87,7 +87,10 @@ final class WriteAdmissionTest {
     manager.execute(
         TransactionOptions.DEFAULTS,
         _ -> true,
-        _ -> List.of(OutcomeRecord.of(OutcomeId.of("t", "1"), Duration.ofHours(1), new byte[1])));
+        _ ->
+            List.of(
+                IdempotencyRecord.of(
+                    IdempotencyId.of("t", "1"), Duration.ofHours(1), new byte[1])));
   }
 
   @Test

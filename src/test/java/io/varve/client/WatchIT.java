@@ -122,7 +122,7 @@ final class WatchIT {
   void deletedRange_leavesTheMirror() {
     client.batch(VarveOperation.put("left/a", "1"), VarveOperation.put("left/b", "1"));
     client.put("left/c", "1");
-    try (Mirror mirror = client.mirror(Scan.prefix("left/"))) {
+    try (RangeCache mirror = client.mirror(Scan.prefix("left/"))) {
       mirror.awaitCurrent(PATIENCE);
       assertThat(client.deleteRange(Scan.range("left/b", "left0")))
           .isEqualTo(new OperationResult.RangeDeleted(2, false));
@@ -135,7 +135,7 @@ final class WatchIT {
   @Test
   void renewal_changesTheExpiryInTheMirror() {
     client.put("renewed/a", "x".repeat(2_000));
-    try (Mirror mirror = client.mirror(Scan.prefix("renewed/"))) {
+    try (RangeCache mirror = client.mirror(Scan.prefix("renewed/"))) {
       mirror.awaitCurrent(PATIENCE);
       var touch = VarveOperation.touch("renewed/a", Duration.ofHours(1));
       mirror.await(client.run(OneShotRequest.of(touch)).revision(), PATIENCE);
@@ -148,7 +148,7 @@ final class WatchIT {
   @Test
   void write_canBeReadFromTheMirror() {
     client.put("mirror/a", "1");
-    try (Mirror mirror = client.mirror(Scan.prefix("mirror/"))) {
+    try (RangeCache mirror = client.mirror(Scan.prefix("mirror/"))) {
       mirror.awaitCurrent(PATIENCE);
       assertThat(mirror.get("mirror/a").map(VarveEntry::text)).contains("1");
       mirror.await(client.put("mirror/a", "2").revision(), PATIENCE);
@@ -167,7 +167,7 @@ final class WatchIT {
     AtomicBoolean isDone = new AtomicBoolean();
     try (var network = new BreakingNetwork(port);
         var remote = VarveClient.connect(URI.create("http://127.0.0.1:" + network.port()));
-        Mirror mirror = remote.mirror(Scan.prefix("transfer/"));
+        RangeCache mirror = remote.mirror(Scan.prefix("transfer/"));
         ExecutorService reader = Executors.newSingleThreadExecutor()) {
       mirror.awaitCurrent(PATIENCE);
       Future<Long> views = reader.submit(() -> checkSums(mirror, isDone));
@@ -201,7 +201,7 @@ final class WatchIT {
     return last;
   }
 
-  private static long checkSums(Mirror mirror, AtomicBoolean isDone) {
+  private static long checkSums(RangeCache mirror, AtomicBoolean isDone) {
     long views = 0;
     while (!isDone.get()) {
       assertThat(sum(mirror.snapshot())).isEqualTo(100L * ACCOUNTS);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.cluster.TestGroup.Node;
+import io.varve.cluster.TestCluster.Node;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -30,10 +30,10 @@ final class MemberReconcilerTest {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  private static void assertServe(List<Node> nodes, TestGroup group, String value) {
+  private static void assertServe(List<Node> nodes, TestCluster group, String value) {
     nodes.forEach(node -> node.awaitMembers(nodes.size()));
     await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestCluster.PATIENCE)
         .ignoreExceptions()
         .untilAsserted(() -> group.leader().put("key", value));
     nodes.forEach(node -> assertThat(node.getCurrent("key")).isEqualTo(value));
@@ -42,7 +42,7 @@ final class MemberReconcilerTest {
 
   @Test
   void cluster_growsAndShrinks_alsoWithTheOldDisksOfRemovedMembers() {
-    try (TestGroup group = TestGroup.startListed(temp, 1, 5)) {
+    try (TestCluster group = TestCluster.startListed(temp, 1, 5)) {
       List<Node> nodes = group.nodes();
       group.leader().put("first", "kept");
       int size = 1;
@@ -51,7 +51,7 @@ final class MemberReconcilerTest {
         nodes.subList(Math.min(size, next), next).forEach(Node::start);
         var stopped = stop(nodes.subList(next, Math.max(size, next)));
         group.list(next);
-        await().atMost(TestGroup.PATIENCE).until(stopped::isDone);
+        await().atMost(TestCluster.PATIENCE).until(stopped::isDone);
         assertServe(nodes.subList(0, next), group, size + " to " + next);
         size = next;
       }
@@ -60,14 +60,14 @@ final class MemberReconcilerTest {
 
   @Test
   void node_thatIsBeingAdded_isNotReadyBeforeItIsAMember() {
-    try (TestGroup group = TestGroup.startListed(temp, 1, 3)) {
+    try (TestCluster group = TestCluster.startListed(temp, 1, 3)) {
       group.leader().put("first", "kept");
       Node joining = group.nodes().get(1);
       joining.start();
       group.list(3);
 
       await()
-          .atMost(TestGroup.PATIENCE)
+          .atMost(TestCluster.PATIENCE)
           .pollInterval(Duration.ofMillis(1))
           .pollInSameThread()
           .until(() -> joining.member().isReady());
@@ -81,7 +81,7 @@ final class MemberReconcilerTest {
   @Test
   void firstNode_thatHasLostItsDisk_joinsAsANewMember_andAnUnlistedOneThatRunsStays()
       throws IOException {
-    try (TestGroup group = TestGroup.startListed(temp, 5, 5)) {
+    try (TestCluster group = TestCluster.startListed(temp, 5, 5)) {
       group.leader().put("first", "kept");
       group.list(3);
       Node first = group.nodes().getFirst();
@@ -100,7 +100,7 @@ final class MemberReconcilerTest {
 
   @Test
   void firstNode_thatHasLostItsDisk_beginsNoClusterWhenTheOthersAreUnlisted() throws IOException {
-    try (TestGroup group = TestGroup.startListed(temp, 3, 3)) {
+    try (TestCluster group = TestCluster.startListed(temp, 3, 3)) {
       Node first = group.nodes().getFirst();
       first.stop();
       group.nodes().getLast().stop();
@@ -109,7 +109,7 @@ final class MemberReconcilerTest {
         first.start();
         log.await("node n3 does not");
         first.stop();
-        assertThat(new Departure(first.raftDirectory(), true).needsOtherNodes()).isTrue();
+        assertThat(new ForceStandalone(first.raftDirectory(), true).needsOtherNodes()).isTrue();
         group.list(1);
         first.start();
         log.await("This node has no group, and node n2 has");
@@ -120,14 +120,14 @@ final class MemberReconcilerTest {
 
   @Test
   void nodes_thatRestartInAChangeOfTheMembers_electALeader() {
-    try (TestGroup group = TestGroup.startListed(temp, 1, 3)) {
+    try (TestCluster group = TestCluster.startListed(temp, 1, 3)) {
       group.leader().put("first", "kept");
       List<Node> two = group.nodes().subList(0, 2);
       var refused = new CompletableFuture<Boolean>();
       try (RaftFaults _ = RaftFaults.refuseEndOfMemberChange(() -> refused.complete(true))) {
         group.list(2);
         two.getLast().start();
-        assertThat(refused).succeedsWithin(TestGroup.PATIENCE);
+        assertThat(refused).succeedsWithin(TestCluster.PATIENCE);
         two.forEach(Node::stop);
       }
       two.forEach(Node::start);
@@ -137,7 +137,7 @@ final class MemberReconcilerTest {
 
   @Test
   void diskOfAnEarlierClusterOfTheSameName_isRefused() throws IOException {
-    try (TestGroup group = TestGroup.startListed(temp, 3, 3)) {
+    try (TestCluster group = TestCluster.startListed(temp, 3, 3)) {
       group.nodes().forEach(Node::stop);
       Node first = group.nodes().getFirst();
       Node old = group.nodes().get(1);
@@ -149,10 +149,10 @@ final class MemberReconcilerTest {
       // With a majority the old cluster serves, and the single store must not serve beside it.
       group.nodes().getLast().start();
       await()
-          .atMost(TestGroup.PATIENCE)
+          .atMost(TestCluster.PATIENCE)
           .until(() -> ClusterPreflight.obstacle(first.settings(), InstantSource.system()) == null);
       group.nodes().getLast().stop();
-      await().atMost(TestGroup.PATIENCE).until(() -> !old.member().isLeader());
+      await().atMost(TestCluster.PATIENCE).until(() -> !old.member().isLeader());
 
       group.list(1);
       first.start();
@@ -166,13 +166,13 @@ final class MemberReconcilerTest {
   void member_whoseNameResolvesToAnOldAddress_isFoundWhereItCallsFrom() {
     String host = "moved.invalid";
     PeerAddressResolver.put(host, InetAddress.getLoopbackAddress());
-    try (TestGroup group =
-        TestGroup.startListed(temp, 3, 3, id -> id.equals("n3") ? host : "localhost")) {
+    try (TestCluster group =
+        TestCluster.startListed(temp, 3, 3, id -> id.equals("n3") ? host : "localhost")) {
       Node moved = group.nodes().getLast();
       group.leader().put("first", "kept");
       moved.stop();
       // The others forget the address with their next probe, and no name server has the name.
-      await().atMost(TestGroup.PATIENCE).until(() -> !resolves(host));
+      await().atMost(TestCluster.PATIENCE).until(() -> !resolves(host));
       moved.start();
       assertServe(group.nodes(), group, "after");
     } finally {

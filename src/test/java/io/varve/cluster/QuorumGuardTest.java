@@ -3,7 +3,7 @@ package io.varve.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.cluster.TestGroup.Node;
+import io.varve.cluster.TestCluster.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,12 +21,12 @@ final class QuorumGuardTest {
   private static final String WAITS = "would have no majority without this node";
 
   private final LogLines log = new LogLines();
-  private TestGroup group;
+  private TestCluster group;
   private List<Node> nodes;
 
   @BeforeEach
   void start(@TempDir Path temp) {
-    group = TestGroup.start(temp, 3);
+    group = TestCluster.start(temp, 3);
     nodes = group.nodes();
   }
 
@@ -38,13 +38,13 @@ final class QuorumGuardTest {
 
   private void assertWrites(String value) {
     await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestCluster.PATIENCE)
         .ignoreExceptions()
         .untilAsserted(() -> group.leader().put("key", value));
   }
 
   private static void awaitDone(CompletableFuture<?> stop) {
-    assertThat(stop).succeedsWithin(TestGroup.PATIENCE);
+    assertThat(stop).succeedsWithin(TestCluster.PATIENCE);
   }
 
   @Test
@@ -55,7 +55,7 @@ final class QuorumGuardTest {
     var stop = waiting.stopWithin(FOREVER);
 
     log.await(WAITS);
-    await().atMost(TestGroup.PATIENCE).until(() -> staying.member().isLeader());
+    await().atMost(TestCluster.PATIENCE).until(() -> staying.member().isLeader());
     assertWrites("while it waits");
     assertThat(stop).isNotDone();
 

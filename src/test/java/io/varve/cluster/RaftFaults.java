@@ -99,11 +99,11 @@ final class RaftFaults implements AutoCloseable {
   }
 
   /** Makes a follower start an election now, long before its leader notices anything. */
-  static void campaign(GroupMember follower, Path raftDirectory) {
-    GroupStatus status = follower.status();
+  static void campaign(ClusterNode follower, Path raftDirectory) {
+    ClusterStatus status = follower.status();
     InetSocketAddress address =
         status.members().stream()
-            .map(GroupStatus.MemberStatus::member)
+            .map(ClusterStatus.MemberStatus::member)
             .filter(member -> member.id().equals(status.nodeId()))
             .findFirst()
             .orElseThrow()

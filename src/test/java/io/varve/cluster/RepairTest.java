@@ -12,7 +12,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.varve.check.CheckCommand;
-import io.varve.cluster.TestGroup.Node;
+import io.varve.cluster.TestCluster.Node;
 import io.varve.jobs.ScrubJob;
 import io.varve.log.Commit;
 import io.varve.log.Write;
@@ -88,7 +88,7 @@ final class RepairTest {
 
   @Test
   void healthyNodes_agree_whenEmptyAndUnderLoad() {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Comparison empty = follower(group, 0).member().compare();
       assertThat(verdicts(empty)).containsOnly(AGREES);
       assertThat(empty.majority()).extracting(digest -> digest.keys()).isEqualTo(0L);
@@ -106,7 +106,7 @@ final class RepairTest {
   }
 
   /** Writes, expires and deletes keys, while each node flushes and prunes at its own times. */
-  private static void churn(TestGroup group) {
+  private static void churn(TestCluster group) {
     Random random = new Random(1);
     for (int round = 0; round < 25; round++) {
       write(
@@ -130,7 +130,8 @@ final class RepairTest {
 
   @Test
   void followerThatDiffers_isFoundOnSchedule_andRepairedWithItsLog() {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT, Duration.ofSeconds(1))) {
+    try (TestCluster group =
+        TestCluster.start(directory, 3, ELECTION_TIMEOUT, Duration.ofSeconds(1))) {
       Node bad = follower(group, 0);
       Revision forged = diverge(group, bad);
 
@@ -144,7 +145,7 @@ final class RepairTest {
 
   @Test
   void leaderThatDiffers_handsOver_andIsRepaired() {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node bad = follower(group, 0);
       var _ = diverge(group, bad);
       group.leader().member().transfer(bad.asMember().id());
@@ -161,7 +162,7 @@ final class RepairTest {
 
   @Test
   void withoutAMajority_noNodeIsReplaced() {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node bad = follower(group, 0);
       Node absent = follower(group, 1);
       var _ = diverge(group, bad);
@@ -180,7 +181,7 @@ final class RepairTest {
 
   @Test
   void damagedFile_isFoundByTheDigest_andRepaired() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node bad = follower(group, 0);
       write(group, RepairTest::putNoise);
       put(group, "right");
@@ -203,7 +204,7 @@ final class RepairTest {
 
   @Test
   void damageThatTheScrubFinds_isRepaired() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node bad = follower(group, 0);
       write(group, RepairTest::putNoise);
       put(group, "right");
@@ -228,7 +229,7 @@ final class RepairTest {
 
   @Test
   void damageWithoutAnIntactSource_leavesAllNodesServing() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       write(group, RepairTest::putNoise);
       put(group, "right");
       for (Node node : group.nodes()) {
@@ -258,7 +259,7 @@ final class RepairTest {
   /** The damage of the sources is in the middle of old versions, which a digest skips. */
   @Test
   void copyThatIsDamaged_replacesNothing() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Random random = new Random(1);
       for (int i = 0; i < 60; i++) {
         byte[] noise = new byte[10_000];
@@ -283,10 +284,10 @@ final class RepairTest {
 
   @Test
   void copyForANodeThatIsFarBehind_isVerifiedOnArrival() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 1, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 1, ELECTION_TIMEOUT)) {
       write(group, RepairTest::putNoise);
       Node only = group.leader();
-      Path arrived = database(only).resolveSibling(StoreCopies.DIRECTORY).resolve("sent");
+      Path arrived = database(only).resolveSibling(SnapshotTransfer.DIRECTORY).resolve("sent");
       Files.createDirectories(arrived.getParent());
       var _ = only.replicated().copyTo(arrived);
       flipByteOfLargestFile(arrived);
@@ -318,7 +319,7 @@ final class RepairTest {
   /** The third node is down, so there is no leader without the vote of the one in repair. */
   @Test
   void storeThatDoesNotOpen_waitsForRoom_andForASecondOpinion() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       put(group, "right");
       Node bad = follower(group, 0);
       Node absent = follower(group, 1);
@@ -346,7 +347,7 @@ final class RepairTest {
 
   @Test
   void repairThatIsKilled_servesNothing_andIsResumed() {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node bad = follower(group, 0);
       var _ = diverge(group, bad);
       List<Node> others = group.nodes().stream().filter(node -> node != bad).toList();
@@ -373,13 +374,13 @@ final class RepairTest {
   }
 
   /** Gives a follower a commit of its own, so that it skips the leader's. Returns its revision. */
-  private static Revision diverge(TestGroup group, Node follower) {
+  private static Revision diverge(TestCluster group, Node follower) {
     long before = put(group, "before").value();
     eventually(() -> follower.sessions().visible().value() == before);
     TermIndex place = follower.replicated().position().applied().entry();
     List<Write> wrong = List.of(new Write(KEY, Value.of("wrong")));
     Commit forged = new Commit(before + 1, before, System.currentTimeMillis(), null, null, wrong);
-    follower.replicated().apply(place, new GroupEntry(place.getTerm(), List.of(forged)), null);
+    follower.replicated().apply(place, new RaftEntry(place.getTerm(), List.of(forged)), null);
     assertThat(put(group, "right").value()).isEqualTo(forged.revision());
     return new Revision(forged.revision());
   }
@@ -395,7 +396,7 @@ final class RepairTest {
     eventually(() -> node.member().repairs() == 1 && node.member().isReady());
   }
 
-  private static void assertHealthy(TestGroup group, Node repaired) {
+  private static void assertHealthy(TestCluster group, Node repaired) {
     eventually(() -> "right".equals(read(repaired)));
     put(group, "after");
     eventually(
@@ -405,10 +406,10 @@ final class RepairTest {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(TestGroup.PATIENCE).ignoreException(StoreException.class).until(condition);
+    await().atMost(TestCluster.PATIENCE).ignoreException(StoreException.class).until(condition);
   }
 
-  private static Node follower(TestGroup group, int number) {
+  private static Node follower(TestCluster group, int number) {
     Node leader = group.leader();
     return group.nodes().stream().filter(node -> node != leader).toList().get(number);
   }
@@ -425,11 +426,11 @@ final class RepairTest {
         .orElseThrow();
   }
 
-  private static Revision put(TestGroup group, String value) {
+  private static Revision put(TestCluster group, String value) {
     return write(group, view -> view.put(KEY, Value.of(value)));
   }
 
-  private static Revision write(TestGroup group, Consumer<WriteView> work) {
+  private static Revision write(TestCluster group, Consumer<WriteView> work) {
     return group
         .leader()
         .sessions()

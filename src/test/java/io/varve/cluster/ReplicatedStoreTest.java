@@ -11,7 +11,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.StoreLogs;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class ReplicatedStoreTest {
   private final ReplicatedStore store;
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
 
   @GuardedBy("this")
   private long index;
@@ -39,7 +39,7 @@ final class ReplicatedStoreTest {
   private long groupTerm;
 
   ReplicatedStoreTest(@TempDir Path home) {
-    store = new ReplicatedStore(home, TestGroup.settingsOfOne(home));
+    store = new ReplicatedStore(home, TestCluster.settingsOfOne(home));
     MvccSettings mvcc = MvccSettings.defaults(home);
     sessions =
         TestSessions.open(

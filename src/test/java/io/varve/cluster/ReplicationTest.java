@@ -8,16 +8,16 @@ import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
+import io.varve.model.MirrorPosition;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
-import io.varve.model.SyncPosition;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.StoreFormat;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -48,11 +48,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReplicationTest {
   @TempDir private Path directory;
 
-  private static Revision put(TestGroup.Node node, String key, String value) {
+  private static Revision put(TestCluster.Node node, String key, String value) {
     return put(node.sessions(), key, value);
   }
 
-  private static Revision put(StoreSessions sessions, String key, String value) {
+  private static Revision put(StoreManager sessions, String key, String value) {
     return sessions
         .transactions()
         .execute(
@@ -64,7 +64,7 @@ final class ReplicationTest {
         .revision();
   }
 
-  private static @Nullable String get(TestGroup.Node node, String key) {
+  private static @Nullable String get(TestCluster.Node node, String key) {
     return node.sessions()
         .transactions()
         .read(
@@ -77,9 +77,9 @@ final class ReplicationTest {
             });
   }
 
-  private static void awaitValue(TestGroup.Node node, String key, String value) {
+  private static void awaitValue(TestCluster.Node node, String key, String value) {
     await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestCluster.PATIENCE)
         .ignoreExceptionsMatching(
             e -> e instanceof StoreException closed && closed.code() == ErrorCode.STORE_UNAVAILABLE)
         .until(() -> value.equals(get(node, key)));
@@ -87,8 +87,8 @@ final class ReplicationTest {
 
   @Test
   void whatTheLeaderWrites_allHave() {
-    try (TestGroup group = TestGroup.start(directory, 3)) {
-      TestGroup.Node leader = group.leader();
+    try (TestCluster group = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = group.leader();
       put(leader, "a", "1");
       Revision last = put(leader, "a", "2");
 
@@ -99,18 +99,18 @@ final class ReplicationTest {
 
   @Test
   void firstRenewal_waitsUntilAllMembersAreKnownToReadIt() {
-    try (TestGroup group = TestGroup.start(directory, 3)) {
-      TestGroup.Node leader = group.leader();
-      TestGroup.Node absent =
+    try (TestCluster group = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = group.leader();
+      TestCluster.Node absent =
           group.nodes().stream().filter(n -> !n.equals(leader)).toList().getFirst();
       String large = "x".repeat(100_000);
       absent.kill();
-      await().atMost(TestGroup.PATIENCE).until(() -> !leader.readsEverywhere(StoreFormat.NEWEST));
+      await().atMost(TestCluster.PATIENCE).until(() -> !leader.readsEverywhere(StoreFormat.NEWEST));
       put(leader, "a", large);
       assertThat(bytesOfTouch(leader)).isGreaterThan(large.length());
 
       absent.start();
-      await().atMost(TestGroup.PATIENCE).until(() -> leader.readsEverywhere(StoreFormat.NEWEST));
+      await().atMost(TestCluster.PATIENCE).until(() -> leader.readsEverywhere(StoreFormat.NEWEST));
       assertThat(bytesOfTouch(leader)).isLessThan(1_000);
       put(leader, "b", "after");
       group.nodes().forEach(node -> awaitValue(node, "b", "after"));
@@ -118,7 +118,7 @@ final class ReplicationTest {
     }
   }
 
-  private static long bytesOfTouch(TestGroup.Node leader) {
+  private static long bytesOfTouch(TestCluster.Node leader) {
     long before = leader.sessions().store().overlayBytes();
     var _ =
         leader
@@ -130,12 +130,12 @@ final class ReplicationTest {
 
   @Test
   void leaderThatDies_isReplaced_andComesBack() {
-    try (TestGroup group = TestGroup.start(directory, 3)) {
-      TestGroup.Node first = group.leader();
+    try (TestCluster group = TestCluster.start(directory, 3)) {
+      TestCluster.Node first = group.leader();
       put(first, "a", "1");
       first.kill();
 
-      TestGroup.Node second = group.leader();
+      TestCluster.Node second = group.leader();
       assertThat(get(second, "a")).isEqualTo("1");
       put(second, "a", "2");
 
@@ -148,29 +148,29 @@ final class ReplicationTest {
   @Test
   void storeThatWasAlone_becomesAGroup() {
     Path home = directory.resolve("n1");
-    try (StoreSessions alone =
+    try (StoreManager alone =
         TestSessions.open(
             () -> RocksDbStorageService.open(RocksDbSettings.defaults(home.resolve("db"))),
             MvccSettings.defaults(home))) {
       put(alone, "old", "1");
     }
 
-    try (TestGroup group = TestGroup.start(directory, 3)) {
+    try (TestCluster group = TestCluster.start(directory, 3)) {
       group.nodes().forEach(node -> awaitValue(node, "old", "1"));
       put(group.leader(), "new", "2");
       group.nodes().forEach(node -> awaitValue(node, "new", "2"));
     }
   }
 
-  private static long index(Position place) {
+  private static long index(AppliedIndex place) {
     return place.entry().getIndex();
   }
 
   /** The copy waits for commits, which are applied by the thread that asks whether there is one. */
   @Test
   void copyIsMade_whileWritesGoOn() throws Exception {
-    try (TestGroup group = TestGroup.start(directory, 1)) {
-      TestGroup.Node only = group.leader();
+    try (TestCluster group = TestCluster.start(directory, 1)) {
+      TestCluster.Node only = group.leader();
       ReplicatedStore store = only.replicated();
       // An entry each, and too few for a flush: Ratis then asks after every further entry.
       IntStream.range(0, 1_500).forEach(_ -> put(only, "before", "x"));
@@ -191,10 +191,10 @@ final class ReplicationTest {
         writers.add(Thread.ofPlatform().start(write));
       }
       try {
-        await().atMost(TestGroup.PATIENCE).until(() -> written.get() > 0);
+        await().atMost(TestCluster.PATIENCE).until(() -> written.get() > 0);
         assertThat(store.copies().at(store.position().flushed()).getFiles()).isNotEmpty();
         int before = written.get();
-        await().atMost(TestGroup.PATIENCE).until(() -> written.get() > before + 100);
+        await().atMost(TestCluster.PATIENCE).until(() -> written.get() > before + 100);
       } finally {
         isOver.set(true);
         for (Thread writer : writers) {
@@ -207,13 +207,14 @@ final class ReplicationTest {
   /** With one node down the other two are needed: one of them and the dead one cannot go on. */
   @Test
   void removal_thatWouldStopTheGroup_isRefused() {
-    try (TestGroup group = TestGroup.start(directory, 3)) {
-      TestGroup.Node leader = group.leader();
-      List<TestGroup.Node> others = group.nodes().stream().filter(node -> node != leader).toList();
+    try (TestCluster group = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = group.leader();
+      List<TestCluster.Node> others =
+          group.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().kill();
-      GroupMember member = leader.member();
+      ClusterNode member = leader.member();
       String healthy = others.getLast().asMember().id();
-      await().atMost(TestGroup.PATIENCE).until(() -> silentMs(member, others.getFirst()) > 1_000);
+      await().atMost(TestCluster.PATIENCE).until(() -> silentMs(member, others.getFirst()) > 1_000);
       assertThatThrownBy(() -> member.remove(healthy)).hasMessageContaining("do not answer");
       member.add(others.getLast().asMember()); // is one already, so nothing happens
       put(leader, "a", "1");
@@ -224,9 +225,9 @@ final class ReplicationTest {
   /** A client would repeat the call, and could move the lead twice. */
   @Test
   void transfer_thatRatisGivesUp_hasAnUnknownOutcome() {
-    try (TestGroup group = TestGroup.start(directory, 3)) {
-      TestGroup.Node leader = group.leader();
-      TestGroup.Node dead =
+    try (TestCluster group = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = group.leader();
+      TestCluster.Node dead =
           group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       dead.kill();
       StoreException failure =
@@ -236,7 +237,7 @@ final class ReplicationTest {
     }
   }
 
-  private static long silentMs(GroupMember leader, TestGroup.Node node) {
+  private static long silentMs(ClusterNode leader, TestCluster.Node node) {
     return leader.status().members().stream()
         .filter(each -> each.member().id().equals(node.asMember().id()))
         .mapToLong(each -> each.silentMs() == null ? 0 : each.silentMs())
@@ -245,8 +246,8 @@ final class ReplicationTest {
 
   @Test
   void mirroredRange_staysWithItsFollower_whoeverLeads() {
-    try (TestGroup group = TestGroup.start(directory, 3)) {
-      TestGroup.Node first = group.leader();
+    try (TestCluster group = TestCluster.start(directory, 3)) {
+      TestCluster.Node first = group.leader();
       MirroredRange range = new MirroredRange("bank", Key.of("bank/"), Key.of("there/"));
       first.sessions().transactions().mirrors().attach(range, false);
       String next =
@@ -257,7 +258,7 @@ final class ReplicationTest {
               .asMember()
               .id();
       first.member().transfer(next);
-      await().atMost(TestGroup.PATIENCE).until(() -> group.leader().asMember().id().equals(next));
+      await().atMost(TestCluster.PATIENCE).until(() -> group.leader().asMember().id().equals(next));
       StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> put(group.leader(), "bank/a", "mine"));
     }
   }
@@ -265,10 +266,10 @@ final class ReplicationTest {
   /** Only the node that began the group knows who is missing. */
   @Test
   void groupThatIsNotWholeYet_isLedByTheNodeThatBeganIt() {
-    try (TestGroup group = TestGroup.begin(directory, 3)) {
-      TestGroup.Node first = group.nodes().getFirst();
-      TestGroup.Node second = group.nodes().get(1);
-      TestGroup.Node last = group.nodes().getLast();
+    try (TestCluster group = TestCluster.begin(directory, 3)) {
+      TestCluster.Node first = group.nodes().getFirst();
+      TestCluster.Node second = group.nodes().get(1);
+      TestCluster.Node last = group.nodes().getLast();
       first.awaitMembers(1);
       last.setClockAhead(Duration.ofHours(1)); // so it cannot join yet
       second.awaitMembers(2);
@@ -285,8 +286,8 @@ final class ReplicationTest {
   /** A new leader would have to look at all that ever expired. */
   @Test
   void followerForgetsTheExpiriesOfKeysThatAreDeleted() {
-    try (TestGroup group = TestGroup.start(directory, 3)) {
-      TestGroup.Node leader = group.leader();
+    try (TestCluster group = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = group.leader();
       Value expiring = Value.of("x").expiringAt(1);
       var _ =
           leader
@@ -299,26 +300,26 @@ final class ReplicationTest {
                     return true;
                   });
       assertThat(expire(leader)).isEqualTo(1);
-      TestGroup.Node other =
+      TestCluster.Node other =
           group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       Revision last = put(leader, "b", "1");
       await()
-          .atMost(TestGroup.PATIENCE)
+          .atMost(TestCluster.PATIENCE)
           .until(() -> other.sessions().visible().compareTo(last) >= 0);
       assertThat(expire(other)).isZero();
       assertThat(other.sessions().store().forgetReplaced(1, _ -> true)).as("left of it").isZero();
     }
   }
 
-  private static int expire(TestGroup.Node node) {
+  private static int expire(TestCluster.Node node) {
     return new KeyExpiry(node.sessions().store(), node.sessions().transactions()).expireOverdue();
   }
 
   /** Neither the leader's configuration nor that of another store bounds a mirrored commit. */
   @Test
   void commitThatIsTooLargeForTheGroup_isRefused_andTheLeaderStays() {
-    try (TestGroup group = TestGroup.start(directory, 1)) {
-      TestGroup.Node only = group.leader();
+    try (TestCluster group = TestCluster.start(directory, 1)) {
+      TestCluster.Node only = group.leader();
       long term = only.member().status().term();
       Mirrors mirrors = only.sessions().transactions().mirrors();
       mirrors.attach(new MirroredRange("copy", Key.of("copy/"), Key.of("copy/")), false);
@@ -326,7 +327,7 @@ final class ReplicationTest {
           IntStream.range(0, 5)
               .mapToObj(i -> new Write(Key.of("copy/" + i), Value.of("x".repeat(8 << 20))))
               .toList();
-      SyncPosition at = new SyncPosition(StoreId.of(7), 1, 0, true, List.of());
+      MirrorPosition at = new MirrorPosition(StoreId.of(7), 1, 0, true, List.of());
       StoreFailure.expect(
           ErrorCode.TRANSACTION_TOO_LARGE,
           () -> mirrors.begin("copy", null, at, WriteSet.of(large), null));
@@ -337,8 +338,8 @@ final class ReplicationTest {
 
   @Test
   void groupThatWasHardlyBegun_isBegunAgain() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 1)) {
-      TestGroup.Node only = group.leader();
+    try (TestCluster group = TestCluster.start(directory, 1)) {
+      TestCluster.Node only = group.leader();
       only.stop();
       only.wipeAllButTheBeginning();
 
@@ -350,8 +351,8 @@ final class ReplicationTest {
 
   @Test
   void nodeThatLostItsPowerWhileItWrote_comesBack() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 1)) {
-      TestGroup.Node only = group.leader();
+    try (TestCluster group = TestCluster.start(directory, 1)) {
+      TestCluster.Node only = group.leader();
       put(only, "a", "1");
       only.kill();
       only.tearLog();
@@ -366,15 +367,15 @@ final class ReplicationTest {
   @Test
   void storeOfItsOwn_isNotReplaced() {
     Path home = directory.resolve("n2");
-    try (StoreSessions alone =
+    try (StoreManager alone =
         TestSessions.open(
             () -> RocksDbStorageService.open(RocksDbSettings.defaults(home.resolve("db"))),
             MvccSettings.defaults(home))) {
       put(alone, "mine", "1");
     }
-    try (TestGroup group = TestGroup.start(directory, 1)) {
-      TestGroup.Node other = group.startAnother();
-      GroupMember leader = group.leader().member();
+    try (TestCluster group = TestCluster.start(directory, 1)) {
+      TestCluster.Node other = group.startAnother();
+      ClusterNode leader = group.leader().member();
       assertThatThrownBy(() -> leader.add(other.asMember())).hasMessageContaining("n2 cannot join");
       assertThat(get(other, "mine")).isEqualTo("1");
       assertThat(leader.status().members()).hasSize(1);
@@ -384,9 +385,9 @@ final class ReplicationTest {
   /** Had it a vote, the group might forget what only it and the dead node had. */
   @Test
   void memberWithoutItsDisk_waits_untilItIsAddedAgain() throws IOException {
-    try (TestGroup group = TestGroup.start(directory, 3)) {
+    try (TestCluster group = TestCluster.start(directory, 3)) {
       put(group.leader(), "a", "1");
-      TestGroup.Node lost =
+      TestCluster.Node lost =
           group.nodes().stream()
               .filter(node -> !node.member().isLeader())
               .findFirst()
@@ -405,21 +406,21 @@ final class ReplicationTest {
 
   @Test
   void group_growsAndShrinks_withAllItHas() {
-    try (TestGroup group = TestGroup.start(directory, 1)) {
+    try (TestCluster group = TestCluster.start(directory, 1)) {
       put(group.leader(), "a", "1");
-      TestGroup.Node second = group.startAnother();
+      TestCluster.Node second = group.startAnother();
       group.leader().member().add(second.asMember());
-      TestGroup.Node third = group.startAnother();
+      TestCluster.Node third = group.startAnother();
       group.leader().member().add(third.asMember());
       third.awaitMembers(3);
 
-      TestGroup.Node first = group.nodes().getFirst();
+      TestCluster.Node first = group.nodes().getFirst();
       first.kill();
       put(group.leader(), "a", "2");
       group.leader().member().remove(first.asMember().id());
       group.leader().awaitMembers(2);
-      TestGroup.Node last = group.leader();
-      TestGroup.Node other = last == second ? third : second;
+      TestCluster.Node last = group.leader();
+      TestCluster.Node other = last == second ? third : second;
       last.member().remove(other.asMember().id());
       last.awaitMembers(1);
       other.stop();
@@ -432,13 +433,16 @@ final class ReplicationTest {
   /** The first node has priority until the forming is over, which must not outlast it. */
   @Test
   void nodeThatIsAddedWhileTheClusterForms_canTakeTheLead() {
-    try (TestGroup group = TestGroup.begin(directory, 1)) {
-      TestGroup.Node second = group.startAnother();
-      GroupMember first = group.nodes().getFirst().member();
-      await().atMost(TestGroup.PATIENCE).pollInterval(Duration.ofMillis(1)).until(first::isLeader);
+    try (TestCluster group = TestCluster.begin(directory, 1)) {
+      TestCluster.Node second = group.startAnother();
+      ClusterNode first = group.nodes().getFirst().member();
+      await()
+          .atMost(TestCluster.PATIENCE)
+          .pollInterval(Duration.ofMillis(1))
+          .until(first::isLeader);
       first.add(second.asMember());
       first.transfer("n2");
-      await().atMost(TestGroup.PATIENCE).until(() -> second.member().isLeader());
+      await().atMost(TestCluster.PATIENCE).until(() -> second.member().isLeader());
     }
   }
 }

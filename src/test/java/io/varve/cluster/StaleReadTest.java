@@ -3,7 +3,7 @@ package io.varve.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.cluster.TestGroup.Node;
+import io.varve.cluster.TestCluster.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,7 @@ final class StaleReadTest {
 
   @Test
   void replacedLeader_answersNoRead_andItsFollowersSeeTheNewValue() throws InterruptedException {
-    try (TestGroup group = TestGroup.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node old = group.leader();
       List<Node> others = group.nodes().stream().filter(node -> node != old).toList();
       old.put("x", "old");
@@ -30,7 +30,7 @@ final class StaleReadTest {
       try (RaftFaults _ = RaftFaults.isolate(old.member().nodeId())) {
         RaftFaults.campaign(others.getFirst().member(), others.getFirst().raftDirectory());
         await()
-            .atMost(TestGroup.PATIENCE)
+            .atMost(TestCluster.PATIENCE)
             .until(() -> others.stream().anyMatch(node -> node.member().isLeader()));
         others.stream().filter(node -> node.member().isLeader()).forEach(n -> n.put("x", "new"));
 

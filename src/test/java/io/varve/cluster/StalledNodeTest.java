@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.cluster.TestGroup.Node;
+import io.varve.cluster.TestCluster.Node;
 import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,12 +23,12 @@ final class StalledNodeTest {
 
   @Test
   void leader_stepsDown_isNamedByAll_andServesAgainLater() {
-    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node ill = group.leader();
       String id = ill.member().nodeId();
       try (RaftFaults _ = RaftFaults.dropEntries(id)) {
         assertThatThrownBy(() -> ill.put("x", "stuck")).isInstanceOf(StoreException.class);
-        await().atMost(TestGroup.PATIENCE).until(() -> group.leader() != ill);
+        await().atMost(TestCluster.PATIENCE).until(() -> group.leader() != ill);
         group.leader().put("x", "new");
 
         assertThat(ill.member().isReady()).isFalse();
@@ -44,7 +44,7 @@ final class StalledNodeTest {
 
   @Test
   void follower_answersNoReadOfAWriteThatItLacks() throws InterruptedException {
-    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node leader = group.leader();
       Node ill = group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       leader.put("x", "old");
@@ -59,7 +59,7 @@ final class StalledNodeTest {
 
   @Test
   void leaderThatWaitsForItsLastFollower_isNotBlamed() throws InterruptedException {
-    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node leader = group.leader();
       List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
       leader.put("x", "old");
@@ -69,7 +69,7 @@ final class StalledNodeTest {
         writer = Thread.startVirtualThread(() -> leader.put("x", "new"));
         await()
             .during(Duration.ofSeconds(5)) // longer than an entry may take
-            .atMost(TestGroup.PATIENCE)
+            .atMost(TestCluster.PATIENCE)
             .until(() -> leader.member().stalls() == 0);
         assertThat(leader.getCurrent("x")).isEqualTo("old");
       }
@@ -80,7 +80,7 @@ final class StalledNodeTest {
   /** Ratis learns what a follower has only from the acknowledgment of an entry. */
   @Test
   void lostAcknowledgmentOfTheLastFollower_isAskedForAgain() {
-    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node leader = group.leader();
       List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().stop();
@@ -90,7 +90,7 @@ final class StalledNodeTest {
       try (RaftFaults _ = RaftFaults.loseAcknowledgment(() -> raft.reconnect(follower))) {
         var write =
             CompletableFuture.runAsync(() -> leader.put("x", "new"), Thread::startVirtualThread);
-        assertThat(write).succeedsWithin(TestGroup.PATIENCE);
+        assertThat(write).succeedsWithin(TestCluster.PATIENCE);
       }
       assertThat(others.getLast().getCurrent("x")).isEqualTo("new");
     }
@@ -99,10 +99,10 @@ final class StalledNodeTest {
   /** Heartbeats come every 2 s here, and a read gives up after 1 s. */
   @Test
   void followerOfAQuietCluster_readsAWrite_withoutWaitingForTheNextHeartbeat() {
-    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(4))) {
+    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
       Node leader = group.leader();
       await()
-          .atMost(TestGroup.PATIENCE)
+          .atMost(TestCluster.PATIENCE)
           .until(
               () -> {
                 boolean isCurrent = true;
@@ -120,7 +120,7 @@ final class StalledNodeTest {
    */
   @Test
   void followerThatMissesTheHeartbeat_readsAWrite() {
-    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(4))) {
+    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
       Node leader = group.leader();
       Node slow = group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       leader.put("x", "old");
@@ -134,33 +134,33 @@ final class StalledNodeTest {
 
   @Test
   void leaderThatIsCutOff_stepsDown_alsoWhileAWriteWaits() {
-    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node leader = group.leader();
       try (RaftFaults _ = RaftFaults.isolate(leader.member().nodeId())) {
         var write =
             CompletableFuture.runAsync(() -> leader.put("x", "1"), Thread::startVirtualThread);
-        await().atMost(TestGroup.PATIENCE).until(() -> !leader.member().isLeader());
-        await().atMost(TestGroup.PATIENCE).until(write::isCompletedExceptionally);
+        await().atMost(TestCluster.PATIENCE).until(() -> !leader.member().isLeader());
+        await().atMost(TestCluster.PATIENCE).until(write::isCompletedExceptionally);
       }
     }
   }
 
   @Test
   void leaderWithAFullDisk_handsOverToANodeThatHasRoom() {
-    try (TestGroup group = TestGroup.start(directory, 3, Duration.ofSeconds(1))) {
+    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node leader = group.leader();
       List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().reportFullDisk();
       awaitState(leader, others.getFirst().member().nodeId(), MemberState.DISK_FULL);
 
       leader.reportFullDisk();
-      await().atMost(TestGroup.PATIENCE).until(() -> others.getLast().member().isLeader());
+      await().atMost(TestCluster.PATIENCE).until(() -> others.getLast().member().isLeader());
     }
   }
 
   private static void awaitState(Node asked, String id, MemberState state) {
     await()
-        .atMost(TestGroup.PATIENCE)
+        .atMost(TestCluster.PATIENCE)
         .until(
             () ->
                 asked.member().status().members().stream()

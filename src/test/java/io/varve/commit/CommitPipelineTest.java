@@ -7,6 +7,7 @@ import io.varve.log.ControlledLogs;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Retention;
@@ -19,7 +20,6 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.StoreLogs;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class CommitPipelineTest {
         new MvccSettings(
                 directory,
                 Durability.SYNC_ON_COMMIT,
-                new OverlayLimits(16 << 20, 1_000_000, 64 << 20),
+                new MemTableLimits(16 << 20, 1_000_000, 64 << 20),
                 1 << 20,
                 new Retention(10, Duration.ofMinutes(5)),
                 new LogRetention(Duration.ofHours(1), 1L << 30),

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.FreePorts;
 import io.varve.VarveApplication;
-import io.varve.cluster.GroupMember;
+import io.varve.cluster.ClusterNode;
 import io.varve.security.AccessRules;
 import io.varve.security.KnownTokens;
 import io.varve.web.GateProbe;
@@ -64,7 +64,7 @@ final class CertificateCallersIT {
             () ->
                 nodes.stream()
                     .allMatch(
-                        each -> each.getBean(GroupMember.class).status().members().size() == SIZE));
+                        each -> each.getBean(ClusterNode.class).status().members().size() == SIZE));
   }
 
   /** The certificate of the nodes is a caller too, whose rights no forwarded request may get. */

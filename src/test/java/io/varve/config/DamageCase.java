@@ -18,7 +18,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
-import io.varve.mvcc.DurableCommits;
+import io.varve.mvcc.CommitReader;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.PruneRequest;
 import io.varve.mvcc.Snapshot;
@@ -196,12 +196,12 @@ final class DamageCase {
 
   /** A watch that meets damage is told to begin again at the oldest revision, and has no gap. */
   private void assertWatchFromOldest(MvccStore store) {
-    DurableCommits commits = store.durableCommits();
+    CommitReader commits = store.durableCommits();
     long oldest = commits.base();
     if (store.state() != StoreState.OPEN) {
       return;
     }
-    try (DurableCommits.Reader reader = commits.after(new Revision(oldest))) {
+    try (CommitReader.Reader reader = commits.after(new Revision(oldest))) {
       List<Commit> read = reader.next(Long.MAX_VALUE).commits();
       assertThat(read.stream().filter(commit -> !commit.writes().isEmpty()).map(Commit::revision))
           .containsExactlyElementsOf(

@@ -13,7 +13,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
-import io.varve.mvcc.DurableCommits;
+import io.varve.mvcc.CommitReader;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.PruneRequest;
 import io.varve.mvcc.PruneResult;
@@ -71,14 +71,14 @@ final class DamagedRunningLogTest {
   }
 
   private static void assertOnlyTheWatchFails(MvccStore store, FileDamage damage) {
-    DurableCommits commits = store.durableCommits();
-    try (DurableCommits.Reader watch = commits.after(Revision.ZERO)) {
+    CommitReader commits = store.durableCommits();
+    try (CommitReader.Reader watch = commits.after(Revision.ZERO)) {
       StoreException gap = catchThrowableOfType(StoreException.class, () -> watch.next(1 << 30));
       assertThat(gap.code()).isEqualTo(ErrorCode.REVISION_PRUNED);
       assertThat(gap.detail()).contains(damage.fileName());
       assertThat(gap.context()).containsEntry("oldestRevision", commits.base() + 1);
     }
-    try (DurableCommits.Reader watch = commits.after(new Revision(commits.base()));
+    try (CommitReader.Reader watch = commits.after(new Revision(commits.base()));
         Snapshot snapshot = store.snapshot()) {
       assertThat(watch.next(1 << 30).upTo()).isEqualTo(2 * KEYS);
       assertThat(store.commit(new Revision(commits.base() + 1), KeyRanges.ALL, 1).writes())

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
-import io.varve.cluster.GroupMember;
+import io.varve.cluster.ClusterNode;
 import io.varve.evm.ChainException;
 import io.varve.evm.rpc.TestRpc;
 import io.varve.model.StoreException;
@@ -214,8 +214,8 @@ final class EvmStartIT {
     try (var first = startNode(0, ports);
         var second = startNode(1, ports);
         var third = startNode(2, ports)) {
-      List<GroupMember> members =
-          Stream.of(first, second, third).map(node -> node.getBean(GroupMember.class)).toList();
+      List<ClusterNode> members =
+          Stream.of(first, second, third).map(node -> node.getBean(ClusterNode.class)).toList();
       List<TestRpc> clients =
           List.of(
               TestRpc.at(ports.get(0), "/v1/evm/dev"),
@@ -260,7 +260,7 @@ final class EvmStartIT {
         "--varve.cluster.members=" + members);
   }
 
-  private static void lead(List<GroupMember> members, GroupMember next) {
+  private static void lead(List<ClusterNode> members, ClusterNode next) {
     await()
         .atMost(ServerProcess.PATIENCE)
         .ignoreException(StoreException.class)

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.FreePorts;
 import io.varve.VarveApplication;
-import io.varve.cluster.GroupMember;
+import io.varve.cluster.ClusterNode;
 import io.varve.process.Termination;
 import io.varve.web.Api;
 import java.io.IOException;
@@ -86,7 +86,7 @@ final class MembersFileIT {
   private static void awaitMembers(ConfigurableApplicationContext node, int count) {
     await()
         .atMost(PATIENCE)
-        .until(() -> node.getBean(GroupMember.class).status().members().size() == count);
+        .until(() -> node.getBean(ClusterNode.class).status().members().size() == count);
   }
 
   @Test
@@ -98,7 +98,7 @@ final class MembersFileIT {
     await().atMost(PATIENCE).until(() -> Files.exists(temp.resolve("n0/STANDALONE")));
     list(3);
     single.close();
-    assertThat(start(0).getBeanNamesForType(GroupMember.class))
+    assertThat(start(0).getBeanNamesForType(ClusterNode.class))
         .as("a restart before the others run")
         .isEmpty();
     var second = start(1);
@@ -119,7 +119,7 @@ final class MembersFileIT {
     awaitValue(0);
 
     first.close();
-    assertThat(start(0).getBeanNamesForType(GroupMember.class)).isEmpty();
+    assertThat(start(0).getBeanNamesForType(ClusterNode.class)).isEmpty();
     awaitValue(0);
   }
 

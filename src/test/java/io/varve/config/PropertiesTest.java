@@ -7,17 +7,17 @@ import io.varve.admission.WriteRules;
 import io.varve.jobs.JobIntervals;
 import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogRetention;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.HoldLimits;
 import io.varve.model.Retention;
+import io.varve.mvcc.IdempotencyLimits;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.OutcomeLimits;
 import io.varve.mvcc.StoreLogs;
-import io.varve.overlay.OverlayLimits;
 import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
 import io.varve.security.TokenTable;
-import io.varve.session.StoreSessions.ReopenSettings;
+import io.varve.session.StoreManager.ReopenSettings;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.txn.AdaptiveBatchSettings;
 import io.varve.txn.Isolation;
@@ -176,12 +176,12 @@ final class PropertiesTest {
             new MvccSettings(
                 Path.of("/somewhere"),
                 Durability.SYNC_ON_INTERVAL,
-                new OverlayLimits(2 << 20, 3, 4 << 20),
+                new MemTableLimits(2 << 20, 3, 4 << 20),
                 5 << 20,
                 new Retention(6, Duration.ofSeconds(7)),
                 new LogRetention(Duration.ofSeconds(8), 9 << 20),
                 true,
-                new OutcomeLimits(11, 12),
+                new IdempotencyLimits(11, 12),
                 new HoldLimits(13, Duration.ofSeconds(14)),
                 10,
                 new StoreLogs(new DiskLogDirectory(Path.of("/elsewhere")), 15 << 20)));

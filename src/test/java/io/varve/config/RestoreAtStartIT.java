@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
 import io.varve.jobs.CheckpointJob;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.Checkpoint;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointOrigin;
@@ -60,12 +60,12 @@ final class RestoreAtStartIT {
     Files.writeString(database().resolve("CURRENT"), BROKEN);
     String storeId;
     try (var context = start("--varve.restore=" + made.id())) {
-      storeId = context.getBean(StoreSessions.class).storeId().text();
+      storeId = context.getBean(StoreManager.class).storeId().text();
       assertThat(storeId).isNotEqualTo(made.storeId());
       assertThat(database().resolve("RESTORED")).hasContent(made.id() + "\n");
     }
     try (var context = start("--varve.restore=" + made.id())) {
-      assertThat(context.getBean(StoreSessions.class).storeId().text()).isEqualTo(storeId);
+      assertThat(context.getBean(StoreManager.class).storeId().text()).isEqualTo(storeId);
     }
     assertThat(output.getAll())
         .contains("is not restored again", "delete the file " + database().resolve("RESTORED"));
@@ -82,7 +82,7 @@ final class RestoreAtStartIT {
         "Checkpoint " + made.id() + " is damaged: File db/more does not belong to it.",
         "Set varve.restore (VARVE_RESTORE) to another checkpoint");
     try (var context = start("--varve.restore=")) {
-      assertThat(context.getBean(StoreSessions.class).storeId().text()).isEqualTo(made.storeId());
+      assertThat(context.getBean(StoreManager.class).storeId().text()).isEqualTo(made.storeId());
     }
   }
 
@@ -109,7 +109,7 @@ final class RestoreAtStartIT {
             "Stop the other process or application context");
       }
       assertThat(database().resolve("RESTORED")).doesNotExist();
-      assertThat(context.getBean(StoreSessions.class).storeId().text()).isEqualTo(made.storeId());
+      assertThat(context.getBean(StoreManager.class).storeId().text()).isEqualTo(made.storeId());
       // The attempts have not given its lock away either.
       try (ServerProcess other = ServerProcess.launch(temp, "other", List.of())) {
         assertThat(other.awaitExit()).isNotZero();
@@ -141,7 +141,7 @@ final class RestoreAtStartIT {
     Files.createDirectories(data.resolve("db.old"));
     Files.createDirectories(data.resolve("checkpoints/20260101T000000Z.tmp"));
     try (var context = start()) {
-      assertThat(context.getBean(StoreSessions.class).storeId().text()).isEqualTo(made.storeId());
+      assertThat(context.getBean(StoreManager.class).storeId().text()).isEqualTo(made.storeId());
       assertThat(names(data)).containsExactly("SYNCED", "checkpoints", "db", "log");
       assertThat(names(data.resolve("checkpoints"))).containsExactly(made.id());
     }

@@ -19,7 +19,7 @@ import io.varve.model.Key;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.RestoredCheckpoint;
@@ -55,7 +55,7 @@ final class StoreBeansIT {
   @TempDir private Path data;
 
   private ConfigurableApplicationContext context;
-  private StoreSessions sessions;
+  private StoreManager sessions;
   private MvccTransactionManager transactions;
   private StorageService storage;
 
@@ -75,7 +75,7 @@ final class StoreBeansIT {
     application.addPrimarySources(beans);
     Stream<String> common = Stream.of("--varve.data-dir=" + data, "--server.port=0");
     context = application.run(Stream.concat(common, Stream.of(settings)).toArray(String[]::new));
-    sessions = context.getBean(StoreSessions.class);
+    sessions = context.getBean(StoreManager.class);
     transactions = context.getBean(Application.class).transactions();
     storage = context.getBean(Application.class).storage();
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.varve.FreePorts;
 import io.varve.VarveApplication;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.ForeignCheckpoints;
@@ -137,7 +137,7 @@ final class StoreFormatIT {
   @Test
   void checkpoint_throughTheApi() throws Exception {
     try (var context = start()) {
-      StoreSessions sessions = context.getBean(StoreSessions.class);
+      StoreManager sessions = context.getBean(StoreManager.class);
       var session = sessions.current();
       for (int format : List.of(1, 2, 5)) {
         String id = context.getBean(CheckpointService.class).create(CheckpointOrigin.MANUAL).id();
@@ -222,7 +222,7 @@ final class StoreFormatIT {
 
   private static Api.Answer call(ConfigurableApplicationContext context, String id, String action) {
     String path = "/v1/admin/checkpoints/" + id + "/" + action;
-    String store = '"' + context.getBean(StoreSessions.class).storeId().text() + '"';
+    String store = '"' + context.getBean(StoreManager.class).storeId().text() + '"';
     return action.equals("restore")
         ? api(context).send("POST", path, "", "If-Match", store)
         : api(context).send("POST", path, "");

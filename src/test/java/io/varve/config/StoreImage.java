@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
 import io.varve.model.Entry;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.Value;
@@ -54,7 +54,7 @@ final class StoreImage implements InstantSource {
   final History history;
   final List<String> settings = new ArrayList<>();
   final NavigableMap<Long, NavigableMap<Key, Entry>> states = new TreeMap<>();
-  final NavigableMap<Long, OutcomeId> outcomes = new TreeMap<>();
+  final NavigableMap<Long, IdempotencyId> outcomes = new TreeMap<>();
   final List<CheckpointManifest> checkpoints = new ArrayList<>();
   final SortedMap<String, byte[]> files;
   final long newest;
@@ -128,8 +128,9 @@ final class StoreImage implements InstantSource {
     for (int i = 0; i < count; i++) {
       now = now.plusMillis(300);
       if (i % 5 == 2) {
-        OutcomeId id = new OutcomeId(1, outcomes.size());
-        outcomes.put(StoreCommits.keep(store, OutcomeRecord.of(id, LONG, bytes(outcomeBytes))), id);
+        IdempotencyId id = new IdempotencyId(1, outcomes.size());
+        outcomes.put(
+            StoreCommits.keep(store, IdempotencyRecord.of(id, LONG, bytes(outcomeBytes))), id);
       }
       Key key = Key.of("key-" + random.nextInt(KEYS));
       Value value = Value.wrap(bytes(200 + random.nextInt(600)), null);

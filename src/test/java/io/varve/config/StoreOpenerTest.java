@@ -22,7 +22,7 @@ import io.varve.mvcc.PruneRequest;
 import io.varve.mvcc.Snapshot;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.StoreLogs;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -77,7 +77,7 @@ final class StoreOpenerTest {
           .withMessageContaining("already open");
     }
 
-    try (StoreSessions sessions = TestSessions.open(opener::open, MvccListener.NONE)) {
+    try (StoreManager sessions = TestSessions.open(opener::open, MvccListener.NONE)) {
       isFull = false;
       await().until(() -> sessions.state() == StoreState.OPEN);
       assertThat(StoreCommits.commit(sessions.store(), WRITE)).isGreaterThan(revision);

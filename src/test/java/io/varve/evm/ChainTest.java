@@ -195,7 +195,7 @@ final class ChainTest {
       copy.send(payment(2));
 
       assertThat(copy.head().number()).isEqualTo(3);
-      Block copied = copy.chain().read(view -> Rows.required(view.block(1)));
+      Block copied = copy.chain().read(view -> ChainStorage.required(view.block(1)));
       assertThatThrownBy(() -> copy.at(copied, state -> state.account(PAYEE)))
           .hasMessageStartingWith("missing state");
     }

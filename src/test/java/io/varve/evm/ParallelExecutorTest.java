@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Code;
+import io.varve.evm.machine.Evm;
 import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.Machine;
 import io.varve.evm.machine.MemoryState;
 import io.varve.evm.machine.RandomBytecode;
 import io.varve.evm.machine.State;
@@ -90,7 +90,8 @@ final class ParallelExecutorTest {
                   view ->
                       LongStream.rangeClosed(1, view.head().number())
                           .mapToInt(
-                              number -> compare(view, Rows.required(view.block(number)), targets))
+                              number ->
+                                  compare(view, ChainStorage.required(view.block(number)), targets))
                           .sum());
       assertThat(compared).isEqualTo(203);
     }
@@ -104,12 +105,12 @@ final class ParallelExecutorTest {
             SignedTransaction signed = receipt.transaction();
             var serial =
                 (Execution.Done)
-                    Machine.execute(
+                    Evm.execute(
                         model,
                         state.context(),
                         signed.transaction(),
                         signed.sender(),
-                        Machine.Options.DEFAULTS);
+                        Evm.Options.DEFAULTS);
             model.apply(serial, block.header().coinbase());
             assertThat(receipt)
                 .extracting(Receipt::succeeded, Receipt::gasUsed, Receipt::logs)

@@ -179,7 +179,7 @@ public final class TestChain implements AutoCloseable {
   }
 
   public Receipt receipt(Word hash) {
-    return chain.read(view -> Rows.required(view.receipt(hash)));
+    return chain.read(view -> ChainStorage.required(view.receipt(hash)));
   }
 
   public Block head() {

@@ -3,7 +3,7 @@ package io.varve.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.mvcc.MvccSettings;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ final class StorageHealthIndicatorTest {
 
   @Test
   void health_followsTheStore() {
-    StoreSessions sessions =
+    StoreManager sessions =
         TestSessions.open(
             InMemoryStorageService::create, MvccSettings.defaults(directory), () -> false);
     StorageHealthIndicator indicator = new StorageHealthIndicator(sessions, Duration.ofSeconds(30));

@@ -13,7 +13,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.StoreCommits;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.session.checkpoint.CheckpointFixture;
 import io.varve.session.checkpoint.CheckpointOrigin;
@@ -51,7 +51,7 @@ final class ScrubJobTest {
   private final CheckpointFixture.Engine engine = new CheckpointFixture.Engine();
   private final Random random = new Random(1);
 
-  private StoreSessions sessions;
+  private StoreManager sessions;
   private CheckpointService checkpoints;
 
   private void open(Durability durability) {

@@ -1,156 +1,191 @@
 package io.varve.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.varve.log.Write;
+import io.varve.admission.WriteAdmission.Ruling;
+import io.varve.admission.WriteMonitorStats;
+import io.varve.admission.WriteRules.Alarm;
+import io.varve.admission.WriteRules.Reading;
+import io.varve.admission.WriteRules.Verdict;
+import io.varve.log.DiskLogDirectory;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
-import io.varve.model.KeyRange;
+import io.varve.model.Retention;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
-import io.varve.storage.StorageFile;
-import io.varve.storage.rocksdb.RocksDbSettings;
-import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.KeyExpiry;
+import io.varve.mvcc.StoreLogs;
+import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionSettings;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scheduled jobs alone, with the default retention, give back the space of a quiet store. */
+/** Tests for {@link PruneAndCompact}. */
 final class SpaceReclaimerTest {
-  private static final int VALUE_BYTES = 16 << 10;
-  private static final int KEYS_PER_MIB = 64;
-  private static final KeyRange DOOMED = KeyRange.prefix(Key.of("m/"));
+  private static final Retention NEWEST_ALONE = new Retention(1, Duration.ZERO);
+  private static final int SEGMENT_BYTES = 16 << 10;
 
   @TempDir private Path directory;
-  private final Random random = new Random(1);
-  private volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
-  private long freeBytes = Long.MAX_VALUE;
+  private final List<Runnable> begun = new ArrayList<>();
   private MvccStore store;
   private StoreTransactionManager transactions;
+  private PruneJob pruneJob;
+  private JobRunner<Long> compact;
+  private int compacted;
+  private SpaceReclaimer maker;
+
+  private final JobListener compactions =
+      new JobListener() {
+        @Override
+        public void ended(String job, Duration took, boolean ok) {
+          assertThat(ok).isTrue();
+          compacted++;
+        }
+      };
 
   @BeforeEach
   void open() {
     store =
         MvccStore.open(
-            RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db"))),
-            MvccSettings.defaults(directory),
-            () -> now,
+            InMemoryStorageService.create(),
+            MvccSettings.defaults(directory)
+                .with(new StoreLogs(new DiskLogDirectory(directory.resolve("log")), SEGMENT_BYTES)),
+            InstantSource.system(),
             StoreId.of(1),
             MvccListener.NONE);
     transactions =
         StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
+    pruneJob = new PruneJob(() -> store, Duration.ofMinutes(1));
+    compact = new JobRunner<>(new CompactJob(() -> store), System::nanoTime, compactions);
+    maker =
+        new SpaceReclaimer(
+            begun::add,
+            Runnable::run,
+            new JobRunner<>(new FlushJob(() -> store, 0), System::nanoTime, JobListener.NONE),
+            new JobRunner<>(pruneJob, System::nanoTime, JobListener.NONE),
+            pruneJob,
+            compact);
   }
 
   @AfterEach
   void close() {
     transactions.close();
+    store.close();
   }
 
-  private void load(String prefix, int mebibytes, long expiresAtMs) {
-    Write[] writes = new Write[mebibytes * KEYS_PER_MIB];
-    for (int i = 0; i < writes.length; i++) {
-      byte[] bytes = new byte[VALUE_BYTES];
-      random.nextBytes(bytes);
-      writes[i] = new Write(Key.of(prefix + i), Value.wrap(bytes, null).expiringAt(expiresAtMs));
-    }
-    var _ = StoreCommits.commit(store, writes);
-    var _ = store.flush();
+  private long put(String value) {
+    return transactions
+        .execute(
+            TransactionOptions.DEFAULTS,
+            view -> {
+              view.put(Key.of("k"), Value.of(value));
+              return true;
+            })
+        .revision()
+        .value();
   }
 
-  /** Runs the jobs once a minute, as the service does. */
-  private void pass(int minutes) {
-    var flush = runner(new FlushJob(() -> store, 4 << 20));
-    PruneJob prune = new PruneJob(() -> store, Duration.ofMinutes(1));
-    var reclaimer =
+  private static WriteMonitorStats seen(long diskFreeBytes, long storeBytes) {
+    return new WriteMonitorStats(
+        new Verdict(Alarm.QUOTA, Ruling.OPEN),
+        new Reading(diskFreeBytes, 1_000_000, 0, storeBytes, 0, 0, 0),
+        1_000,
+        storeBytes);
+  }
+
+  private void runBegun() {
+    begun.removeFirst().run();
+  }
+
+  @Test
+  void flushesAndTrimsTheLogToItsNewestFile() {
+    put("x".repeat(SEGMENT_BYTES));
+    put("y".repeat(SEGMENT_BYTES));
+    long last = put("2");
+
+    maker.accept(seen(1_000, 100));
+    runBegun();
+
+    assertThat(store.status().revisions().flushed().value()).isEqualTo(last);
+    assertThat(pruneJob.stats().work().logRecordsUpTo().value()).isBetween(2L, last);
+    assertThat(pruneJob.stats().work().versions()).as("prune keeps what the settings say").isZero();
+    assertThat(compacted).as("nothing was pruned").isZero();
+  }
+
+  @Test
+  void oneAtATime() {
+    maker.accept(seen(1_000, 100));
+    maker.accept(seen(1_000, 100));
+    assertThat(begun).hasSize(1);
+    runBegun();
+    maker.accept(seen(1_000, 100));
+    assertThat(begun).hasSize(1);
+  }
+
+  @Test
+  void compacts_onceMuchWasPruned_andThereIsRoomForIt() {
+    put("x".repeat(1_000));
+    put("2");
+    store.flush();
+    assertThat(pruneJob.runOnce(NEWEST_ALONE, false).bytes()).isBetween(1_000L, 1_100L);
+
+    maker.accept(seen(1_000, 10_000));
+    runBegun();
+    assertThat(compacted).as("no room for a second copy").isZero();
+    maker.accept(seen(50_000, 40_000));
+    runBegun();
+    assertThat(compacted).as("next to nothing was pruned").isZero();
+    maker.accept(seen(50_000, 10_000));
+    runBegun();
+    assertThat(compacted).isEqualTo(1);
+    maker.accept(seen(50_000, 10_000));
+    runBegun();
+    assertThat(compacted).as("nothing was pruned since").isEqualTo(1);
+  }
+
+  @Test
+  void compacts_onceManyOutcomesHaveExpired() {
+    var outcome =
+        IdempotencyRecord.of(IdempotencyId.of("a", "b"), Duration.ofMillis(1), new byte[5_000]);
+    StoreCommits.keep(store, outcome);
+    store.flush();
+    await().until(() -> store.expireOutcomes() == 1);
+
+    maker.accept(seen(50_000, 10_000));
+    runBegun();
+
+    assertThat(compacted).isOne();
+  }
+
+  @Test
+  void serviceThatStops_isLeftAlone() {
+    SpaceReclaimer stopping =
         new SpaceReclaimer(
-            () -> store,
-            () -> freeBytes,
-            prune,
-            runner(prune),
-            runner(new CompactJob(() -> store)),
+            _ -> {
+              throw new RejectedExecutionException("stopping");
+            },
             Runnable::run,
-            Runnable::run);
-    for (int i = 0; i < minutes; i++) {
-      now = now.plusSeconds(60);
-      var _ = new KeyExpiry(store, transactions).expireOverdue();
-      flush.runIfDue();
-      reclaimer.run();
-    }
-  }
-
-  private static <R> JobRunner<R> runner(Job<R> job) {
-    return new JobRunner<>(job, System::nanoTime, JobListener.NONE);
-  }
-
-  private long sstBytes() {
-    return store.status().engine().totalSstBytes();
-  }
-
-  private List<String> largeFiles() {
-    List<StorageFile> files = new ArrayList<>(store.storage().files());
-    return files.stream().filter(file -> file.bytes() > 1 << 20).map(StorageFile::name).toList();
-  }
-
-  @Test
-  void deletedRange_isFreedAfterTheRetention() {
-    load("m/", 8, Value.NEVER);
-    var _ = StoreCommits.deleteRange(store, DOOMED);
-
-    pass(4);
-    assertThat(sstBytes()).isGreaterThan(8 << 20);
-    pass(2);
-    assertThat(sstBytes()).isLessThan(100 << 10);
-  }
-
-  @Test
-  void expiredKeys_areFreedAfterTheRetention() {
-    load("m/", 8, now.toEpochMilli() + 1);
-
-    pass(7);
-
-    assertThat(sstBytes()).isLessThan(100 << 10);
-  }
-
-  @Test
-  void compactionThatHadNoRoom_followsAfterARestart() {
-    load("m/", 8, Value.NEVER);
-    var _ = StoreCommits.deleteRange(store, DOOMED);
-    freeBytes = 1 << 20;
-    pass(7);
-    assertThat(sstBytes()).isGreaterThan(8 << 20);
-
-    close();
-    open();
-    freeBytes = Long.MAX_VALUE;
-    pass(1);
-
-    assertThat(sstBytes()).isLessThan(100 << 10);
-    assertThat(store.isWorthCompacting(freeBytes)).isFalse();
-  }
-
-  @Test
-  void fileThatIsMostlyLive_isNotRewritten() {
-    load("m/", 5, Value.NEVER);
-    load("z/", 20, Value.NEVER);
-    store.compact();
-    List<String> before = largeFiles();
-    var _ = StoreCommits.deleteRange(store, DOOMED);
-
-    pass(7);
-
-    assertThat(largeFiles()).hasSize(1).isEqualTo(before);
+            new JobRunner<>(new FlushJob(() -> store, 0), System::nanoTime, JobListener.NONE),
+            new JobRunner<>(pruneJob, System::nanoTime, JobListener.NONE),
+            pruneJob,
+            compact);
+    stopping.accept(seen(1_000, 100));
+    stopping.accept(seen(1_000, 100));
+    assertThat(pruneJob.stats().runs()).isZero();
   }
 }

@@ -15,7 +15,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.PruneResult;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.ReadPoint;
@@ -153,7 +153,7 @@ final class StoreJobsTest {
 
   @Test
   void expire_endsTransactionsAndLeases() {
-    try (StoreSessions sessions =
+    try (StoreManager sessions =
         TestSessions.open(
             InMemoryStorageService::create,
             MvccSettings.defaults(directory.resolve("leases")),

@@ -41,7 +41,7 @@ public final class HookedLogs implements LogDirectory {
     void pass(Change change, Action action) throws IOException;
   }
 
-  private static final int LEAST_GROUP_BYTES = GroupCodec.HEAD_BYTES;
+  private static final int LEAST_GROUP_BYTES = BatchCodec.HEAD_BYTES;
 
   private final LogDirectory logs;
   private final Hook hook;
@@ -75,9 +75,9 @@ public final class HookedLogs implements LogDirectory {
 
   private static List<Long> revisions(ByteBuffer bytes, long position) {
     List<Long> revisions = new ArrayList<>();
-    @Nullable Group group = bytes.getLong(0) == 0 ? null : GroupCodec.read(bytes, position);
+    @Nullable RecordBatch group = bytes.getLong(0) == 0 ? null : BatchCodec.read(bytes, position);
     if (group != null) {
-      GroupCodec.Records records = new GroupCodec.Records(group);
+      BatchCodec.Records records = new BatchCodec.Records(group);
       while (records.hasNext()) {
         revisions.add(records.next().revision());
       }

@@ -4,10 +4,10 @@ import static io.varve.log.TestCommits.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.RandomBytes;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
@@ -65,11 +65,11 @@ final class LogRecordCodecTest {
           "t1",
           null,
           List.of(
-              new OutcomeRecord(
-                  new OutcomeId(0x0102030405060708L, 0x1112131415161718L),
+              new IdempotencyRecord(
+                  new IdempotencyId(0x0102030405060708L, 0x1112131415161718L),
                   300,
                   new byte[] {'o', 'k'}),
-              new OutcomeRecord(new OutcomeId(0, 1), 1, new byte[0])),
+              new IdempotencyRecord(new IdempotencyId(0, 1), 1, new byte[0])),
           List.of(),
           List.of(new Write(Key.of("a"), null)));
 

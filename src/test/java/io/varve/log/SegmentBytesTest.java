@@ -82,14 +82,14 @@ final class SegmentBytesTest {
 
   @Test
   void group_goldenBytes() {
-    assertThat(group(4096, 255, GroupCodec.KIND_RECORDS, List.of(RELEASE))).isEqualTo(GROUP_BYTES);
-    assertThat(group(4160, 258, GroupCodec.KIND_SEAL, List.of())).isEqualTo(SEAL_BYTES);
+    assertThat(group(4096, 255, BatchCodec.KIND_RECORDS, List.of(RELEASE))).isEqualTo(GROUP_BYTES);
+    assertThat(group(4160, 258, BatchCodec.KIND_SEAL, List.of())).isEqualTo(SEAL_BYTES);
   }
 
   private static String group(long position, long synced, int kind, List<LogRecord> records) {
-    long length = records.stream().mapToLong(GroupCodec::recordBytes).sum();
-    ByteBuffer target = ByteBuffer.allocate((int) GroupCodec.groupBytes(length));
-    GroupCodec.write(target, NONCE, position, synced, kind, records);
+    long length = records.stream().mapToLong(BatchCodec::recordBytes).sum();
+    ByteBuffer target = ByteBuffer.allocate((int) BatchCodec.groupBytes(length));
+    BatchCodec.write(target, NONCE, position, synced, kind, records);
     assertThat(target.hasRemaining()).isFalse();
     return HexFormat.of().formatHex(target.array());
   }
@@ -97,12 +97,12 @@ final class SegmentBytesTest {
   @Test
   void group_read() {
     ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(GROUP_BYTES));
-    Group group = GroupCodec.read(bytes, 4096);
+    RecordBatch group = BatchCodec.read(bytes, 4096);
 
     assertThat(group).isNotNull();
     assertThat(group.synced()).isEqualTo(255);
     assertThat(group.end()).isEqualTo(4096 + GROUP_BYTES.length() / 2);
     assertThat(group.isSeal()).isFalse();
-    assertThat(new GroupCodec.Records(group).next()).isEqualTo(RELEASE);
+    assertThat(new BatchCodec.Records(group).next()).isEqualTo(RELEASE);
   }
 }

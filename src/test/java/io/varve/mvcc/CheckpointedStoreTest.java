@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -18,7 +19,6 @@ import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
 import io.varve.model.Value;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.SortedIngest;
@@ -352,7 +352,7 @@ final class CheckpointedStoreTest {
         new MvccSettings(
                 directory,
                 durability,
-                new OverlayLimits(1L << 20, 1_000_000, 1L << 26),
+                new MemTableLimits(1L << 20, 1_000_000, 1L << 26),
                 1 << 20,
                 new Retention(1_000, Duration.ofDays(1)),
                 new LogRetention(Duration.ofHours(1), 1L << 30),

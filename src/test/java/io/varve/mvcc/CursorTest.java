@@ -7,6 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.TestCommits;
 import io.varve.log.VersionValueCodec;
 import io.varve.log.Write;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTableCursor;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.VersionNode;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -15,11 +20,6 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
-import io.varve.overlay.FrozenGenerations;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.OverlayCursor;
-import io.varve.overlay.OverlayGeneration;
-import io.varve.overlay.VersionNode;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -40,12 +40,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link OverlayCursor}, {@link FlushedCursor} and {@link VersionScan}. */
+/** Tests for {@link MemTableCursor}, {@link FlushedCursor} and {@link VersionScan}. */
 final class CursorTest {
   private final ReentrantLock commitLock = new ReentrantLock();
-  private final Overlay overlay = new Overlay(commitLock, 1 << 20);
+  private final MemTables overlay = new MemTables(commitLock, 1 << 20);
   private final InMemoryStorageService storage = InMemoryStorageService.create();
-  private final DeletedRuns runs = new DeletedRuns(overlay, 1);
+  private final TombstoneRunCache runs = new TombstoneRunCache(overlay, 1);
   private long revision;
 
   /** The whole history: for each key its versions by revision, null for a delete. */
@@ -293,9 +293,9 @@ final class CursorTest {
   }
 
   private void flushAll() {
-    for (OverlayGeneration g = overlay.freeze(); g != null; g = overlay.view().oldestFrozen()) {
+    for (MemTable g = overlay.freeze(); g != null; g = overlay.view().oldestFrozen()) {
       try (SortedIngest files = storage.ingest(ColumnFamily.VERSIONS)) {
-        FrozenGenerations.KeyVisitor put =
+        ImmutableMemTables.KeyVisitor put =
             (key, versions) -> {
               for (VersionNode node : versions) {
                 files.put(
@@ -303,7 +303,7 @@ final class CursorTest {
                     VersionValueCodec.encode(node.value()));
               }
             };
-        new FrozenGenerations(List.of(g)).forEachKey(put, put);
+        new ImmutableMemTables(List.of(g)).forEachKey(put, put);
         files.commit();
       }
       overlay.drop(g, Long.MAX_VALUE);
@@ -312,7 +312,7 @@ final class CursorTest {
 
   private List<String> overlayKeys(KeyRange range, boolean reverse) {
     List<String> keys = new ArrayList<>();
-    OverlayCursor cursor = new OverlayCursor(overlay.view(), range, reverse);
+    MemTableCursor cursor = new MemTableCursor(overlay.view(), range, reverse);
     for (Key key = cursor.key(); key != null; key = cursor.key()) {
       keys.add(key.toString());
       cursor.next();

@@ -53,7 +53,7 @@ final class HeldViewsTest extends CrashFixture {
     assertThat(read(store().snapshotAt(afterHold))).startsWith("held");
     assertThat(store().commit(held, KeyRanges.ALL, 1).writes()).hasSize(1);
     try (Snapshot now = store().snapshot();
-        DurableCommits.Reader watch = store().durableCommits().after(held)) {
+        CommitReader.Reader watch = store().durableCommits().after(held)) {
       assertThat(now.changes(KeyRange.ALL, ofRecord, ScanOptions.first(9)).changes()).hasSize(2);
       assertThat(now.hasChanged(KeyRange.single(Key.of("other")), ofRecord)).isFalse();
       Commit first = watch.next(1).commits().getFirst();

@@ -8,6 +8,7 @@ import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Change;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
@@ -24,7 +25,6 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -154,7 +154,7 @@ abstract class HoldsContract extends CrashFixture {
       }
     }
     reopenAfterCrash(
-        settings(Durability.SYNC_ON_COMMIT).with(new OverlayLimits(1_000, 1_000_000, 1_300)));
+        settings(Durability.SYNC_ON_COMMIT).with(new MemTableLimits(1_000, 1_000_000, 1_300)));
 
     assertThat(store().status().revisions().flushed().value()).isPositive();
     assertThat(store().status().revisions().prunedTo().value()).isGreaterThan(3);
@@ -170,7 +170,7 @@ abstract class HoldsContract extends CrashFixture {
     }
     hold(3, HOUR);
     reopenAfterCrash(
-        settings(Durability.SYNC_ON_COMMIT).with(new OverlayLimits(1_000, 1_000_000, 1_300)));
+        settings(Durability.SYNC_ON_COMMIT).with(new MemTableLimits(1_000, 1_000_000, 1_300)));
 
     assertThat(store().status().revisions().flushed().value()).isBetween(4L, 20L);
     assertThat(store().status().revisions().prunedTo().value()).isGreaterThan(3);
@@ -736,7 +736,7 @@ abstract class HoldsContract extends CrashFixture {
     open(settings, null);
   }
 
-  private void open(MvccSettings settings, @Nullable Survivors before) {
+  private void open(MvccSettings settings, @Nullable ReopenState before) {
     StorageService engine =
         new ForwardingStorageService(lives.open()) {
           @Override

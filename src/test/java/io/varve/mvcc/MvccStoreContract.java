@@ -10,6 +10,7 @@ import io.varve.log.LogDirectory;
 import io.varve.log.LogRetention;
 import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.CommitRecord;
 import io.varve.model.CommitRecord.KeyWrite;
 import io.varve.model.Durability;
@@ -28,7 +29,6 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
@@ -112,7 +112,7 @@ abstract class MvccStoreContract extends CrashFixture {
       commit(put("k" + i % 5, "v" + i));
     }
     MvccSettings small =
-        settings(Durability.SYNC_ON_COMMIT).with(new OverlayLimits(1_000, 1_000_000, 1_300));
+        settings(Durability.SYNC_ON_COMMIT).with(new MemTableLimits(1_000, 1_000_000, 1_300));
     reopenAfterCrash(small);
 
     model.checkNewest(store());
@@ -1453,7 +1453,7 @@ abstract class MvccStoreContract extends CrashFixture {
     return new MvccSettings(
             directory,
             durability,
-            new OverlayLimits(16 << 20, 1_000_000, 64 << 20),
+            new MemTableLimits(16 << 20, 1_000_000, 64 << 20),
             1 << 20,
             KEEP_ALL,
             new LogRetention(Duration.ofDays(1), 1L << 30),

@@ -22,7 +22,7 @@ final class PruneStepTest {
   private final PruneStep step =
       new PruneStep(
           storage,
-          new RetentionFloor(new StoreMeta(storage), new SnapshotRegistry((_, _) -> false)),
+          new GcSafePoint(new StoreMeta(storage), new SnapshotRegistry((_, _) -> false)),
           new ExpiryTable(storage, new ManualClock(0)),
           new Garbage(storage, () -> 0),
           _ -> false);

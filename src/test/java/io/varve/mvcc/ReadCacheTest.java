@@ -4,15 +4,15 @@ import static io.varve.log.TestCommits.commit;
 import static io.varve.log.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.commit.Visibility;
+import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
 import io.varve.log.VersionValueCodec;
 import io.varve.log.Write;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTables;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Value;
-import io.varve.overlay.Overlay;
-import io.varve.overlay.OverlayGeneration;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -147,7 +147,7 @@ final class ReadCacheTest {
   /** An overlay over a storage, flushed by hand, that can be interrupted after a seek. */
   private static final class Fixture {
     private final ReentrantLock commitLock = new ReentrantLock();
-    private final Overlay overlay = new Overlay(commitLock, 1);
+    private final MemTables overlay = new MemTables(commitLock, 1);
     private final InMemoryStorageService storage = InMemoryStorageService.create();
     private int seeks;
     private @Nullable Runnable afterNextSeek;
@@ -167,7 +167,7 @@ final class ReadCacheTest {
 
     void flushAndDrop(ReadCache cache, Commit commit) {
       apply(commit);
-      OverlayGeneration generation = overlay.freeze();
+      MemTable generation = overlay.freeze();
       assertThat(generation).isNotNull();
       try (SortedIngest files = storage.ingest(ColumnFamily.VERSIONS)) {
         for (Write write : commit.writes()) {
@@ -206,7 +206,7 @@ final class ReadCacheTest {
           overlay,
           cache,
           watched,
-          new CommitTimes(overlay, new Visibility(), new TimeIndex(storage)));
+          new CommitTimes(overlay, new Watermarks(), new TimeIndex(storage)));
     }
   }
 }

@@ -10,14 +10,14 @@ import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Expiry;
 import io.varve.model.HistoryEntry;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
+import io.varve.model.MirrorPosition;
 import io.varve.model.Retention;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
-import io.varve.model.SyncPosition;
 import io.varve.model.Value;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
@@ -155,10 +155,10 @@ final class SideTablesTest extends CrashFixture {
 
   @Test
   void stateOfAMirror_takesOneRowHoweverOftenItIsFlushed() {
-    OutcomeId id = SyncPosition.idOf("mirror");
+    IdempotencyId id = MirrorPosition.idOf("mirror");
     for (int i = 0; i < 3; i++) {
       clock.advance(Duration.ofSeconds(1));
-      StoreCommits.keep(store(), OutcomeRecord.of(id, SyncPosition.FOR_EVER, new byte[i]));
+      StoreCommits.keep(store(), IdempotencyRecord.of(id, MirrorPosition.FOR_EVER, new byte[i]));
       store().flush();
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link SnapshotRegistry} and {@link RetentionFloor}. */
+/** Tests for {@link SnapshotRegistry} and {@link GcSafePoint}. */
 @Timeout(60)
 final class SnapshotRegistryTest {
   private final SnapshotRegistry registry = new SnapshotRegistry((_, _) -> false);
@@ -186,7 +186,7 @@ final class SnapshotRegistryTest {
         };
     StoreMeta meta = new StoreMeta(storage);
 
-    new RetentionFloor(meta, registry).raise(9, 10, new long[0]);
+    new GcSafePoint(meta, registry).raise(9, 10, new long[0]);
 
     assertThat(meta.prunedTo()).isEqualTo(9);
     assertThat(registry.floor()).isEqualTo(9);
@@ -194,8 +194,7 @@ final class SnapshotRegistryTest {
 
   @Test
   void raise_holdsWhatWasInUseBeforeAndAfter() {
-    RetentionFloor floor =
-        new RetentionFloor(new StoreMeta(InMemoryStorageService.create()), registry);
+    GcSafePoint floor = new GcSafePoint(new StoreMeta(InMemoryStorageService.create()), registry);
     SnapshotRegistry.Lease before = registry.register(3);
     long[] planned = floor.held();
     before.close();
@@ -207,8 +206,7 @@ final class SnapshotRegistryTest {
 
   @Test
   void raise_aboveWhatIsVisible() {
-    RetentionFloor floor =
-        new RetentionFloor(new StoreMeta(InMemoryStorageService.create()), registry);
+    GcSafePoint floor = new GcSafePoint(new StoreMeta(InMemoryStorageService.create()), registry);
 
     assertThatIllegalStateException().isThrownBy(() -> floor.raise(9, 8, new long[0]));
   }
@@ -216,7 +214,7 @@ final class SnapshotRegistryTest {
   @Test
   void raise_lowerThanBefore() {
     StoreMeta meta = new StoreMeta(InMemoryStorageService.create());
-    RetentionFloor floor = new RetentionFloor(meta, registry);
+    GcSafePoint floor = new GcSafePoint(meta, registry);
     floor.raise(9, 10, new long[0]);
     floor.raise(0, 10, new long[0]);
 

@@ -8,8 +8,8 @@ import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class StoreCommits {
   }
 
   /** Commits an outcome without writes, and waits until readers see it; its revision. */
-  public static long keep(MvccStore store, OutcomeRecord outcome) {
+  public static long keep(MvccStore store, IdempotencyRecord outcome) {
     return visible(order(store, null, null, List.of(outcome)));
   }
 
@@ -50,7 +50,7 @@ public final class StoreCommits {
       MvccStore store,
       @Nullable String id,
       @Nullable String label,
-      List<OutcomeRecord> outcomes,
+      List<IdempotencyRecord> outcomes,
       Write... writes) {
     return order(store, id, label, outcomes, WriteSet.of(List.of(writes)));
   }
@@ -59,7 +59,7 @@ public final class StoreCommits {
       MvccStore store,
       @Nullable String id,
       @Nullable String label,
-      List<OutcomeRecord> outcomes,
+      List<IdempotencyRecord> outcomes,
       WriteSet changes) {
     CommitTicket ticket;
     try {

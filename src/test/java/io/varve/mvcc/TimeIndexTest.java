@@ -3,10 +3,10 @@ package io.varve.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Commit;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.TestMemTables;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
-import io.varve.overlay.OverlayGeneration;
-import io.varve.overlay.TestGenerations;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
@@ -61,9 +61,9 @@ final class TimeIndexTest {
     flush(commit(1, 1_100));
     flush(
         List.of(
-            TestGenerations.of(commit(2, 1_200), commit(3, 1_300)),
-            TestGenerations.of(commit(4, 1_300)),
-            TestGenerations.of(commit(5, 1_400), commit(6, 2_100))));
+            TestMemTables.of(commit(2, 1_200), commit(3, 1_300)),
+            TestMemTables.of(commit(4, 1_300)),
+            TestMemTables.of(commit(5, 1_400), commit(6, 2_100))));
 
     assertThat(revisionsAt(1_099, 1_100, 1_200, 1_300, 1_400, 2_099, 2_100))
         .containsExactly(0L, 1L, 2L, 4L, 5L, 5L, 6L);
@@ -277,10 +277,10 @@ final class TimeIndexTest {
   }
 
   private void flush(Commit... commits) {
-    flush(List.of(TestGenerations.of(commits)));
+    flush(List.of(TestMemTables.of(commits)));
   }
 
-  private void flush(List<OverlayGeneration> oldestFirst) {
+  private void flush(List<MemTable> oldestFirst) {
     StorageBatch rows = new StorageBatch();
     index.addFlushed(rows, oldestFirst);
     storage.write(rows);

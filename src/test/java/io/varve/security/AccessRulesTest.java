@@ -488,7 +488,7 @@ final class AccessRulesTest {
     run(
         context -> {
           var callers =
-              Objects.requireNonNull(context.getBean(Identification.class).certificates());
+              Objects.requireNonNull(context.getBean(AuthenticationMode.class).certificates());
           Instant now = NOW.instant();
           assertThat(callers.owner(new ClientCertificate("CN=app,O=Example", now)))
               .hasToString("app");

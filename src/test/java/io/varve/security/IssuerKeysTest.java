@@ -62,7 +62,7 @@ final class IssuerKeysTest {
 
   @Test
   void watch_reportsAFailedFetchUntilOneSucceeds() throws Exception {
-    IssuerWatch watch = new IssuerWatch();
+    IssuerMonitor watch = new IssuerMonitor();
     var _ = watch.watch(keys);
     assertThat(get("one")).containsExactly(ONE);
     assertThat(watch.isFailing()).isFalse();

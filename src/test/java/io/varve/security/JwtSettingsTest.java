@@ -56,7 +56,7 @@ final class JwtSettingsTest {
     assertThatCode(
             () ->
                 settings.callers(
-                    JwtSettings.PREFIX, "jwt:", InstantSource.system(), new IssuerWatch()))
+                    JwtSettings.PREFIX, "jwt:", InstantSource.system(), new IssuerMonitor()))
         .as("asks nobody yet")
         .doesNotThrowAnyException();
   }

@@ -6,11 +6,11 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Survivors;
+import io.varve.mvcc.ReopenState;
 import io.varve.storage.StorageService;
-import io.varve.txn.ReadLeases;
+import io.varve.txn.IdempotentRequests;
+import io.varve.txn.PageSnapshots;
 import io.varve.txn.RegistrySettings;
-import io.varve.txn.RequestOutcomes;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionRegistry;
 import io.varve.txn.TransactionSettings;
@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class TestSessions {
   /** Tries again at once. */
-  private static final StoreSessions.ReopenSettings PAUSES =
-      new StoreSessions.ReopenSettings(Duration.ofMillis(1), Duration.ofMillis(50));
+  private static final StoreManager.ReopenSettings PAUSES =
+      new StoreManager.ReopenSettings(Duration.ofMillis(1), Duration.ofMillis(50));
 
   private TestSessions() {}
 
   /** Sessions over engines that {@code storage} opens, one after the other. */
-  public static StoreSessions open(Supplier<StorageService> storage, MvccSettings settings) {
+  public static StoreManager open(Supplier<StorageService> storage, MvccSettings settings) {
     return open(storage, settings, () -> true);
   }
 
   /** The same; a store that failed is opened again once {@code mayReopen} says so. */
-  public static StoreSessions open(
+  public static StoreManager open(
       Supplier<StorageService> storage, MvccSettings settings, BooleanSupplier mayReopen) {
     return open(
         storage,
@@ -51,13 +51,13 @@ public final class TestSessions {
   }
 
   /** The same, where a commit may take as long as {@code transactions} says. */
-  public static StoreSessions open(
+  public static StoreManager open(
       Supplier<StorageService> storage, MvccSettings settings, TransactionSettings transactions) {
     return open(storage, settings, transactions, MvccListener.NONE, System::nanoTime, () -> true);
   }
 
   /** The same, with a clock of the test's own for leases and timeouts. */
-  public static StoreSessions open(
+  public static StoreManager open(
       Supplier<StorageService> storage,
       MvccSettings settings,
       MvccListener listener,
@@ -66,9 +66,9 @@ public final class TestSessions {
   }
 
   /** Sessions over the stores that {@code opening} opens, one after the other. */
-  public static StoreSessions open(
-      BiFunction<MvccListener, @Nullable Survivors, MvccStore> opening, MvccListener listener) {
-    return new StoreSessions(
+  public static StoreManager open(
+      BiFunction<MvccListener, @Nullable ReopenState, MvccStore> opening, MvccListener listener) {
+    return new StoreManager(
         opening,
         store -> over(store, TransactionSettings.DEFAULTS, System::nanoTime),
         listener,
@@ -76,14 +76,14 @@ public final class TestSessions {
         () -> true);
   }
 
-  private static StoreSessions open(
+  private static StoreManager open(
       Supplier<StorageService> storage,
       MvccSettings settings,
       TransactionSettings transactions,
       MvccListener listener,
       LongSupplier nanoTime,
       BooleanSupplier mayReopen) {
-    return new StoreSessions(
+    return new StoreManager(
         (heard, before) ->
             MvccStore.open(
                 storage.get(), settings, InstantSource.system(), StoreId.of(1), heard, before),
@@ -106,8 +106,8 @@ public final class TestSessions {
                 Duration.ofMinutes(1), 1_000_000, Duration.ofHours(1), 10, Duration.ofSeconds(1)),
             new SplittableRandom(1),
             InstantSource.system()),
-        new RequestOutcomes(store, Duration.ofSeconds(1)),
-        new ReadLeases(store, Duration.ofSeconds(10), 10, nanoTime),
+        new IdempotentRequests(store, Duration.ofSeconds(1)),
+        new PageSnapshots(store, Duration.ofSeconds(10), 10, nanoTime),
         new Feed(store.durableCommits(), FeedLimits.ofHeap(1 << 26), new SplittableRandom(1)),
         new byte[32]);
   }

@@ -13,6 +13,8 @@ import io.varve.log.ControlledLogs;
 import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.memtable.MemTableLimits;
+import io.varve.memtable.PreparedWrites;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -21,8 +23,6 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
-import io.varve.overlay.OverlayLimits;
-import io.varve.overlay.PreparedWrites;
 import io.varve.storage.InMemoryStorageService;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -668,7 +668,7 @@ final class CommitterTest {
         ControlledManager.in(directory, state)
             .on(logs)
             .with(listener)
-            .with(new OverlayLimits(1_000_000, 2, 2_000_000)));
+            .with(new MemTableLimits(1_000_000, 2, 2_000_000)));
     commitHere("k", "1");
 
     // The second commit is in the overlay, but was never queued for the log.
@@ -737,7 +737,7 @@ final class CommitterTest {
   // A full overlay.
 
   /** Room for one commit of 1000 bytes and none beside it. */
-  private static final OverlayLimits TIGHT = new OverlayLimits(1, 1_000, 1_000);
+  private static final MemTableLimits TIGHT = new MemTableLimits(1, 1_000, 1_000);
 
   @ParameterizedTest
   @EnumSource

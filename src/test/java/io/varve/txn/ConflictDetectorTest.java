@@ -3,6 +3,7 @@ package io.varve.txn;
 import static io.varve.txn.TransactionFixture.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -10,7 +11,6 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.InMemoryStorageService;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -329,7 +329,7 @@ final class ConflictDetectorTest {
     MvccSettings settings =
         TransactionFixture.settings(
                 Files.createTempDirectory(directory, "other"), Durability.FLUSH_ONLY)
-            .with(new OverlayLimits(300, 1_000, 301));
+            .with(new MemTableLimits(300, 1_000, 301));
     fixture =
         new TransactionFixture(
             InMemoryStorageService.create(), settings, TransactionFixture.SETTINGS);

@@ -7,6 +7,8 @@ import io.varve.log.ControlledLogs;
 import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogDirectory;
 import io.varve.log.WriteSet;
+import io.varve.memtable.MemTableLimits;
+import io.varve.memtable.PreparedWrites;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -15,13 +17,11 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.mvcc.IdempotencyLimits;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.OutcomeLimits;
 import io.varve.mvcc.StoreLogs;
-import io.varve.overlay.OverlayLimits;
-import io.varve.overlay.PreparedWrites;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,12 +93,12 @@ final class ControlledManager implements AutoCloseable {
       return this;
     }
 
-    Builder with(OverlayLimits limits) {
+    Builder with(MemTableLimits limits) {
       settings = settings.with(limits);
       return this;
     }
 
-    Builder with(OutcomeLimits limits) {
+    Builder with(IdempotencyLimits limits) {
       settings = settings.with(limits);
       return this;
     }

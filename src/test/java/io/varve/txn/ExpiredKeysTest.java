@@ -62,13 +62,13 @@ final class ExpiredKeysTest {
     store.close();
   }
 
-  private static Function<WriteView, Outcome> work(Operation operation) {
-    var limits = new OneShot.Limits(1 << 20, 1 << 20);
-    var oneShot = new OneShot(List.of(), List.of(operation), List.of(), limits);
+  private static Function<WriteView, OperationResult> work(Operation operation) {
+    var limits = new ConditionalTxn.Limits(1 << 20, 1 << 20);
+    var oneShot = new ConditionalTxn(List.of(), List.of(operation), List.of(), limits);
     return view -> oneShot.run(view).outcomes().getFirst();
   }
 
-  private Outcome run(Operation operation) {
+  private OperationResult run(Operation operation) {
     return manager.execute(TransactionOptions.DEFAULTS, work(operation)).result();
   }
 
@@ -84,18 +84,18 @@ final class ExpiredKeysTest {
       var _ = store.store().flush();
     }
     clock.move(TTL_MS - 1);
-    assertThat(run(new Operation.Count(KeyRange.ALL))).isEqualTo(new Outcome.Counted(2));
+    assertThat(run(new Operation.Count(KeyRange.ALL))).isEqualTo(new OperationResult.Counted(2));
     clock.move(1);
 
     assertThat(lease(ReadPoint.LATEST)).isNull();
-    assertThat(run(new Operation.Count(KeyRange.ALL))).isEqualTo(new Outcome.Counted(1));
+    assertThat(run(new Operation.Count(KeyRange.ALL))).isEqualTo(new OperationResult.Counted(1));
     ScanPage page =
         manager.read(ReadPoint.LATEST, view -> view.scan(KeyRange.ALL, ScanOptions.first(1)));
     assertThat(page.rest()).as("only an expired key follows").isNull();
-    assertThat(run(touch)).isEqualTo(new Outcome.Touched(false));
+    assertThat(run(touch)).isEqualTo(new OperationResult.Touched(false));
     assertThat(run(new Operation.Pop(KeyRange.prefix(LEASE), 1)))
-        .isEqualTo(new Outcome.Popped(List.of(), false));
-    assertThat(run(new Operation.Add(LEASE, 1, 0, 9))).isEqualTo(new Outcome.Added(1));
+        .isEqualTo(new OperationResult.Popped(List.of(), false));
+    assertThat(run(new Operation.Add(LEASE, 1, 0, 9))).isEqualTo(new OperationResult.Added(1));
     assertThat(store.get(LEASE)).as("the sum does not inherit the expiry").isEqualTo("1");
   }
 
@@ -113,7 +113,7 @@ final class ExpiredKeysTest {
   @EnumSource(names = {"SERIALIZABLE", "SNAPSHOT"})
   void commit_ofATouchAfterTheExpiry_conflicts(Isolation isolation) {
     try (Transaction late = store.begin(isolation)) {
-      assertThat(work(touch).apply(late)).isEqualTo(new Outcome.Touched(true));
+      assertThat(work(touch).apply(late)).isEqualTo(new OperationResult.Touched(true));
       clock.move(TTL_MS);
 
       var conflict =
@@ -145,7 +145,7 @@ final class ExpiredKeysTest {
 
     assertThat(lease(ReadPoint.LATEST)).as("it would come back").isNotNull();
     log.open();
-    assertThat(renewal.join()).isEqualTo(new Outcome.Touched(true));
+    assertThat(renewal.join()).isEqualTo(new OperationResult.Touched(true));
     clock.move(TTL_MS);
     assertThat(lease(ReadPoint.LATEST)).isNull();
   }

@@ -9,11 +9,11 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.MirrorPosition;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
-import io.varve.model.SyncPosition;
 import io.varve.model.Value;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
@@ -61,11 +61,11 @@ final class MirrorsTest {
     fixture.close();
   }
 
-  private static SyncPosition at(long revision, boolean whole) {
-    return new SyncPosition(SOURCE, revision, 0, whole, List.of(BEFORE_IT, SOURCE));
+  private static MirrorPosition at(long revision, boolean whole) {
+    return new MirrorPosition(SOURCE, revision, 0, whole, List.of(BEFORE_IT, SOURCE));
   }
 
-  private Revision apply(@Nullable SyncPosition before, SyncPosition after, String key) {
+  private Revision apply(@Nullable MirrorPosition before, MirrorPosition after, String key) {
     List<Write> writes = List.of(new Write(Key.of(key), Value.of("v")));
     return mirrors.begin("bank", before, after, WriteSet.of(writes), null).get();
   }

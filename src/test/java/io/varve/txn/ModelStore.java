@@ -2,12 +2,12 @@ package io.varve.txn;
 
 import io.varve.log.Write;
 import io.varve.model.Change;
+import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Entry;
-import io.varve.model.KeptOutcome;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.RevisionKey;
@@ -42,13 +42,13 @@ final class ModelStore {
       long revision,
       long timeMs,
       Map<Key, Optional<Value>> writes,
-      List<OutcomeRecord> outcomes,
+      List<IdempotencyRecord> outcomes,
       List<KeyRange> deletedRanges) {
     ModelCommit(
         long revision,
         long timeMs,
         Map<Key, Optional<Value>> writes,
-        List<OutcomeRecord> outcomes) {
+        List<IdempotencyRecord> outcomes) {
       this(revision, timeMs, writes, outcomes, List.of());
     }
 
@@ -96,7 +96,7 @@ final class ModelStore {
 
     /** Heap bytes that the store estimates for it. */
     long overlayBytes() {
-      long bytes = outcomes.stream().mapToLong(OutcomeRecord::estimateBytes).sum();
+      long bytes = outcomes.stream().mapToLong(IdempotencyRecord::estimateBytes).sum();
       for (var write : writes.entrySet()) {
         int value = write.getValue().map(Value::length).orElse(0);
         bytes += write.getKey().length() + value + 200L;
@@ -146,11 +146,11 @@ final class ModelStore {
   }
 
   /** The newest outcome of a name, whether its time is up or not, or null. */
-  @Nullable KeptOutcome outcome(OutcomeId id) {
+  @Nullable CommittedIdempotencyRecord outcome(IdempotencyId id) {
     for (ModelCommit commit : commits.descendingMap().values()) {
-      for (OutcomeRecord outcome : commit.outcomes()) {
+      for (IdempotencyRecord outcome : commit.outcomes()) {
         if (outcome.id().equals(id)) {
-          return new KeptOutcome(outcome, commit.revision(), commit.timeMs());
+          return new CommittedIdempotencyRecord(outcome, commit.revision(), commit.timeMs());
         }
       }
     }

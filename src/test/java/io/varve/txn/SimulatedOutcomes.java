@@ -2,10 +2,10 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.KeptOutcome;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
-import io.varve.mvcc.OutcomeTable;
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
+import io.varve.mvcc.IdempotencyTable;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ final class SimulatedOutcomes {
   private final Random random;
 
   /** Names that were used, each by one request only. */
-  private final List<OutcomeId> usedOnce = new ArrayList<>();
+  private final List<IdempotencyId> usedOnce = new ArrayList<>();
 
   SimulatedOutcomes(Simulation sim, SimulatedTransactions transactions) {
     this.sim = sim;
@@ -36,29 +36,30 @@ final class SimulatedOutcomes {
     this.random = sim.random;
   }
 
-  private OutcomeTable table() {
+  private IdempotencyTable table() {
     return sim.store.store().outcomes();
   }
 
-  private static OutcomeId name(int number) {
-    return OutcomeId.of("simulation", Integer.toString(number));
+  private static IdempotencyId name(int number) {
+    return IdempotencyId.of("simulation", Integer.toString(number));
   }
 
   /** Sends a request as a server does: it runs unless an answer is kept. */
   void send() {
-    OutcomeId id = name(random.nextInt(NAMES));
+    IdempotencyId id = name(random.nextInt(NAMES));
     sim.note(id);
-    RequestOutcomes requests = new RequestOutcomes(sim.store.store(), Duration.ofSeconds(20));
-    try (RequestOutcomes.Claim claim = sim.attempt(() -> requests.claim(id)).get()) {
-      KeptOutcome kept = claim.kept();
+    IdempotentRequests requests = new IdempotentRequests(sim.store.store(), Duration.ofSeconds(20));
+    try (IdempotentRequests.Claim claim = sim.attempt(() -> requests.claim(id)).get()) {
+      CommittedIdempotencyRecord kept = claim.kept();
       check(id, Optional.ofNullable(kept));
       if (kept != null) {
         sim.count("outcome that is kept");
         return;
       }
-      List<OutcomeRecord> outcomes = new ArrayList<>(List.of(someOutcome(id)));
+      List<IdempotencyRecord> outcomes = new ArrayList<>(List.of(someOutcome(id)));
       if (random.nextInt(4) == 0) {
-        OutcomeId other = OutcomeId.of("simulation, once", Integer.toString(usedOnce.size()));
+        IdempotencyId other =
+            IdempotencyId.of("simulation, once", Integer.toString(usedOnce.size()));
         usedOnce.add(other);
         outcomes.add(someOutcome(other));
       }
@@ -69,10 +70,10 @@ final class SimulatedOutcomes {
     }
   }
 
-  private OutcomeRecord someOutcome(OutcomeId id) {
+  private IdempotencyRecord someOutcome(IdempotencyId id) {
     byte[] content = new byte[random.nextInt(random.nextBoolean() ? 3 : 120)];
     random.nextBytes(content);
-    return new OutcomeRecord(id, KEEP_MS[random.nextInt(KEEP_MS.length)], content);
+    return new IdempotencyRecord(id, KEEP_MS[random.nextInt(KEEP_MS.length)], content);
   }
 
   /** Every name there is, and one that was never used. */
@@ -83,7 +84,7 @@ final class SimulatedOutcomes {
     usedOnce.forEach(this::lookUp);
   }
 
-  private void lookUp(OutcomeId id) {
+  private void lookUp(IdempotencyId id) {
     check(id, sim.attempt(() -> Optional.ofNullable(table().find(id))).get());
   }
 
@@ -91,8 +92,8 @@ final class SimulatedOutcomes {
    * What is found is exactly what the newest commit of that name kept, until its time is up. Where
    * the clock has gone back since then, it may have been removed before.
    */
-  private void check(OutcomeId id, Optional<KeptOutcome> found) {
-    KeptOutcome kept = sim.model.outcome(id);
+  private void check(IdempotencyId id, Optional<CommittedIdempotencyRecord> found) {
+    CommittedIdempotencyRecord kept = sim.model.outcome(id);
     boolean isOver = kept != null && kept.keptUntilMs() <= sim.clock.millis();
     boolean wasOver = kept != null && kept.keptUntilMs() <= sim.clock.latestMillis();
     if (kept == null || isOver || (wasOver && found.isEmpty())) {
@@ -103,7 +104,7 @@ final class SimulatedOutcomes {
       return;
     }
     assertThat(found).as("the outcome of %s", id).isPresent();
-    KeptOutcome there = found.get();
+    CommittedIdempotencyRecord there = found.get();
     assertThat(there.revision()).as("revision of %s", id).isEqualTo(kept.revision());
     assertThat(there.timeMs()).as("time of %s", id).isEqualTo(kept.timeMs());
     assertThat(there.record().keepMs()).as("ms to keep %s", id).isEqualTo(kept.record().keepMs());
@@ -138,7 +139,7 @@ final class SimulatedOutcomes {
   }
 
   /** Once all is flushed, what is counted is what is there. */
-  void flushAndCount(SimulatedUpkeep upkeep) {
+  void flushAndCount(SimulatedMaintenance upkeep) {
     upkeep.flush();
     List<End> ends = sim.attempt(this::ends).get();
     assertThat(table().count()).as("outcomes counted").isEqualTo(ends.size());

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.Write;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
@@ -475,7 +475,7 @@ final class SimulatedTransactions {
   }
 
   /** Runs a closure and keeps outcomes with it, unless making them fails. */
-  void execute(List<OutcomeRecord> outcomes, boolean outcomesFail) {
+  void execute(List<IdempotencyRecord> outcomes, boolean outcomesFail) {
     boolean stalled = isStalled();
     Isolation isolation = random.nextBoolean() ? Isolation.SERIALIZABLE : Isolation.SNAPSHOT;
     ModelTransaction twin =
@@ -497,10 +497,10 @@ final class SimulatedTransactions {
     }
   }
 
-  private List<OutcomeRecord> checkAhead(
+  private List<IdempotencyRecord> checkAhead(
       Executed<Long> ahead,
       ModelTransaction twin,
-      List<OutcomeRecord> outcomes,
+      List<IdempotencyRecord> outcomes,
       boolean outcomesFail) {
     assertThat(ahead.revision().value()).isEqualTo(twin.snapshot);
     List<Write> changes = twin.changes(model);

@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.LostRange;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
-import io.varve.overlay.OverlayLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -175,7 +175,7 @@ final class Simulation {
 
   /** The same, with outcomes that are kept with it, and the ranges that some of them come from. */
   void willCommit(
-      Collection<Write> writes, List<OutcomeRecord> outcomes, List<KeyRange> deletedRanges) {
+      Collection<Write> writes, List<IdempotencyRecord> outcomes, List<KeyRange> deletedRanges) {
     pending =
         new ModelStore.ModelCommit(
             nextRevision,
@@ -303,7 +303,7 @@ final class Simulation {
     return new MvccSettings(
         store.directory(),
         durability,
-        new OverlayLimits(
+        new MemTableLimits(
             flushBytes,
             5 + random.nextInt(60),
             flushBytes + 500 + random.nextInt(4_000),

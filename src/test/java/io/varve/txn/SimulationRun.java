@@ -29,7 +29,7 @@ final class SimulationRun {
   private final SimulatedReads reads;
   private final SimulatedTransactions transactions;
   private final SimulatedOutcomes outcomes;
-  private final SimulatedUpkeep upkeep;
+  private final SimulatedMaintenance upkeep;
   private final List<Operation> operations = new ArrayList<>();
 
   /** Of ten times that the store asks for a flush, how often it has to ask again. */
@@ -48,7 +48,7 @@ final class SimulationRun {
     this.reads = new SimulatedReads(sim);
     this.transactions = new SimulatedTransactions(sim);
     this.outcomes = new SimulatedOutcomes(sim, transactions);
-    this.upkeep = new SimulatedUpkeep(sim, reads, transactions);
+    this.upkeep = new SimulatedMaintenance(sim, reads, transactions);
     add("begin", 24, transactions::begin);
     add("step of", 90, transactions::step);
     add("commit", 28, transactions::commit);

@@ -3,6 +3,7 @@ package io.varve.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -10,7 +11,6 @@ import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.overlay.OverlayLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class StarvationTest {
   void open() {
     MvccSettings settings =
         TransactionFixture.settings(directory, Durability.FLUSH_ONLY)
-            .with(new OverlayLimits(32 << 20, 1_000_000, 64 << 20));
+            .with(new MemTableLimits(32 << 20, 1_000_000, 64 << 20));
     MvccStore store = TestManager.openStore(directory, settings, clock);
     Duration never = TransactionFixture.LONG;
     var patient =

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.log.ControlledLogs;
 import io.varve.log.MemoryLogs;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.HistoryEntry;
@@ -19,7 +20,6 @@ import io.varve.model.StoreState;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.StoreLogs;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.InMemoryStorageService;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -500,7 +500,7 @@ final class StoreTransactionManagerTest {
   void commit_overlayIsFull() {
     reopen(
         TransactionFixture.settings(directory, Durability.FLUSH_ONLY)
-            .with(new OverlayLimits(300, 1_000, 400)),
+            .with(new MemTableLimits(300, 1_000, 400)),
         TransactionFixture.SETTINGS.with(LIMITS));
     fixture.put("a", "x".repeat(100));
     fixture.put("b", "x".repeat(100));

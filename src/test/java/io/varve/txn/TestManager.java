@@ -1,6 +1,7 @@
 package io.varve.txn;
 
 import io.varve.log.LogRetention;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -12,7 +13,6 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.PruneRequest;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -43,7 +43,7 @@ final class TestManager implements AutoCloseable {
   static MvccSettings smallSettings(Path directory, Durability durability) {
     return MvccSettings.defaults(directory)
         .with(durability)
-        .with(new OverlayLimits(64 << 10, 2_000, 4 << 20))
+        .with(new MemTableLimits(64 << 10, 2_000, 4 << 20))
         .with(new Retention(1, Duration.ZERO))
         .with(new LogRetention(Duration.ZERO, 0));
   }

@@ -1,6 +1,7 @@
 package io.varve.txn;
 
 import io.varve.log.LogRetention;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -11,7 +12,6 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class TransactionFixture implements AutoCloseable {
     return new MvccSettings(
         directory,
         durability,
-        new OverlayLimits(1 << 20, 1_000_000, 4 << 20),
+        new MemTableLimits(1 << 20, 1_000_000, 4 << 20),
         1 << 20,
         new Retention(1_000, Duration.ofDays(1)),
         new LogRetention(Duration.ofDays(1), 1 << 30),

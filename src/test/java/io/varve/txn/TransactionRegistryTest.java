@@ -11,26 +11,26 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.log.ControlledLogs;
 import io.varve.log.MemoryLogs;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.AccessErrors;
+import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
-import io.varve.model.KeptOutcome;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
-import io.varve.model.OutcomeId;
-import io.varve.model.OutcomeRecord;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.mvcc.IdempotencyLimits;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.OutcomeLimits;
 import io.varve.mvcc.StoreLogs;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
@@ -507,7 +507,7 @@ final class TransactionRegistryTest {
   @Test
   void commit_keepsFurtherOutcomesWithIt() {
     start(Durability.SYNC_ON_COMMIT);
-    OutcomeId more = OutcomeId.of("test", "more");
+    IdempotencyId more = IdempotencyId.of("test", "more");
     String id = begin();
     put(id, "a", "1");
     List<CommittedTransaction> seen = new ArrayList<>();
@@ -518,11 +518,11 @@ final class TransactionRegistryTest {
             _ -> {},
             ahead -> {
               seen.add(ahead);
-              return List.of(OutcomeRecord.of(more, HOUR, new byte[] {7}));
+              return List.of(IdempotencyRecord.of(more, HOUR, new byte[] {7}));
             });
 
     assertThat(seen).containsExactly(new CommittedTransaction(id, rev(0), true, rev(0), List.of()));
-    KeptOutcome kept = manager.store.outcomes().find(more);
+    CommittedIdempotencyRecord kept = manager.store.outcomes().find(more);
     assertThat(kept).isNotNull();
     assertThat(kept.revision()).isEqualTo(done.revision().value());
     assertThat(kept.record().content()).containsExactly(7);
@@ -555,7 +555,7 @@ final class TransactionRegistryTest {
   @Test
   void commit_withoutRoomForItsOutcome() {
     start(
-        ControlledManager.in(directory, state).on(logs).with(new OutcomeLimits(1, 1 << 20)),
+        ControlledManager.in(directory, state).on(logs).with(new IdempotencyLimits(1, 1 << 20)),
         SETTINGS);
     String first = begin();
     put(first, "a", "1");
@@ -584,7 +584,7 @@ final class TransactionRegistryTest {
         ControlledManager.in(directory, state)
             .on(logs)
             .with(durability)
-            .with(new OverlayLimits(100, 1_000, 1_000))
+            .with(new MemTableLimits(100, 1_000, 1_000))
             .with(ControlledManager.settings(MOMENT, MINUTE, HOUR)),
         SETTINGS);
     String writer = begin();
@@ -611,7 +611,7 @@ final class TransactionRegistryTest {
     start(
         ControlledManager.in(directory, state)
             .on(logs)
-            .with(new OverlayLimits(100, 1_000, 1_000))
+            .with(new MemTableLimits(100, 1_000, 1_000))
             .with(ControlledManager.settings(MOMENT, MINUTE, HOUR)),
         SETTINGS);
     String expires = begin();

@@ -1,8 +1,8 @@
 package io.varve.web;
 
 import io.swagger.v3.oas.annotations.Parameter;
-import io.varve.web.gate.Guarded;
-import io.varve.web.limits.Admission;
+import io.varve.web.gate.Requires;
+import io.varve.web.limits.Bulkheads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -15,12 +15,12 @@ import org.springframework.web.bind.annotation.RestController;
 /** Calls that take a turn of their kind, and keep it until they are let go. */
 @TestComponent
 @RestController
-@Guarded(Guarded.By.CALLER)
+@Requires(Requires.By.CALLER)
 public final class TestHolds {
-  private final Admission admission;
+  private final Bulkheads admission;
   private final Queue<CountDownLatch> held = new ConcurrentLinkedQueue<>();
 
-  TestHolds(Admission admission) {
+  TestHolds(Bulkheads admission) {
     this.admission = admission;
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.RawMessage;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.Api.Answer;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,12 +39,12 @@ final class VanishingClientsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String PATH = "/v1/transactions";
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   @LocalServerPort private int port;
   private Api api = new Api(0);
 
   @Autowired
-  VanishingClientsIT(StoreSessions sessions) {
+  VanishingClientsIT(StoreManager sessions) {
     this.sessions = sessions;
   }
 

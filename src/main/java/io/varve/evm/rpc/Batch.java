@@ -38,7 +38,7 @@ final class Batch {
   private final LongSupplier nanoTime;
   private final Duration timeout;
   private final long deadlineNanos;
-  private final Answers json;
+  private final RpcResponseWriter json;
 
   /** One for each call that has run. That of a transaction is provisional until it is confirmed. */
   private final List<byte[]> answers = new ArrayList<>();
@@ -48,7 +48,9 @@ final class Batch {
   /** A transaction that is not known to be durable, with the index of its call. */
   private record Unconfirmed(int index, Method.Submitted transaction, long beganNanos) {}
 
-  /** The parts that all requests share. {@code devTurn} has one permit, for {@link Work#DEV}. */
+  /**
+   * The parts that all requests share. {@code devTurn} has one permit, for {@link MethodKind#DEV}.
+   */
   record Shared(RpcLimits limits, Semaphore devTurn, LongSupplier nanoTime, RpcListener listener) {}
 
   Batch(List<Call> calls, RpcHost host, Shared shared) {
@@ -59,7 +61,7 @@ final class Batch {
     this.nanoTime = shared.nanoTime();
     this.timeout = shared.limits().timeout();
     this.deadlineNanos = nanoTime.getAsLong() + timeout.toNanos();
-    this.json = new Answers(host, shared.limits().maxAnswerBytes());
+    this.json = new RpcResponseWriter(host, shared.limits().maxAnswerBytes());
   }
 
   /** Returns the answers, without those to notifications. Throws only if no call has run. */
@@ -86,8 +88,8 @@ final class Batch {
   }
 
   private void runNeighbors() {
-    Work work = nextWork();
-    if (work == Work.DEV) {
+    MethodKind work = nextWork();
+    if (work == MethodKind.DEV) {
       runAlone();
       return;
     }
@@ -112,7 +114,7 @@ final class Batch {
       throw StoreErrors.shuttingDown();
     }
     try {
-      answers.add(host.run(Work.DEV, this::answerNext));
+      answers.add(host.run(MethodKind.DEV, this::answerNext));
       confirm();
     } finally {
       devTurn.release();
@@ -120,7 +122,7 @@ final class Batch {
   }
 
   /** Runs calls for a time slice, and returns whether the next call has the same work. */
-  private boolean runStep(Work work) {
+  private boolean runStep(MethodKind work) {
     long beganNanos = nanoTime.getAsLong();
     boolean hasMore;
     do {
@@ -130,9 +132,9 @@ final class Batch {
     return hasMore;
   }
 
-  private Work nextWork() {
-    Work work = calls.get(answers.size()).method().work();
-    return work == Work.LOOKUP && calls.size() > MAX_LOOKUPS ? Work.SCAN : work;
+  private MethodKind nextWork() {
+    MethodKind work = calls.get(answers.size()).method().work();
+    return work == MethodKind.LOOKUP && calls.size() > MAX_LOOKUPS ? MethodKind.SCAN : work;
   }
 
   private byte[] answerNext() {

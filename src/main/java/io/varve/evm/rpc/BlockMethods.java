@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import static io.varve.evm.rpc.Members.quantity;
+import static io.varve.evm.rpc.JsonObject.quantity;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.evm.Block;
@@ -29,26 +29,35 @@ final class BlockMethods {
   List<Method> methods() {
     return List.of(
         new Method(
-            "eth_blockNumber", Work.LOOKUP, 0, _ -> quantity(chain.read(ChainView::head).number())),
-        new Method("eth_getBlockByNumber", Work.SCAN, 2, p -> block(byNumber(p), p.at(1).flag())),
-        new Method("eth_getBlockByHash", Work.SCAN, 2, p -> block(byHash(p), p.at(1).flag())),
-        new Method("eth_getBlockReceipts", Work.SCAN, 1, p -> receipts(BlockId.of(p.at(0)))),
-        new Method("eth_getBlockTransactionCountByNumber", Work.LOOKUP, 1, p -> count(byNumber(p))),
-        new Method("eth_getBlockTransactionCountByHash", Work.LOOKUP, 1, p -> count(byHash(p))),
-        new Method("eth_getUncleCountByBlockNumber", Work.LOOKUP, 1, p -> uncles(byNumber(p))),
-        new Method("eth_getUncleCountByBlockHash", Work.LOOKUP, 1, p -> uncles(byHash(p))),
+            "eth_blockNumber",
+            MethodKind.LOOKUP,
+            0,
+            _ -> quantity(chain.read(ChainView::head).number())),
+        new Method(
+            "eth_getBlockByNumber", MethodKind.SCAN, 2, p -> block(byNumber(p), p.at(1).flag())),
+        new Method("eth_getBlockByHash", MethodKind.SCAN, 2, p -> block(byHash(p), p.at(1).flag())),
+        new Method("eth_getBlockReceipts", MethodKind.SCAN, 1, p -> receipts(BlockId.of(p.at(0)))),
+        new Method(
+            "eth_getBlockTransactionCountByNumber", MethodKind.LOOKUP, 1, p -> count(byNumber(p))),
+        new Method(
+            "eth_getBlockTransactionCountByHash", MethodKind.LOOKUP, 1, p -> count(byHash(p))),
+        new Method(
+            "eth_getUncleCountByBlockNumber", MethodKind.LOOKUP, 1, p -> uncles(byNumber(p))),
+        new Method("eth_getUncleCountByBlockHash", MethodKind.LOOKUP, 1, p -> uncles(byHash(p))),
         new Method(
             "eth_getTransactionByBlockNumberAndIndex",
-            Work.LOOKUP,
+            MethodKind.LOOKUP,
             2,
             p -> transactionAt(byNumber(p), p.at(1).number())),
         new Method(
             "eth_getTransactionByBlockHashAndIndex",
-            Work.LOOKUP,
+            MethodKind.LOOKUP,
             2,
             p -> transactionAt(byHash(p), p.at(1).number())),
-        new Method("eth_getTransactionByHash", Work.LOOKUP, 1, p -> transaction(p.at(0).hash())),
-        new Method("eth_getTransactionReceipt", Work.LOOKUP, 1, p -> receipt(p.at(0).hash())));
+        new Method(
+            "eth_getTransactionByHash", MethodKind.LOOKUP, 1, p -> transaction(p.at(0).hash())),
+        new Method(
+            "eth_getTransactionReceipt", MethodKind.LOOKUP, 1, p -> receipt(p.at(0).hash())));
   }
 
   private static BlockId byNumber(Params params) {
@@ -100,7 +109,7 @@ final class BlockMethods {
         });
   }
 
-  private @Nullable Members transaction(Word hash) {
+  private @Nullable JsonObject transaction(Word hash) {
     return chain
         .read(
             view ->
@@ -109,12 +118,12 @@ final class BlockMethods {
         .orElse(null);
   }
 
-  private @Nullable Members receipt(Word hash) {
+  private @Nullable JsonObject receipt(Word hash) {
     return chain.read(view -> mined(view, hash, ChainJson::receipt)).orElse(null);
   }
 
-  private static Optional<Members> mined(
-      ChainView view, Word hash, BiFunction<Block, Receipt, Members> form) {
+  private static Optional<JsonObject> mined(
+      ChainView view, Word hash, BiFunction<Block, Receipt, JsonObject> form) {
     return Optional.ofNullable(view.receipt(hash))
         .map(receipt -> form.apply(requireNonNull(view.block(receipt.blockNumber())), receipt));
   }

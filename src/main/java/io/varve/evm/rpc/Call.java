@@ -54,7 +54,7 @@ record Call(JsonNode id, Method method, JsonNode params) {
         _ -> {
           throw new RpcException(code, message);
         };
-    return new Call(id, new Method("unknown", Work.LOOKUP, 0, fail), NullNode.getInstance());
+    return new Call(id, new Method("unknown", MethodKind.LOOKUP, 0, fail), NullNode.getInstance());
   }
 
   private static boolean isId(JsonNode id) {

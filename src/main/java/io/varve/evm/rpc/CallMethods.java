@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import static io.varve.evm.rpc.Members.quantity;
+import static io.varve.evm.rpc.JsonObject.quantity;
 
 import io.varve.evm.BlockState;
 import io.varve.evm.Chain;
@@ -34,13 +34,14 @@ final class CallMethods {
             BlockId.Tag.PENDING,
             (state, request) -> quantity(Executions.estimateGas(state, request))),
         simulation("eth_createAccessList", BlockId.Tag.PENDING, CallMethods::accessList),
-        new Method("debug_traceCall", Work.CALL, 3, this::traceCall),
-        new Method("debug_traceTransaction", Work.CALL, 2, this::traceTransaction));
+        new Method("debug_traceCall", MethodKind.CALL, 3, this::traceCall),
+        new Method("debug_traceTransaction", MethodKind.CALL, 2, this::traceTransaction));
   }
 
   private Method simulation(
       String name, BlockId fallback, BiFunction<BlockState, TransactionRequest, Object> work) {
-    return new Method(name, Work.CALL, 3, params -> simulate(params, fallback, params.at(2), work));
+    return new Method(
+        name, MethodKind.CALL, 3, params -> simulate(params, fallback, params.at(2), work));
   }
 
   /** Runs {@code work} with the transaction and at the block that the first two parameters name. */
@@ -84,7 +85,7 @@ final class CallMethods {
   }
 
   /** Repeats the call until its list stays the same, or the deadline of {@code state} passes. */
-  private static Members accessList(BlockState state, TransactionRequest request) {
+  private static JsonObject accessList(BlockState state, TransactionRequest request) {
     List<Transaction.Access> list = request.accessList();
     while (true) {
       var tracer = new AccessListTracer();
@@ -92,7 +93,7 @@ final class CallMethods {
           Executions.requireValid(
               state.call(request.toSimulate(state, list), request.from(), tracer));
       if (tracer.accessList().equals(list)) {
-        return new Members()
+        return new JsonObject()
             .put("accessList", ChainJson.accessList(list))
             .put("gasUsed", quantity(done.gasUsed()))
             .putIfPresent("error", done.succeeded() ? null : done.status().description());
@@ -101,7 +102,7 @@ final class CallMethods {
     }
   }
 
-  private Members traceCall(Params params) {
+  private JsonObject traceCall(Params params) {
     Param options = params.at(2);
     refuse(options.get("blockOverrides"));
     refuse(options.get("txIndex"));
@@ -116,7 +117,7 @@ final class CallMethods {
                 tracer -> state.call(request.toSimulate(state), request.from(), tracer)));
   }
 
-  private Members traceTransaction(Params params) {
+  private JsonObject traceTransaction(Params params) {
     Word hash = params.at(0).hash();
     return chain.read(
         view -> {

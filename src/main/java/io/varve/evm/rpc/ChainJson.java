@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import static io.varve.evm.rpc.Members.quantity;
+import static io.varve.evm.rpc.JsonObject.quantity;
 
 import io.varve.evm.Block;
 import io.varve.evm.LogEntry;
@@ -26,10 +26,10 @@ final class ChainJson {
   private ChainJson() {}
 
   /** Returns a block with its transactions, which are either hashes or objects. */
-  static Members block(Block block, Stream<?> transactions) {
+  static JsonObject block(Block block, Stream<?> transactions) {
     BlockHeader header = block.header();
-    Members json =
-        new Members()
+    JsonObject json =
+        new JsonObject()
             .put("number", quantity(header.number()))
             .put("hash", block.hash())
             .put("parentHash", header.parentHash())
@@ -64,7 +64,7 @@ final class ChainJson {
   }
 
   /** Returns a transaction of a block. */
-  static Members transaction(Block block, Receipt receipt) {
+  static JsonObject transaction(Block block, Receipt receipt) {
     return pending(receipt.transaction())
         .put("blockHash", block.hash())
         .put("blockNumber", quantity(block.number()))
@@ -73,10 +73,10 @@ final class ChainJson {
   }
 
   /** Returns a transaction that is in no block yet. */
-  static Members pending(SignedTransaction signed) {
+  static JsonObject pending(SignedTransaction signed) {
     Transaction transaction = signed.transaction();
-    Members json =
-        new Members()
+    JsonObject json =
+        new JsonObject()
             .put("hash", signed.hash())
             .put("type", type(transaction))
             .put("blockHash", null)
@@ -101,7 +101,7 @@ final class ChainJson {
     return json;
   }
 
-  private static void addTypedMembers(Members json, Transaction transaction) {
+  private static void addTypedMembers(JsonObject json, Transaction transaction) {
     json.put("accessList", accessList(transaction.accessList()));
     if (transaction.type().hasDynamicFee()) {
       json.put("maxFeePerGas", quantity(transaction.maxFeePerGas()))
@@ -117,15 +117,17 @@ final class ChainJson {
     }
   }
 
-  static Stream<Members> accessList(List<Transaction.Access> list) {
+  static Stream<JsonObject> accessList(List<Transaction.Access> list) {
     return list.stream()
         .map(
             access ->
-                new Members().put("address", access.address()).put("storageKeys", access.slots()));
+                new JsonObject()
+                    .put("address", access.address())
+                    .put("storageKeys", access.slots()));
   }
 
-  private static Members authorization(Authorization authorization) {
-    return new Members()
+  private static JsonObject authorization(Authorization authorization) {
+    return new JsonObject()
         .put("chainId", quantity(authorization.chainId()))
         .put("address", authorization.address())
         .put("nonce", quantity(authorization.nonce()))
@@ -134,10 +136,10 @@ final class ChainJson {
         .put("s", quantity(authorization.signature().s()));
   }
 
-  static Members receipt(Block block, Receipt receipt) {
+  static JsonObject receipt(Block block, Receipt receipt) {
     Transaction transaction = receipt.transaction().transaction();
-    Members json =
-        new Members()
+    JsonObject json =
+        new JsonObject()
             .put("transactionHash", receipt.transaction().hash())
             .put("transactionIndex", quantity(receipt.index()))
             .put("blockHash", block.hash())
@@ -172,7 +174,7 @@ final class ChainJson {
         receipt.firstLogIndex() + index);
   }
 
-  static Members log(LogEntry entry) {
+  static JsonObject log(LogEntry entry) {
     return event(entry.log())
         .put("blockNumber", quantity(entry.blockNumber()))
         .put("blockHash", entry.blockHash())
@@ -184,8 +186,8 @@ final class ChainJson {
   }
 
   /** Returns a log without its place in the chain. */
-  static Members event(Log log) {
-    return new Members()
+  static JsonObject event(Log log) {
+    return new JsonObject()
         .put("address", log.address())
         .put("topics", log.topics())
         .put("data", log.data());

@@ -101,11 +101,13 @@ public final class JsonRpc {
    */
   public List<byte[]> answer(byte[] body, RpcHost host) {
     Request request =
-        body.length > LARGE_BYTES ? host.run(Work.SCAN, () -> read(body, host)) : read(body, host);
+        body.length > LARGE_BYTES
+            ? host.run(MethodKind.SCAN, () -> read(body, host))
+            : read(body, host);
     if (request.calls().stream().anyMatch(call -> call.method().work().writes())) {
       host.requireWriter();
     }
-    host.hold((long) request.calls().size() * Answers.GRANTED_BYTES);
+    host.hold((long) request.calls().size() * RpcResponseWriter.GRANTED_BYTES);
     List<byte[]> answers = new Batch(request.calls(), host, shared).run();
     return request.isBatch() && !answers.isEmpty() ? asArray(answers) : answers;
   }

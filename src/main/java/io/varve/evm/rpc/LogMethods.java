@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import static io.varve.evm.rpc.Members.quantity;
+import static io.varve.evm.rpc.JsonObject.quantity;
 
 import io.varve.evm.Chain;
 import io.varve.evm.ChainView;
@@ -20,19 +20,19 @@ final class LogMethods {
 
   List<Method> methods() {
     return List.of(
-        new Method("eth_getLogs", Work.CALL, 1, p -> logs(LogQuery.of(p.at(0)))),
-        new Method("eth_newFilter", Work.LOOKUP, 1, p -> install(p, LogQuery.of(p.at(0)))),
-        new Method("eth_newBlockFilter", Work.LOOKUP, 0, p -> install(p, null)),
-        new Method("eth_getFilterChanges", Work.CALL, 1, p -> filter(p).poll(chain)),
-        new Method("eth_getFilterLogs", Work.CALL, 1, this::filterLogs),
+        new Method("eth_getLogs", MethodKind.CALL, 1, p -> logs(LogQuery.of(p.at(0)))),
+        new Method("eth_newFilter", MethodKind.LOOKUP, 1, p -> install(p, LogQuery.of(p.at(0)))),
+        new Method("eth_newBlockFilter", MethodKind.LOOKUP, 0, p -> install(p, null)),
+        new Method("eth_getFilterChanges", MethodKind.CALL, 1, p -> filter(p).poll(chain)),
+        new Method("eth_getFilterLogs", MethodKind.CALL, 1, this::filterLogs),
         new Method(
             "eth_uninstallFilter",
-            Work.LOOKUP,
+            MethodKind.LOOKUP,
             1,
             p -> filters.remove(p.caller(), p.at(0).amount())));
   }
 
-  private Stream<Members> logs(LogQuery query) {
+  private Stream<JsonObject> logs(LogQuery query) {
     return chain.read(query::all).stream().map(ChainJson::log);
   }
 
@@ -44,7 +44,7 @@ final class LogMethods {
     return filters.use(params.caller(), params.at(0).amount());
   }
 
-  private Stream<Members> filterLogs(Params params) {
+  private Stream<JsonObject> filterLogs(Params params) {
     LogQuery query = filter(params).query();
     if (query == null) {
       throw params.at(0).mustBe("the id of a filter of logs");

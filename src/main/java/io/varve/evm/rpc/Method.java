@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
  * A method of JSON-RPC.
  *
  * @param maxParams the number of its parameters, the optional ones included
- * @param body returns a value that {@link Answers} can write, or wraps one in {@link Submitted} or
- *     {@link Consumed}
+ * @param body returns a value that {@link RpcResponseWriter} can write, or wraps one in {@link
+ *     Submitted} or {@link Consumed}
  */
-record Method(String name, Work work, int maxParams, Body body) {
+record Method(String name, MethodKind work, int maxParams, Body body) {
   /** The code of a method. */
   interface Body {
     @Nullable Object apply(Params params);

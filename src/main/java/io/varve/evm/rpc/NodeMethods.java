@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import static io.varve.evm.rpc.Members.quantity;
+import static io.varve.evm.rpc.JsonObject.quantity;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.evm.Block;
@@ -50,15 +50,15 @@ final class NodeMethods {
         constant("eth_gasPrice", quantity(settings.blocks().baseFee())),
         constant("eth_maxPriorityFeePerGas", quantity(0)),
         constant("eth_blobBaseFee", ChainJson.BLOB_GAS_PRICE),
-        new Method("web3_sha3", Work.SCAN, 1, p -> Word.keccak(p.at(0).data().array())),
-        new Method("eth_feeHistory", Work.CALL, 3, this::feeHistory));
+        new Method("web3_sha3", MethodKind.SCAN, 1, p -> Word.keccak(p.at(0).data().array())),
+        new Method("eth_feeHistory", MethodKind.CALL, 3, this::feeHistory));
   }
 
   private static Method constant(String name, Object result) {
-    return new Method(name, Work.LOOKUP, 0, _ -> result);
+    return new Method(name, MethodKind.LOOKUP, 0, _ -> result);
   }
 
-  private Members feeHistory(Params params) {
+  private JsonObject feeHistory(Params params) {
     long count = Math.min(params.at(0).number(), MAX_HISTORY_BLOCKS);
     BlockId newest = BlockId.ofNumber(params.at(1));
     List<Double> percentiles = params.at(2).list(NodeMethods::percentile, MAX_PERCENTILES);
@@ -68,7 +68,7 @@ final class NodeMethods {
     return chain.read(view -> history(view, newest.require(view).number(), count, percentiles));
   }
 
-  private Members history(ChainView view, long newest, long count, List<Double> percentiles) {
+  private JsonObject history(ChainView view, long newest, long count, List<Double> percentiles) {
     Deque<String> baseFees = new ArrayDeque<>();
     Deque<Double> ratios = new ArrayDeque<>();
     Deque<List<String>> rewards = new ArrayDeque<>();
@@ -89,7 +89,7 @@ final class NodeMethods {
         gas += block.header().gasUsed();
       }
     }
-    return new Members()
+    return new JsonObject()
         .put("oldestBlock", quantity(oldest))
         .put("baseFeePerGas", baseFees)
         .put("gasUsedRatio", ratios)

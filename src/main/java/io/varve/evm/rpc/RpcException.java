@@ -71,7 +71,7 @@ final class RpcException extends RuntimeException {
         UNKNOWN_OUTCOME,
         "The write could not be confirmed: it may or may not be stored. It is safe to send the same"
             + " signed transaction again.",
-        new Members().put("outcome", "unknown").putIfPresent("transactionHash", transaction));
+        new JsonObject().put("outcome", "unknown").putIfPresent("transactionHash", transaction));
   }
 
   private static int codeOf(ChainException refusal) {
@@ -100,14 +100,17 @@ final class RpcException extends RuntimeException {
     return new RpcException(
         code,
         store.detail(),
-        new Members().put("code", cause.name()).put("retryable", cause.retryable()));
+        new JsonObject().put("code", cause.name()).put("retryable", cause.retryable()));
   }
 
   int code() {
     return code;
   }
 
-  Members toJson() {
-    return new Members().put("code", code).put("message", getMessage()).putIfPresent("data", data);
+  JsonObject toJson() {
+    return new JsonObject()
+        .put("code", code)
+        .put("message", getMessage())
+        .putIfPresent("data", data);
   }
 }

@@ -14,7 +14,7 @@ public interface RpcHost {
    * Runs a step on a thread that suits its work, and waits for it. Throws {@code TOO_MANY_REQUESTS}
    * or {@code SHUTTING_DOWN} without running the step.
    */
-  <T> T run(Work work, Supplier<T> step);
+  <T> T run(MethodKind work, Supplier<T> step);
 
   /** Accounts for heap that the request holds until it ends. Throws {@code TOO_MANY_REQUESTS}. */
   void hold(long bytes);

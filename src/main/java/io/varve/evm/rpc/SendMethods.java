@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import static io.varve.evm.rpc.Members.quantity;
+import static io.varve.evm.rpc.JsonObject.quantity;
 
 import io.varve.evm.Chain;
 import io.varve.evm.ChainView;
@@ -33,15 +33,15 @@ final class SendMethods {
 
   List<Method> methods() {
     return List.of(
-        new Method("eth_sendRawTransaction", Work.SEND, 1, p -> submit(decode(p.at(0)))),
-        new Method("eth_sendTransaction", Work.DEV, 1, p -> submit(sign(p.at(0)))),
-        new Method("eth_sign", Work.DEV, 2, p -> signMessage(p.at(0), p.at(1))),
-        new Method("personal_sign", Work.DEV, 3, p -> signMessage(p.at(1), p.at(0))),
-        new Method("evm_mine", Work.DEV, 1, this::mine),
+        new Method("eth_sendRawTransaction", MethodKind.SEND, 1, p -> submit(decode(p.at(0)))),
+        new Method("eth_sendTransaction", MethodKind.DEV, 1, p -> submit(sign(p.at(0)))),
+        new Method("eth_sign", MethodKind.DEV, 2, p -> signMessage(p.at(0), p.at(1))),
+        new Method("personal_sign", MethodKind.DEV, 3, p -> signMessage(p.at(1), p.at(0))),
+        new Method("evm_mine", MethodKind.DEV, 1, this::mine),
         new Method(
-            "evm_increaseTime", Work.DEV, 1, p -> chain.dev().increaseTime(seconds(p.at(0)))),
-        new Method("evm_snapshot", Work.DEV, 0, _ -> quantity(chain.dev().snapshot())),
-        new Method("evm_revert", Work.DEV, 1, p -> chain.dev().revert(p.at(0).number())));
+            "evm_increaseTime", MethodKind.DEV, 1, p -> chain.dev().increaseTime(seconds(p.at(0)))),
+        new Method("evm_snapshot", MethodKind.DEV, 0, _ -> quantity(chain.dev().snapshot())),
+        new Method("evm_revert", MethodKind.DEV, 1, p -> chain.dev().revert(p.at(0).number())));
   }
 
   private Method.Submitted submit(SignedTransaction transaction) {

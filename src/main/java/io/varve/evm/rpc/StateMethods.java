@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import static io.varve.evm.rpc.Members.quantity;
+import static io.varve.evm.rpc.JsonObject.quantity;
 
 import io.varve.evm.Chain;
 import io.varve.evm.model.Address;
@@ -24,12 +24,12 @@ final class StateMethods {
 
   List<Method> methods() {
     return List.of(
-        new Method("eth_getBalance", Work.LOOKUP, 2, this::balance),
-        new Method("eth_getTransactionCount", Work.LOOKUP, 2, this::nonce),
-        new Method("eth_getCode", Work.LOOKUP, 2, this::code),
-        new Method("eth_getStorageAt", Work.LOOKUP, 3, this::slot),
-        new Method("eth_getProof", Work.SCAN, 3, this::proof),
-        new Method("varve_getStorage", Work.SCAN, 4, this::storage));
+        new Method("eth_getBalance", MethodKind.LOOKUP, 2, this::balance),
+        new Method("eth_getTransactionCount", MethodKind.LOOKUP, 2, this::nonce),
+        new Method("eth_getCode", MethodKind.LOOKUP, 2, this::code),
+        new Method("eth_getStorageAt", MethodKind.LOOKUP, 3, this::slot),
+        new Method("eth_getProof", MethodKind.SCAN, 3, this::proof),
+        new Method("varve_getStorage", MethodKind.SCAN, 4, this::storage));
   }
 
   private String balance(Params params) {
@@ -57,11 +57,11 @@ final class StateMethods {
     return BlockId.of(params.at(2)).read(chain, state -> state.slot(address, slot));
   }
 
-  private Members proof(Params params) {
+  private JsonObject proof(Params params) {
     Address address = params.at(0).address();
     List<Word> slots = params.at(1).list(Param::word, MAX_SLOTS);
     AccountProof proof = BlockId.of(params.at(2)).read(chain, state -> state.proof(address, slots));
-    return new Members()
+    return new JsonObject()
         .put("address", address)
         .put("balance", quantity(proof.account().balance()))
         .put("nonce", quantity(proof.account().nonce()))
@@ -71,14 +71,14 @@ final class StateMethods {
         .put("storageProof", proof.slots().stream().map(StateMethods::slotProof));
   }
 
-  private static Members slotProof(AccountProof.SlotProof proof) {
-    return new Members()
+  private static JsonObject slotProof(AccountProof.SlotProof proof) {
+    return new JsonObject()
         .put("key", proof.slot())
         .put("value", quantity(proof.value().toBigInteger()))
         .put("proof", proof.nodes());
   }
 
-  private Members storage(Params params) {
+  private JsonObject storage(Params params) {
     Address address = params.at(0).address();
     Word from = params.at(2).orElse(Param::word, Word.ZERO);
     long limit = params.at(3).orElse(Param::number, DEFAULT_SLOTS);
@@ -88,11 +88,11 @@ final class StateMethods {
     SequencedMap<Word, Word> slots =
         BlockId.of(params.at(1))
             .read(chain, state -> state.storage(address, from, (int) limit + 1));
-    Stream<Members> page =
+    Stream<JsonObject> page =
         slots.entrySet().stream()
             .limit(limit)
-            .map(slot -> new Members().put("slot", slot.getKey()).put("value", slot.getValue()));
-    return new Members()
+            .map(slot -> new JsonObject().put("slot", slot.getKey()).put("value", slot.getValue()));
+    return new JsonObject()
         .put("slots", page)
         .put("next", slots.size() > limit ? slots.sequencedKeySet().getLast() : null);
   }

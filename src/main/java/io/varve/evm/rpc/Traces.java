@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import static io.varve.evm.rpc.Members.quantity;
+import static io.varve.evm.rpc.JsonObject.quantity;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.evm.machine.Execution;
@@ -20,7 +20,8 @@ final class Traces {
   private Traces() {}
 
   /** Runs an execution with the tracer that {@code options} describe, and returns its trace. */
-  static Members record(Param options, long maxAnswerBytes, Function<Tracer, Execution> execution) {
+  static JsonObject record(
+      Param options, long maxAnswerBytes, Function<Tracer, Execution> execution) {
     long maxBytes = maxAnswerBytes / 2; // hex doubles them
     try {
       return switch (options.get("tracer").orElse(Param::text, "")) {
@@ -33,7 +34,7 @@ final class Traces {
     }
   }
 
-  private static Members steps(
+  private static JsonObject steps(
       Param options, long maxBytes, Function<Tracer, Execution> execution) {
     var tracer =
         new StructLogTracer(
@@ -45,16 +46,16 @@ final class Traces {
                 options.get("limit").orElse(Param::number, 0L),
                 maxBytes));
     Execution.Done done = Executions.requireValid(execution.apply(tracer));
-    return new Members()
+    return new JsonObject()
         .put("gas", done.gasUsed())
         .put("failed", !done.succeeded())
         .put("returnValue", done.output())
         .put("structLogs", tracer.logs().stream().map(Traces::step));
   }
 
-  private static Members step(StructLogTracer.StructLog step) {
-    Members json =
-        new Members()
+  private static JsonObject step(StructLogTracer.StructLog step) {
+    JsonObject json =
+        new JsonObject()
             .put("pc", step.pc())
             .put("op", step.op())
             .put("gas", step.gas())
@@ -74,7 +75,7 @@ final class Traces {
               .mapToObj(i -> HEX.formatHex(memory, i * Word.BYTES, (i + 1) * Word.BYTES)));
     }
     if (step.storage() != null) {
-      Members slots = new Members();
+      JsonObject slots = new JsonObject();
       step.storage()
           .forEach(
               (slot, value) ->
@@ -84,7 +85,8 @@ final class Traces {
     return json;
   }
 
-  private static Members calls(Param config, long maxBytes, Function<Tracer, Execution> execution) {
+  private static JsonObject calls(
+      Param config, long maxBytes, Function<Tracer, Execution> execution) {
     var tracer =
         new CallTracer(
             new CallTracer.Options(
@@ -93,9 +95,9 @@ final class Traces {
     return call(tracer.root());
   }
 
-  private static Members call(CallTracer.Call call) {
-    Members json =
-        new Members()
+  private static JsonObject call(CallTracer.Call call) {
+    JsonObject json =
+        new JsonObject()
             .put("type", call.kind().name())
             .put("from", call.from())
             .putIfPresent("to", call.to())

@@ -95,7 +95,8 @@ final class CheckpointRestorer {
 
   /** Copies the database, and checks the copied bytes against the checksums of the checkpoint. */
   private void copy(Path checkpoint, Path staging) {
-    SortedMap<String, String> sums = Sums.parse(Disk.read(checkpoint.resolve(Sums.NAME)));
+    SortedMap<String, String> sums =
+        ChecksumFile.parse(Disk.read(checkpoint.resolve(ChecksumFile.NAME)));
     disk.createDirectories(staging);
     for (Path file : Disk.list(checkpoint.resolve(CheckpointVerifier.DATABASE))) {
       String name = Disk.name(file);

@@ -30,7 +30,7 @@ final class CheckpointScrub {
     String prefix = "checkpoints/" + Disk.name(checkpoint) + "/";
     Map<String, String> sums = sums(checkpoint);
     if (sums.isEmpty()) {
-      return List.of(new ScrubTask(prefix, () -> report(Sums.NAME, unlessDeleted)));
+      return List.of(new ScrubTask(prefix, () -> report(ChecksumFile.NAME, unlessDeleted)));
     }
     List<ScrubTask> tasks = new ArrayList<>();
     sums.forEach(

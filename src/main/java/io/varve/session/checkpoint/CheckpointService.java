@@ -130,7 +130,7 @@ public final class CheckpointService {
     StateDigest digest = LowPriority.call(() -> verifyAndDigest(database, made.revision()));
     SortedMap<String, String> sums = new TreeMap<>();
     long bytes = 0;
-    for (var file : Sums.files(building).entrySet()) {
+    for (var file : ChecksumFile.files(building).entrySet()) {
       sums.put(file.getKey(), LowPriority.call(() -> Disk.sha256(file.getValue())));
       bytes += Disk.size(file.getValue());
     }
@@ -151,7 +151,7 @@ public final class CheckpointService {
     byte[] json = ManifestFile.format(manifest);
     disk.write(building.resolve(ManifestFile.NAME), json);
     sums.put(ManifestFile.NAME, Disk.sha256(json));
-    disk.write(building.resolve(Sums.NAME), Sums.format(sums));
+    disk.write(building.resolve(ChecksumFile.NAME), ChecksumFile.format(sums));
     disk.syncTree(building);
     return manifest;
   }

@@ -39,7 +39,7 @@ final class CheckpointVerifier {
   CheckpointVerification verify(CheckpointId id, Path checkpoint) {
     long started = System.nanoTime();
     List<String> problems = new ArrayList<>();
-    SortedMap<String, Path> files = Sums.files(checkpoint);
+    SortedMap<String, Path> files = ChecksumFile.files(checkpoint);
     compareSums(checkpoint, files, CheckpointVerifier::sumOf, problems);
     CheckpointManifest manifest = ManifestFile.read(checkpoint);
     if (manifest == null) {
@@ -79,7 +79,7 @@ final class CheckpointVerifier {
       List<String> problems = new ArrayList<>();
       compareSums(
           checkpoint,
-          Sums.files(checkpoint),
+          ChecksumFile.files(checkpoint),
           file -> sums.computeIfAbsent(Disk.identity(file), _ -> sumOf(file)),
           problems);
       return problems.isEmpty();
@@ -93,7 +93,7 @@ final class CheckpointVerifier {
       List<String> problems) {
     Map<String, String> missing = sums(checkpoint);
     if (missing.isEmpty()) {
-      problems.add("File " + Sums.NAME + " is missing, or was changed.");
+      problems.add("File " + ChecksumFile.NAME + " is missing, or was changed.");
       return;
     }
     files.forEach(
@@ -120,11 +120,11 @@ final class CheckpointVerifier {
 
   /** The checksums by path; empty if their file is missing or was changed. */
   static Map<String, String> sums(Path checkpoint) {
-    Path file = checkpoint.resolve(Sums.NAME);
+    Path file = checkpoint.resolve(ChecksumFile.NAME);
     if (!Disk.isFile(file)) {
       return Map.of();
     }
-    SortedMap<String, String> sums = Sums.parse(Disk.read(file));
+    SortedMap<String, String> sums = ChecksumFile.parse(Disk.read(file));
     return sums == null ? Map.of() : new TreeMap<>(sums);
   }
 

@@ -30,7 +30,7 @@ public final class OfflineVerifier {
   /** Whether {@code directory} looks like a checkpoint, intact or not. */
   public static boolean isCheckpoint(Path directory) {
     return Disk.exists(directory.resolve(ManifestFile.NAME))
-        || Disk.exists(directory.resolve(Sums.NAME));
+        || Disk.exists(directory.resolve(ChecksumFile.NAME));
   }
 
   /** Verifies all checkpoints in {@code parent} that this version can read, newest first. */

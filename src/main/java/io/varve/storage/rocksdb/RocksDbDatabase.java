@@ -81,7 +81,7 @@ record RocksDbDatabase(
           new RocksDbIngest.Target(
               db,
               handle,
-              new SortedFiles.Format(files, fileSystem, options.sstTargetBytes()),
+              new SstWriter.Format(files, fileSystem, options.sstTargetBytes()),
               ingestion));
     }
     return new RocksDbDatabase(db, handles, cache, families, targets);

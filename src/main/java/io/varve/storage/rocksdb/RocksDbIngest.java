@@ -23,15 +23,15 @@ final class RocksDbIngest implements SortedIngest {
   record Target(
       RocksDB db,
       ColumnFamilyHandle family,
-      SortedFiles.Format format,
+      SstWriter.Format format,
       IngestExternalFileOptions ingestion) {}
 
   private final Target target;
   private final OperationGate gate;
   private final int entry;
   private final FirstDamage damage;
-  private final SortedFiles rows;
-  private final SortedFiles rest;
+  private final SstWriter rows;
+  private final SstWriter rest;
   private boolean closed;
 
   /**
@@ -44,8 +44,8 @@ final class RocksDbIngest implements SortedIngest {
     this.target = target;
     this.gate = gate;
     this.entry = entry;
-    this.rows = new SortedFiles(target.format(), filePrefix);
-    this.rest = new SortedFiles(target.format(), filePrefix + "rest-");
+    this.rows = new SstWriter(target.format(), filePrefix);
+    this.rest = new SstWriter(target.format(), filePrefix + "rest-");
   }
 
   @Override

@@ -446,7 +446,7 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   /** Runs a call that changes the store inside the gate. */
-  private void changing(String operation, SortedFiles.NativeStep step) {
+  private void changing(String operation, SstWriter.NativeStep step) {
     requireWritable();
     var _ =
         inside(

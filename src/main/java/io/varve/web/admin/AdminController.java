@@ -14,7 +14,7 @@ import io.varve.model.StoreErrors;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.PruneResult;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.Fields;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.Errors;
@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Runs upkeep on demand, with the same jobs as the timers. */
 @RestController
-@Guarded(Guarded.By.OPERATE)
+@Requires(Requires.By.OPERATE)
 @Tag(name = "Admin", description = "Maintenance, statistics and limits.")
 final class AdminController {
   private final JobRunner<FlushResult> flush;

@@ -9,16 +9,16 @@ import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.JobRunner;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
-import io.varve.web.gate.Guarded;
-import io.varve.web.gate.LeaderGate;
+import io.varve.web.gate.LeaderRoutingFilter;
+import io.varve.web.gate.Requires;
 import io.varve.web.limits.WorkPools;
-import io.varve.web.openapi.AnswerHeader;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.Takes;
+import io.varve.web.openapi.ResponseHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Makes, lists, verifies and restores checkpoints. Makes them with the same job as the timer. */
 @RestController
-@Guarded(Guarded.By.ADMINISTER)
+@Requires(Requires.By.ADMINISTER)
 @Tag(name = "Admin")
 final class CheckpointsController {
   private static final String PATH = "/v1/admin/checkpoints";
@@ -44,17 +44,17 @@ final class CheckpointsController {
   private final CheckpointService checkpoints;
   private final CheckpointJob job;
   private final JobRunner<CheckpointManifest> runner;
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final WorkPools pools;
-  private final ObjectProvider<LeaderGate> group;
+  private final ObjectProvider<LeaderRoutingFilter> group;
 
   CheckpointsController(
       CheckpointService checkpoints,
       CheckpointJob job,
       JobRunner<CheckpointManifest> runner,
-      StoreSessions sessions,
+      StoreManager sessions,
       WorkPools pools,
-      ObjectProvider<LeaderGate> group) {
+      ObjectProvider<LeaderRoutingFilter> group) {
     this.group = group;
     this.sessions = sessions;
     this.pools = pools;
@@ -65,7 +65,7 @@ final class CheckpointsController {
 
   @Operation(summary = "List the checkpoints")
   @ApiResponse(responseCode = "200", description = "The checkpoints.")
-  @Guarded(Guarded.By.OPERATE)
+  @Requires(Requires.By.OPERATE)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.All listCheckpoints() {
     return CheckpointJson.All.of(checkpoints.list());
@@ -78,8 +78,8 @@ final class CheckpointsController {
               + " settings require it. Reads and writes continue meanwhile.")
   @Errors({ErrorCode.JOB_RUNNING, ErrorCode.CHECKPOINT_DAMAGED, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "201", description = "The checkpoint was created.")
-  @AnswerHeader("Location")
-  @Guarded(Guarded.By.OPERATE)
+  @ResponseHeader("Location")
+  @Requires(Requires.By.OPERATE)
   @PostMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   ResponseEntity<CheckpointJson.One> createCheckpoint(HttpServletRequest request) {
     CheckpointManifest made =
@@ -89,16 +89,16 @@ final class CheckpointsController {
   }
 
   @Operation(summary = "Read the description of a checkpoint")
-  @Takes.CheckpointId
+  @ApiParams.CheckpointId
   @ApiResponse(responseCode = "200", description = "The checkpoint.")
-  @Guarded(Guarded.By.OPERATE)
+  @Requires(Requires.By.OPERATE)
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.One getCheckpoint(@PathVariable String id) {
     return CheckpointJson.One.of(checkpoints.get(id));
   }
 
   @Operation(summary = "Delete a checkpoint")
-  @Takes.CheckpointId
+  @ApiParams.CheckpointId
   @Errors(ErrorCode.JOB_RUNNING)
   @ApiResponse(responseCode = "204", description = "The checkpoint was deleted.")
   @DeleteMapping(path = PATH + "/{id}")
@@ -116,12 +116,12 @@ final class CheckpointsController {
       description =
           "Reads every byte of the checkpoint and compares it with the checksums from its creation."
               + " Changes nothing.")
-  @Takes.CheckpointId
+  @ApiParams.CheckpointId
   @Errors({ErrorCode.JOB_RUNNING, ErrorCode.UNKNOWN_FORMAT})
   @ApiResponse(
       responseCode = "200",
       description = "The result. Damage is reported here, not as an error.")
-  @Guarded(Guarded.By.OPERATE)
+  @Requires(Requires.By.OPERATE)
   @PostMapping(path = PATH + "/{id}/verify", produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.Verification verifyCheckpoint(@PathVariable String id) {
     return CheckpointJson.Verification.of(pools.job(() -> checkpoints.verify(id)));
@@ -135,7 +135,7 @@ final class CheckpointsController {
               + " earlier ones. Other requests get 503 meanwhile. The request must name the store"
               + " that it replaces, by `If-Match` or in the body. So a repeated request is refused,"
               + " because another store is open by then.")
-  @Takes.CheckpointId
+  @ApiParams.CheckpointId
   @Parameter(
       name = "If-Match",
       in = ParameterIn.HEADER,

@@ -6,14 +6,14 @@ import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.cluster.GroupMember;
-import io.varve.cluster.GroupStatus;
-import io.varve.cluster.GroupStatus.MemberStatus;
+import io.varve.cluster.ClusterNode;
+import io.varve.cluster.ClusterStatus;
+import io.varve.cluster.ClusterStatus.MemberStatus;
 import io.varve.cluster.Member;
 import io.varve.cluster.MemberState;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.openapi.Errors;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Shows and changes the group that this node is in. */
 @RestController
-@Guarded(Guarded.By.ADMINISTER)
+@Requires(Requires.By.ADMINISTER)
 @Tag(name = "Admin")
 final class ClusterController {
   private static final String MEMBERS = "/v1/admin/cluster/members";
@@ -40,13 +40,13 @@ final class ClusterController {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.:\\[\\]-]{1,260}");
 
   /** Null where the store is in no group. */
-  private final @Nullable GroupMember member;
+  private final @Nullable ClusterNode member;
 
-  ClusterController(@Nullable GroupMember member) {
+  ClusterController(@Nullable ClusterNode member) {
     this.member = member;
   }
 
-  private GroupMember member() {
+  private ClusterNode member() {
     if (member == null) {
       throw StoreErrors.of(
           ErrorCode.NOT_FOUND, "This store has no group: varve.cluster.enabled is not set.");
@@ -60,7 +60,7 @@ final class ClusterController {
           "Returns the nodes of the group and its leader, as this node knows them. A store without"
               + " a group has neither.")
   @ApiResponse(responseCode = "200", description = "The state of the group.")
-  @Guarded(Guarded.By.CALLER)
+  @Requires(Requires.By.CALLER)
   @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
   ClusterJson getCluster() {
     return member == null
@@ -78,7 +78,7 @@ final class ClusterController {
   @PostMapping(path = MEMBERS, consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void addMember(@RequestBody NewMember added) {
-    GroupMember leader = member();
+    ClusterNode leader = member();
     leader.add(
         new Member(
             text("id", added.id()),
@@ -125,7 +125,7 @@ final class ClusterController {
       description = "A node that is stopped transfers its leadership automatically.")
   @ApiResponse(responseCode = "204", description = "Another node leads the group.")
   @Errors(ErrorCode.NOT_FOUND)
-  @Guarded(Guarded.By.OPERATE)
+  @Requires(Requires.By.OPERATE)
   @PostMapping(path = "/v1/admin/cluster/transfer", consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void transferLeadership(@RequestBody NextLeader next) {
@@ -153,7 +153,7 @@ final class ClusterController {
               example = "PT0.05S")
           @Nullable Duration lag,
       @Schema(description = "The nodes of the group.") List<MemberJson> members) {
-    static ClusterJson of(GroupStatus status) {
+    static ClusterJson of(ClusterStatus status) {
       return new ClusterJson(
           status.group(),
           status.nodeId(),

@@ -4,12 +4,12 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.cluster.ClusterNode;
 import io.varve.cluster.Comparison;
-import io.varve.cluster.GroupMember;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.StateDigest;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.Errors;
 import java.util.List;
@@ -20,18 +20,18 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Compares the stores of the nodes of a cluster on demand. */
 @RestController
-@Guarded(Guarded.By.OPERATE)
+@Requires(Requires.By.OPERATE)
 @Tag(name = "Admin")
 final class ComparisonController {
   private static final String DIGEST =
       "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
   /** Null where the store is in no cluster. */
-  private final @Nullable GroupMember member;
+  private final @Nullable ClusterNode member;
 
   private final WorkPools pools;
 
-  ComparisonController(@Nullable GroupMember member, WorkPools pools) {
+  ComparisonController(@Nullable ClusterNode member, WorkPools pools) {
     this.member = member;
     this.pools = pools;
   }

@@ -11,12 +11,12 @@ import io.varve.model.Hold;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.Holds;
-import io.varve.session.StoreSessions;
-import io.varve.web.gate.Guarded;
+import io.varve.session.StoreManager;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.Fields;
-import io.varve.web.openapi.AnswerHeader;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.Takes;
+import io.varve.web.openapi.ResponseHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Duration;
@@ -41,14 +41,14 @@ import org.springframework.web.bind.annotation.RestController;
  * Manages holds: revisions that prune leaves alone, for work that reads the same state for hours.
  */
 @RestController
-@Guarded(Guarded.By.OPERATE)
+@Requires(Requires.By.OPERATE)
 @Tag(name = "Admin")
 final class HoldsController {
   private static final String PATH = "/v1/admin/holds";
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
 
-  HoldsController(StoreSessions sessions) {
+  HoldsController(StoreManager sessions) {
     this.sessions = sessions;
   }
 
@@ -64,7 +64,7 @@ final class HoldsController {
               + " revision ends the hold.")
   @Errors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
   @ApiResponse(responseCode = "201", description = "The revision is held.")
-  @AnswerHeader("Location")
+  @ResponseHeader("Location")
   @PostMapping(
       path = PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -86,7 +86,7 @@ final class HoldsController {
   }
 
   @Operation(summary = "Read a hold")
-  @Takes.HoldId
+  @ApiParams.HoldId
   @ApiResponse(responseCode = "200", description = "The hold.")
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
   HoldJson getHold(@PathVariable String id) {
@@ -96,7 +96,7 @@ final class HoldsController {
   @Operation(
       summary = "Renew a hold",
       description = "The new duration starts now; it may be shorter than the old one.")
-  @Takes.HoldId
+  @ApiParams.HoldId
   @ApiResponse(responseCode = "200", description = "The hold was renewed.")
   @PutMapping(
       path = PATH + "/{id}",
@@ -109,7 +109,7 @@ final class HoldsController {
   @Operation(
       summary = "Release a hold",
       description = "The next prune may remove the versions that were kept for it.")
-  @Takes.HoldId
+  @ApiParams.HoldId
   @ApiResponse(responseCode = "204", description = "The hold was released.")
   @DeleteMapping(path = PATH + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)

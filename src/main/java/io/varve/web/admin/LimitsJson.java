@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.HoldLimits;
 import io.varve.txn.RegistrySettings;
 import io.varve.txn.TransactionLimits;
-import io.varve.web.data.StoredAnswer;
+import io.varve.web.data.StoredResponse;
 import io.varve.web.gate.IdempotencyKey;
 import io.varve.web.http.Fields;
 import io.varve.web.limits.CallerLimits;
@@ -160,7 +160,7 @@ record LimitsJson(
         registry.maxOpenBytes(),
         IdempotencyKey.MAX_LENGTH,
         web.idempotencyKeep(),
-        StoredAnswer.MAX_BODY_BYTES,
+        StoredResponse.MAX_BODY_BYTES,
         Fields.MAX_LABEL,
         web.bytesInFlight(),
         holds.maxCount(),

@@ -11,10 +11,10 @@ import io.varve.model.HoldLimits;
 import io.varve.model.LostRange;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionRates;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.limits.CallerLimits;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.watch.WatchSettings;
@@ -32,10 +32,10 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reports the status of the service and its limits. */
 @RestController
-@Guarded(Guarded.By.OBSERVE)
+@Requires(Requires.By.OBSERVE)
 @Tag(name = "Admin")
 final class StatusController {
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final FlushJob flush;
   private final PruneJob prune;
   private final CheckpointJob checkpoint;
@@ -46,7 +46,7 @@ final class StatusController {
   private final LimitsJson limits;
 
   StatusController(
-      StoreSessions sessions,
+      StoreManager sessions,
       TransactionOptions options,
       FlushJob flush,
       PruneJob prune,
@@ -81,7 +81,7 @@ final class StatusController {
 
   @Operation(summary = "Read the limits in force")
   @ApiResponse(responseCode = "200", description = "The limits.")
-  @Guarded(Guarded.By.CALLER)
+  @Requires(Requires.By.CALLER)
   @GetMapping(path = "/v1/limits", produces = MediaType.APPLICATION_JSON_VALUE)
   LimitsJson getLimits() {
     return limits;

@@ -13,13 +13,13 @@ import io.varve.txn.TransactionOptions;
 import io.varve.txn.WriteView;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.Fields;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.OnceUnderKey;
+import io.varve.web.openapi.Idempotent;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -35,19 +35,19 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Applies many writes in one commit, without conditions. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Batch and bulk", description = "Many writes in one request.")
 final class BatchController {
   private final TransactionOptions options;
   private final WebLimits limits;
   private final InstantSource clock;
-  private final Writes writes;
+  private final WriteExecutor writes;
   private final WorkPools pools;
 
   BatchController(
       TransactionOptions options,
       WebLimits limits,
-      Writes writes,
+      WriteExecutor writes,
       WorkPools pools,
       InstantSource clock) {
     this.options = options;
@@ -62,7 +62,7 @@ final class BatchController {
       description =
           "Applies puts, deletes and range deletes in one commit, without conditions. If several"
               + " concern the same key, the last one counts.")
-  @OnceUnderKey
+  @Idempotent
   @Errors({ErrorCode.KEY_TOO_LARGE, ErrorCode.VALUE_TOO_LARGE})
   @ApiResponse(
       responseCode = "200",
@@ -82,7 +82,7 @@ final class BatchController {
         options.labelled(Fields.label(body.label())),
         view -> apply(operations, view),
         (keys, revision, durable) ->
-            Writes.Answer.ok(
+            WriteExecutor.Answer.ok(
                 new BatchAnswer(
                     revision,
                     durable,

@@ -11,18 +11,18 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.AdaptiveBatchReport;
 import io.varve.web.gate.AuditTrail;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
 import io.varve.web.gate.Problems;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.Fields;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.http.InflatingStream;
 import io.varve.web.http.NdjsonOutput;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.limits.Admission;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.Errors;
@@ -43,21 +43,21 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Accepts bulk loads of any length: one operation per line, committed in chunks as they arrive. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Batch and bulk", description = "Many writes in one request.")
 final class BulkController {
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final WebLimits limits;
   private final InstantSource clock;
-  private final Admission admission;
+  private final Bulkheads admission;
   private final ObjectReader reader;
   private final ObjectWriter writer;
 
   BulkController(
-      StoreSessions sessions,
+      StoreManager sessions,
       WebLimits limits,
-      Admission admission,
+      Bulkheads admission,
       JsonMapper json,
       InstantSource clock) {
     this.sessions = sessions;
@@ -113,9 +113,9 @@ final class BulkController {
               schema =
                   @Schema(
                       oneOf = {
-                        BulkAnswer.Chunk.class,
-                        BulkAnswer.Done.class,
-                        BulkAnswer.Ended.class
+                        BulkResponse.Chunk.class,
+                        BulkResponse.Done.class,
+                        BulkResponse.Ended.class
                       })))
   @PostMapping(
       path = "/v1/bulk",
@@ -148,7 +148,7 @@ final class BulkController {
             growth::add);
     awaitFirst(lines);
     var _ = admission.bulkLoad(() -> true); // a refusal here still sets the status
-    BulkAnswer answer = BulkAnswer.begin(NdjsonOutput.to(response, writer));
+    BulkResponse answer = BulkResponse.begin(NdjsonOutput.to(response, writer));
     Outcome outcome;
     try (answer) {
       BulkLoad load =

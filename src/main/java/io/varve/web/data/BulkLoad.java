@@ -6,7 +6,7 @@ import io.varve.model.StoreException;
 import io.varve.txn.AdaptiveBatchReport;
 import io.varve.txn.AdaptiveBatchWriter;
 import io.varve.web.gate.Caller;
-import io.varve.web.limits.Admission;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -33,12 +33,12 @@ final class BulkLoad {
   /** Chunks held at a time: one may be on its way into the log while the next is made. */
   private static final int CHUNKS_HELD = 2;
 
-  private final Admission admission;
+  private final Bulkheads admission;
   private final ByteBudget.Share share;
   private final Caller caller;
   private final InstantSource clock;
   private final ObjectReader reader;
-  private final BulkAnswer answer;
+  private final BulkResponse answer;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -60,12 +60,12 @@ final class BulkLoad {
 
   /** Begins a load whose lines already take {@code lineBytes} of {@code share}. */
   BulkLoad(
-      Admission admission,
+      Bulkheads admission,
       ByteBudget.Share share,
       Caller caller,
       InstantSource clock,
       ObjectReader reader,
-      BulkAnswer answer,
+      BulkResponse answer,
       AdaptiveBatchWriter writer,
       long lineBytes) {
     this.admission = admission;

@@ -5,16 +5,16 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.txn.OneShot;
+import io.varve.txn.ConditionalTxn;
 import io.varve.txn.Operation;
-import io.varve.txn.Outcome;
+import io.varve.txn.OperationResult;
 import io.varve.txn.TransactionOptions;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.WorkPools;
-import io.varve.web.openapi.OnceUnderKey;
-import io.varve.web.openapi.Takes;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.Idempotent;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -27,14 +27,14 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Deletes ranges of keys. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
 final class DeleteRangeController {
 
   private final TransactionOptions options;
-  private final Writes writes;
+  private final WriteExecutor writes;
 
-  DeleteRangeController(TransactionOptions options, Writes writes) {
+  DeleteRangeController(TransactionOptions options, WriteExecutor writes) {
     this.options = options;
     this.writes = writes;
   }
@@ -44,7 +44,7 @@ final class DeleteRangeController {
       description =
           "Deletes all keys of the range in one commit, which costs the same for a million keys as"
               + " for one. If the range is empty, no revision is created.")
-  @Takes.Range
+  @ApiParams.Range
   @Parameter(
       name = "all",
       description = "`true` deletes every key. Use it in place of a range.",
@@ -54,7 +54,7 @@ final class DeleteRangeController {
       description =
           "Counts all deleted keys, however many there are. This takes longer for a large range.",
       schema = @Schema(type = "boolean", defaultValue = "false"))
-  @OnceUnderKey
+  @Idempotent
   @ApiResponse(
       responseCode = "200",
       description = "The range was deleted.",
@@ -64,14 +64,15 @@ final class DeleteRangeController {
     QueryParameters query = QueryParameters.of(request);
     List<Operation> delete = List.of(DeleteRangeJson.toOperation(query));
     Caller.of(request).requireOperations(delete);
-    OneShot work = new OneShot(List.of(), delete, List.of(), new OneShot.Limits(0, 0));
+    ConditionalTxn work =
+        new ConditionalTxn(List.of(), delete, List.of(), new ConditionalTxn.Limits(0, 0));
     writes.run(
         request,
         response,
         options,
-        view -> (Outcome.RangeDeleted) work.run(view).outcomes().getFirst(),
+        view -> (OperationResult.RangeDeleted) work.run(view).outcomes().getFirst(),
         (deleted, revision, durable) ->
-            Writes.Answer.ok(DeleteRangeAnswer.of(deleted, revision, durable)),
+            WriteExecutor.Answer.ok(DeleteRangeAnswer.of(deleted, revision, durable)),
         WorkPools.isLarge(request, delete));
   }
 
@@ -95,7 +96,7 @@ final class DeleteRangeController {
               description = "True if more keys were deleted than counted; otherwise omitted.",
               example = "true")
           @Nullable Boolean more) {
-    static DeleteRangeAnswer of(Outcome.RangeDeleted deleted, long revision, long durable) {
+    static DeleteRangeAnswer of(OperationResult.RangeDeleted deleted, long revision, long durable) {
       return new DeleteRangeAnswer(revision, durable, deleted.keys(), deleted.more() ? true : null);
     }
   }

@@ -11,16 +11,16 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.gate.RevisionHeaders;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.limits.Admission;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
-import io.varve.web.openapi.Takes;
+import io.varve.web.openapi.ApiParams;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reads ranges of keys, page by page or as one stream, and counts their keys. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
 final class EntriesController {
   private static final String PATH = "/v1/entries";
@@ -40,16 +40,16 @@ final class EntriesController {
   /** Keys that are counted in one turn on a pool; other scans get their turns in between. */
   private static final long STEP_KEYS = 50_000;
 
-  private final StoreSessions sessions;
-  private final Admission admission;
+  private final StoreManager sessions;
+  private final Bulkheads admission;
   private final WorkPools work;
   private final RevisionHeaders headers;
   private final EntryPages pages;
   private final EntryStream stream;
 
   EntriesController(
-      StoreSessions sessions,
-      Admission admission,
+      StoreManager sessions,
+      Bulkheads admission,
       WorkPools work,
       RevisionHeaders headers,
       EntryPages pages,
@@ -71,9 +71,9 @@ final class EntriesController {
               + " and `limit` applies to the whole stream. It is complete only if it ends with"
               + " `{\"done\":true,\"entries\":…}`. If the stream fails midway, its last"
               + " line is `{\"problem\":…}` and the connection is aborted.")
-  @Takes.Range
-  @Takes.Page
-  @Takes.ReadPoint
+  @ApiParams.Range
+  @ApiParams.Page
+  @ApiParams.ReadPoint
   @Parameter(
       name = EntryPages.CHANGED_SINCE,
       description =
@@ -180,8 +180,8 @@ final class EntriesController {
   @Operation(
       summary = "Count the keys of a range",
       description = "The number is exact for the revision that is read.")
-  @Takes.Range
-  @Takes.ReadPoint
+  @ApiParams.Range
+  @ApiParams.ReadPoint
   @ApiResponse(responseCode = "200", description = "The number of keys.")
   @GetMapping(path = "/v1/count", produces = MediaType.APPLICATION_JSON_VALUE)
   CountAnswer countKeys(HttpServletRequest request, HttpServletResponse response) {

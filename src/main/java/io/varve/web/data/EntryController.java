@@ -10,13 +10,13 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
-import io.varve.web.http.Form;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.KeyConverter;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.openapi.AnswerHeader;
+import io.varve.web.http.Representation;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.Takes;
+import io.varve.web.openapi.ResponseHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -30,24 +30,24 @@ import org.springframework.web.bind.annotation.RestController;
  * each, with one type of result.
  */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
 // A key has a first part: else "/v1/entries", the list, would be matched here too, with an Accept
 // that the list does not take.
 @RequestMapping(path = {"/v1/entries/{part}/**", "/v1/entries-b64/**", "/v1/entries-b64"})
 final class EntryController {
 
-  private final EntryAnswers answers;
+  private final EntryResponseWriter answers;
 
-  EntryController(EntryAnswers answers) {
+  EntryController(EntryResponseWriter answers) {
     this.answers = answers;
   }
 
   @Operation(
       summary = "Read a key as an entry",
       description = "Returns the value as JSON, with its revision and content type.")
-  @Takes.ReadPoint
-  @Takes.Key
+  @ApiParams.ReadPoint
+  @ApiParams.Key
   @ApiResponse(
       responseCode = "200",
       description = "The entry.",
@@ -59,7 +59,7 @@ final class EntryController {
       responseCode = "304",
       description = "The entry has one of the tags in `If-None-Match`.",
       content = @Content)
-  @AnswerHeader({"ETag", "Varve-Expires"})
+  @ResponseHeader({"ETag", "Varve-Expires"})
   @Errors(ErrorCode.KEY_NOT_FOUND)
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   void getEntry(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -67,6 +67,6 @@ final class EntryController {
     Caller.of(request).require(Action.READ, key);
     QueryParameters query = QueryParameters.of(request);
     Entry entry = answers.read(response, key, query);
-    answers.write(request, response, entry, Form.ENTRY.wish(request));
+    answers.write(request, response, entry, Representation.ENTRY.wish(request));
   }
 }

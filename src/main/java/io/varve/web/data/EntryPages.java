@@ -11,11 +11,11 @@ import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.gate.Caller;
-import io.varve.web.http.PooledAnswer;
+import io.varve.web.http.PooledResponse;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
@@ -32,10 +32,10 @@ public final class EntryPages {
   static final String CHANGED_SINCE = "changedSince";
 
   private final PageTokens tokens;
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final WebLimits limits;
 
-  EntryPages(PageTokens tokens, StoreSessions sessions, WebLimits limits) {
+  EntryPages(PageTokens tokens, StoreManager sessions, WebLimits limits) {
     this.tokens = tokens;
     this.sessions = sessions;
     this.limits = limits;
@@ -177,7 +177,7 @@ public final class EntryPages {
               description = "The token for the next page; omitted on the last page.",
               example = "AgCpYwVWpLS56w")
           @Nullable String nextPageToken)
-      implements PooledAnswer {
+      implements PooledResponse {
     @Override
     public int itemCount() {
       return entries.size();

@@ -18,21 +18,21 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.gate.RevisionHeaders;
 import io.varve.web.http.BoundsJson;
 import io.varve.web.http.Bytes;
 import io.varve.web.http.Expires;
-import io.varve.web.http.PooledAnswer;
+import io.varve.web.http.PooledResponse;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.limits.Admission;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Instant;
@@ -47,20 +47,20 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reads the past: the versions of a key, and the operations of a commit. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Ranges and history")
 final class HistoryController {
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final WebLimits limits;
-  private final Admission admission;
+  private final Bulkheads admission;
   private final WorkPools pools;
   private final RevisionHeaders headers;
 
   HistoryController(
-      StoreSessions sessions,
+      StoreManager sessions,
       WebLimits limits,
-      Admission admission,
+      Bulkheads admission,
       WorkPools pools,
       RevisionHeaders headers) {
     this.sessions = sessions;
@@ -89,7 +89,7 @@ final class HistoryController {
               + " last version.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "905")
-  @Takes.KeyEncoding
+  @ApiParams.KeyEncoding
   @Errors(ErrorCode.KEY_TOO_LARGE)
   @ApiResponse(responseCode = "200", description = "The retained versions.")
   @GetMapping(path = "/v1/history", produces = MediaType.APPLICATION_JSON_VALUE)
@@ -140,7 +140,7 @@ final class HistoryController {
               description = "True if older versions are retained; otherwise omitted.",
               example = "true")
           @Nullable Boolean more)
-      implements PooledAnswer {
+      implements PooledResponse {
     @Override
     public int itemCount() {
       return versions.size();
@@ -253,7 +253,7 @@ final class HistoryController {
                       + " omitted.",
               example = "true")
           @Nullable Boolean more)
-      implements PooledAnswer {
+      implements PooledResponse {
     @Override
     public int itemCount() {
       return operations.size();

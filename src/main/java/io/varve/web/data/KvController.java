@@ -9,16 +9,16 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.TransactionOptions;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
-import io.varve.web.http.Form;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.KeyConverter;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.openapi.AnswerHeader;
-import io.varve.web.openapi.OnceUnderKey;
-import io.varve.web.openapi.Takes;
+import io.varve.web.http.Representation;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.Idempotent;
+import io.varve.web.openapi.ResponseHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -32,25 +32,25 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Reads, writes and deletes single keys. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
 @RequestMapping(path = {"/v1/kv/**", "/v1/kv-b64/**", "/v1/kv", "/v1/kv-b64"})
 final class KvController {
   private static final int OK = 200;
   private static final int CREATED = 201;
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final TransactionOptions options;
-  private final EntryAnswers answers;
+  private final EntryResponseWriter answers;
   private final ValueBody values;
-  private final Writes writes;
+  private final WriteExecutor writes;
 
   KvController(
-      StoreSessions sessions,
+      StoreManager sessions,
       TransactionOptions options,
-      EntryAnswers answers,
+      EntryResponseWriter answers,
       ValueBody values,
-      Writes writes) {
+      WriteExecutor writes) {
     this.sessions = sessions;
     this.options = options;
     this.answers = answers;
@@ -59,22 +59,22 @@ final class KvController {
   }
 
   @Operation(summary = "Read a key")
-  @Takes.ReadPoint
-  @Takes.Key
-  @EntryAnswer
+  @ApiParams.ReadPoint
+  @ApiParams.Key
+  @EntryResponse
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   void getKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
     Caller.of(request).require(Action.READ, key);
     QueryParameters query = QueryParameters.of(request);
-    Form.Wish wish = Form.of(request, query);
+    Representation.Negotiation wish = Representation.of(request, query);
     answers.write(request, response, answers.read(response, key, query), wish);
   }
 
   @Operation(summary = "Write a key")
-  @Takes.Value
-  @Takes.Key
-  @OnceUnderKey
+  @ApiParams.Value
+  @ApiParams.Key
+  @Idempotent
   @ApiResponse(
       responseCode = "200",
       description = "The value was replaced.",
@@ -83,7 +83,7 @@ final class KvController {
       responseCode = "201",
       description = "The key was created.",
       content = @Content(schema = @Schema(implementation = PutAnswer.class)))
-  @AnswerHeader("ETag")
+  @ResponseHeader("ETag")
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   void putKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
@@ -101,14 +101,15 @@ final class KvController {
           return current == null;
         },
         (created, revision, _) ->
-            new Writes.Answer(created ? CREATED : OK, true, new PutAnswer(revision, created)));
+            new WriteExecutor.Answer(
+                created ? CREATED : OK, true, new PutAnswer(revision, created)));
   }
 
   @Operation(
       summary = "Delete a key",
       description = "If the key does not exist, no revision is created.")
-  @Takes.Key
-  @OnceUnderKey
+  @ApiParams.Key
+  @Idempotent
   @ApiResponse(
       responseCode = "200",
       description = "The key was deleted, or did not exist.",
@@ -130,7 +131,7 @@ final class KvController {
           }
           return current != null;
         },
-        (deleted, revision, _) -> Writes.Answer.ok(new DeleteAnswer(revision, deleted)));
+        (deleted, revision, _) -> WriteExecutor.Answer.ok(new DeleteAnswer(revision, deleted)));
   }
 
   @Schema(description = "The result of a PUT.")

@@ -7,7 +7,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.web.http.EntityTags;
-import io.varve.web.http.Form;
+import io.varve.web.http.Representation;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ public record Preconditions(@Nullable EntityTags ifMatch, @Nullable EntityTags i
   }
 
   /** Whether the client of a read has this form already. Throws PRECONDITION_FAILED. */
-  boolean isNotModified(StoreId storeId, Entry current, Form form) {
+  boolean isNotModified(StoreId storeId, Entry current, Representation form) {
     if (ifMatch != null && !ifMatch.matchStrongly(storeId, current.revision())) {
       throw failed(ifMatch, current.key(), current.revision());
     }

@@ -2,7 +2,7 @@ package io.varve.web.data;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.txn.Outcome;
+import io.varve.txn.OperationResult;
 import io.varve.web.data.TxnRequest.OperationJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public record ResultJson(
    *     #BUFFERED}
    */
   public static List<ResultJson> of(
-      List<@Nullable OperationJson> operations, List<Outcome> outcomes, long revision) {
+      List<@Nullable OperationJson> operations, List<OperationResult> outcomes, long revision) {
     List<ResultJson> results = new ArrayList<>(outcomes.size());
     for (int i = 0; i < outcomes.size(); i++) {
       results.add(of(operations.get(i), outcomes.get(i), revision));
@@ -42,21 +42,22 @@ public record ResultJson(
     return results;
   }
 
-  private static ResultJson of(@Nullable OperationJson operation, Outcome outcome, long revision) {
+  private static ResultJson of(
+      @Nullable OperationJson operation, OperationResult outcome, long revision) {
     return switch (outcome) {
-      case Outcome.Got got ->
+      case OperationResult.Got got ->
           of(
               new GetResult(
                   got.entry() == null ? null : EntryJson.of(got.entry(), revision, false)));
-      case Outcome.Written _ ->
+      case OperationResult.Written _ ->
           of(revision == BUFFERED ? PutResult.BUFFERED : new PutResult(revision, null, null));
-      case Outcome.Appended appended ->
+      case OperationResult.Appended appended ->
           of(
               revision == BUFFERED
                   ? PutResult.BUFFERED
                   : new PutResult(revision, null, new AppendedKey(appended.pending())));
-      case Outcome.Deleted deleted -> of(new DeleteResult(deleted.existed()));
-      case Outcome.Scanned scanned -> {
+      case OperationResult.Deleted deleted -> of(new DeleteResult(deleted.existed()));
+      case OperationResult.Scanned scanned -> {
         boolean keysOnly =
             operation != null
                 && operation.scan() != null
@@ -67,12 +68,12 @@ public record ResultJson(
                 .toList();
         yield of(new ScanResult(entries, scanned.more() ? true : null));
       }
-      case Outcome.Added added -> of(AddResult.of(added.sum()));
-      case Outcome.Counted counted -> of(new CountResult(counted.keys()));
-      case Outcome.Touched touched -> of(new TouchResult(touched.existed()));
-      case Outcome.RangeDeleted deleted ->
+      case OperationResult.Added added -> of(AddResult.of(added.sum()));
+      case OperationResult.Counted counted -> of(new CountResult(counted.keys()));
+      case OperationResult.Touched touched -> of(new TouchResult(touched.existed()));
+      case OperationResult.RangeDeleted deleted ->
           of(new DeleteRangeResult(deleted.keys(), deleted.more() ? true : null));
-      case Outcome.Popped popped -> of(PopResult.of(popped, revision));
+      case OperationResult.Popped popped -> of(PopResult.of(popped, revision));
     };
   }
 
@@ -183,7 +184,7 @@ public record ResultJson(
               description = "True if the range contains more entries; otherwise omitted.",
               example = "true")
           @Nullable Boolean more) {
-    static PopResult of(Outcome.Popped popped, long revision) {
+    static PopResult of(OperationResult.Popped popped, long revision) {
       return new PopResult(
           popped.entries().stream().map(entry -> EntryJson.of(entry, revision, false)).toList(),
           popped.more() ? true : null);

@@ -6,20 +6,20 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.txn.Condition;
-import io.varve.txn.OneShot;
+import io.varve.txn.ConditionalTxn;
 import io.varve.txn.Operation;
-import io.varve.txn.Outcome;
+import io.varve.txn.OperationResult;
 import io.varve.txn.TransactionOptions;
 import io.varve.web.data.TxnRequest.CompareJson;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.Fields;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.OnceUnderKey;
+import io.varve.web.openapi.Idempotent;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -35,15 +35,16 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Runs whole transactions in one request: lists of operations, or a pop. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Transactions")
 final class TxnController {
   private final TransactionOptions options;
   private final WebLimits limits;
   private final InstantSource clock;
-  private final Writes writes;
+  private final WriteExecutor writes;
 
-  TxnController(TransactionOptions options, WebLimits limits, Writes writes, InstantSource clock) {
+  TxnController(
+      TransactionOptions options, WebLimits limits, WriteExecutor writes, InstantSource clock) {
     this.options = options;
     this.limits = limits;
     this.clock = clock;
@@ -65,7 +66,7 @@ final class TxnController {
     ErrorCode.REVISION_PRUNED,
     ErrorCode.REVISION_LOST
   })
-  @OnceUnderKey
+  @Idempotent
   @ApiResponse(
       responseCode = "200",
       description = "One of the lists has run; `succeeded` tells which one.",
@@ -91,7 +92,8 @@ final class TxnController {
         conditions,
         success,
         failure,
-        (result, revision, durable) -> Writes.Answer.ok(answer(body, result, revision, durable)));
+        (result, revision, durable) ->
+            WriteExecutor.Answer.ok(answer(body, result, revision, durable)));
   }
 
   /**
@@ -105,12 +107,13 @@ final class TxnController {
       List<Condition> conditions,
       List<Operation> success,
       List<Operation> failure,
-      Writes.Answering<OneShot.Result> answering)
+      WriteExecutor.Answering<ConditionalTxn.Result> answering)
       throws IOException {
     ByteBudget.Share share = ByteBudget.of(request);
     long bodyBytes = share.bytes();
-    OneShot.Limits reads = new OneShot.Limits(limits.pageBytes(), limits.resultBytes(), share::add);
-    OneShot work = new OneShot(conditions, success, failure, reads);
+    ConditionalTxn.Limits reads =
+        new ConditionalTxn.Limits(limits.pageBytes(), limits.resultBytes(), share::add);
+    ConditionalTxn work = new ConditionalTxn(conditions, success, failure, reads);
     writes.run(
         request,
         response,
@@ -126,7 +129,7 @@ final class TxnController {
   }
 
   private static TxnAnswer answer(
-      TxnRequest body, OneShot.Result result, long revision, long durable) {
+      TxnRequest body, ConditionalTxn.Result result, long revision, long durable) {
     List<@Nullable OperationJson> done = result.succeeded() ? body.success() : body.failure();
     return new TxnAnswer(
         result.succeeded(),
@@ -170,7 +173,7 @@ final class TxnController {
       description =
           "Reads the first entries and deletes them in one commit, so exactly one of several"
               + " callers gets each entry. If the range is empty, no revision is created.")
-  @OnceUnderKey
+  @Idempotent
   @ApiResponse(
       responseCode = "200",
       description = "The removed entries.",
@@ -194,8 +197,9 @@ final class TxnController {
         pop,
         List.of(),
         (result, revision, durable) ->
-            Writes.Answer.ok(
-                PopAnswer.of((Outcome.Popped) result.outcomes().getFirst(), revision, durable)));
+            WriteExecutor.Answer.ok(
+                PopAnswer.of(
+                    (OperationResult.Popped) result.outcomes().getFirst(), revision, durable)));
   }
 
   @Schema(description = "The entries that a pop has removed.")
@@ -215,7 +219,7 @@ final class TxnController {
               description = "True if the range contains more entries; otherwise omitted.",
               example = "true")
           @Nullable Boolean more) {
-    static PopAnswer of(Outcome.Popped popped, long revision, long durable) {
+    static PopAnswer of(OperationResult.Popped popped, long revision, long durable) {
       ResultJson.PopResult result = ResultJson.PopResult.of(popped, revision);
       return new PopAnswer(revision, durable, result.entries(), result.more());
     }

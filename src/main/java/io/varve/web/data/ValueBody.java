@@ -3,7 +3,7 @@ package io.varve.web.data;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.gate.BodyLimit;
 import io.varve.web.gate.RequestFingerprint;
 import io.varve.web.http.Expires;
@@ -24,7 +24,7 @@ public final class ValueBody {
   private final WorkPools pools;
   private final InstantSource clock;
 
-  ValueBody(StoreSessions sessions, WorkPools pools, InstantSource clock) {
+  ValueBody(StoreManager sessions, WorkPools pools, InstantSource clock) {
     this.pools = pools;
     this.clock = clock;
     this.limit =

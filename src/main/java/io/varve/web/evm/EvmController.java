@@ -4,16 +4,16 @@ import io.swagger.v3.oas.annotations.Hidden;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.rpc.JsonRpc;
+import io.varve.evm.rpc.MethodKind;
 import io.varve.evm.rpc.RpcHost;
-import io.varve.evm.rpc.Work;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.gate.BodyLimit;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.gate.RevisionHeaders;
 import io.varve.web.http.Bytes;
 import io.varve.web.limits.ByteBudget;
@@ -45,14 +45,14 @@ final class EvmController {
   private final BodyLimit limit;
   private final EvmPools pools;
   private final RevisionHeaders headers;
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
 
   EvmController(
       ChainSettings settings,
       JsonRpc rpc,
       EvmPools pools,
       RevisionHeaders headers,
-      StoreSessions sessions) {
+      StoreManager sessions) {
     this.settings = settings;
     this.keys = KeyRange.prefix(settings.prefix());
     this.rpc = rpc;
@@ -63,14 +63,14 @@ final class EvmController {
     this.sessions = sessions;
   }
 
-  @Guarded(Guarded.By.CALLER)
+  @Requires(Requires.By.CALLER)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   Chains listChains(HttpServletRequest request) {
     boolean mayRead = Caller.of(request).principal().allows(Action.READ, keys);
     return new Chains(mayRead ? List.of(ChainJson.of(settings)) : List.of());
   }
 
-  @Guarded(Guarded.By.OPERATION)
+  @Requires(Requires.By.OPERATION)
   @RequestBody(description = "A call of JSON-RPC, or a batch of them.")
   @PostMapping(
       path = PATTERN,
@@ -124,7 +124,7 @@ final class EvmController {
     }
 
     @Override
-    public <T> T run(Work work, Supplier<T> step) {
+    public <T> T run(MethodKind work, Supplier<T> step) {
       return pools.run(work, step);
     }
 

@@ -1,7 +1,7 @@
 package io.varve.web.evm;
 
-import io.varve.evm.rpc.Work;
-import io.varve.web.limits.Admission;
+import io.varve.evm.rpc.MethodKind;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.PoolSettings;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPool;
@@ -16,13 +16,13 @@ import java.util.function.Supplier;
  * calls that only read cannot hold up transactions either. See docs/adr/0010.
  */
 public final class EvmPools implements AutoCloseable {
-  private final Admission admission;
+  private final Bulkheads admission;
   private final WorkPools shared;
   private final WorkPool calls;
   private final WorkPool sends;
 
   /** Creates the pools; that for calls has {@code callThreads} threads. */
-  public EvmPools(int callThreads, WebLimits limits, Admission admission, WorkPools shared) {
+  public EvmPools(int callThreads, WebLimits limits, Bulkheads admission, WorkPools shared) {
     PoolSettings sizes = limits.pools();
     this.admission = admission;
     this.shared = shared;
@@ -32,7 +32,7 @@ public final class EvmPools implements AutoCloseable {
     this.sends = new WorkPool("chain transactions", sizes.writes(), waiting);
   }
 
-  <T> T run(Work work, Supplier<T> step) {
+  <T> T run(MethodKind work, Supplier<T> step) {
     return switch (work) {
       case LOOKUP -> admission.read(step::get);
       case SCAN -> admission.scan(() -> shared.work(step::get));

@@ -50,7 +50,7 @@ public final class Caller {
     request.setAttribute(ATTRIBUTE, this);
   }
 
-  /** Returns the caller of a request that {@link AccessGate} has admitted. */
+  /** Returns the caller of a request that {@link AuthenticationFilter} has admitted. */
   public static Caller of(HttpServletRequest request) {
     if (request.getAttribute(ATTRIBUTE) instanceof Caller caller) {
       return caller;

@@ -28,7 +28,7 @@ final class CallerController {
 
   @Operation(summary = "Read the name and the rights of the caller")
   @ApiResponse(responseCode = "200", description = "The name and the rights of the caller.")
-  @Guarded(Guarded.By.CALLER)
+  @Requires(Requires.By.CALLER)
   @GetMapping(path = "/v1/caller", produces = MediaType.APPLICATION_JSON_VALUE)
   CallerAnswer getCaller(HttpServletRequest request) {
     Caller caller = Caller.of(request);
@@ -45,7 +45,7 @@ final class CallerController {
       description =
           "Returns up to 200 lines, newest first. The list begins with the start of this node.")
   @ApiResponse(responseCode = "200", description = "The newest lines.")
-  @Guarded(Guarded.By.ADMINISTER)
+  @Requires(Requires.By.ADMINISTER)
   @GetMapping(path = "/v1/admin/audit", produces = MediaType.APPLICATION_JSON_VALUE)
   AuditAnswer getAudit() {
     return new AuditAnswer(audit.recent());

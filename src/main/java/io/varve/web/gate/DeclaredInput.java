@@ -5,7 +5,7 @@ import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.varve.model.StoreErrors;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.openapi.Takes;
+import io.varve.web.openapi.ApiParams;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletRequestWrapper;
 import jakarta.servlet.http.HttpServletRequest;
@@ -78,7 +78,7 @@ record DeclaredInput(
         Set.copyOf(parameters),
         Set.copyOf(headers),
         takesBody(handler),
-        handler.isAnnotationPresent(Takes.Key.class));
+        handler.isAnnotationPresent(ApiParams.Key.class));
   }
 
   /** Returns the HTTP methods and the paths of a handler; nothing for any other method. */

@@ -7,11 +7,11 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
+import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.model.SyncErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.txn.Conflict;
 import io.varve.txn.ConflictKind;
@@ -118,8 +118,8 @@ final class ErrorExamples implements ProblemCatalog {
       case UNAUTHENTICATED -> AccessErrors.unauthenticated();
       case FORBIDDEN -> AccessErrors.forbidden("write", KeyRange.single(KEY));
       case RANGE_IS_RESERVED -> AccessErrors.reserved(Key.of("evm/main/"));
-      case RANGE_IS_MIRRORED -> SyncErrors.mirrored(RANGE);
-      case RANGE_NOT_WHOLE -> SyncErrors.notWhole(RANGE);
+      case RANGE_IS_MIRRORED -> MirrorErrors.mirrored(RANGE);
+      case RANGE_NOT_WHOLE -> MirrorErrors.notWhole(RANGE);
       case NOT_FOUND -> StoreErrors.of(code, "There is nothing at this path.");
       case METHOD_NOT_ALLOWED ->
           StoreErrors.of(code, "This resource does not support the method PATCH.");

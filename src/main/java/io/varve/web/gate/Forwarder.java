@@ -90,7 +90,7 @@ final class Forwarder {
   private final Duration timeout;
   private final HttpClient client;
 
-  Forwarder(String nodeId, GroupHttp http, Duration timeout) {
+  Forwarder(String nodeId, ClusterHttpSettings http, Duration timeout) {
     this.scheme = http.tls() == null ? "http" : "https";
     this.nodeId = nodeId;
     this.timeout = timeout;
@@ -224,11 +224,11 @@ final class Forwarder {
       Forwarded forwarded, HttpServletResponse response, Member to, BooleanSupplier leads)
       throws IOException {
     HttpServletRequest request = forwarded.request;
-    HttpResponse<ForwardedAnswer> answer;
+    HttpResponse<ForwardedResponse> answer;
     try {
       answer =
           await(
-              client.sendAsync(copy(forwarded, to), _ -> new ForwardedAnswer()),
+              client.sendAsync(copy(forwarded, to), _ -> new ForwardedResponse()),
               () -> leads.getAsBoolean() && !forwarded.isOverdue());
     } catch (ConnectException | HttpConnectTimeoutException _) {
       return false;
@@ -241,7 +241,7 @@ final class Forwarder {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
     }
-    try (ForwardedAnswer body = answer.body()) {
+    try (ForwardedResponse body = answer.body()) {
       if (forwarded.isRepeatable && answer.headers().firstValue(NOT_LEADING).isPresent()) {
         return false;
       }

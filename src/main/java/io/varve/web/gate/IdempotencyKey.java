@@ -1,6 +1,6 @@
 package io.varve.web.gate;
 
-import io.varve.model.OutcomeId;
+import io.varve.model.IdempotencyId;
 import io.varve.model.StoreErrors;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Collections;
@@ -32,7 +32,7 @@ public final class IdempotencyKey {
   }
 
   /** Returns the id under which the outcome of a request is kept, or null if it has no key. */
-  public static @Nullable OutcomeId of(HttpServletRequest request) {
+  public static @Nullable IdempotencyId of(HttpServletRequest request) {
     List<String> keys = Collections.list(request.getHeaders(HEADER));
     if (keys.isEmpty()) {
       return null;
@@ -45,8 +45,8 @@ public final class IdempotencyKey {
     return id(Caller.of(request).principal().id(), keys.getFirst());
   }
 
-  public static OutcomeId id(String caller, String key) {
-    return OutcomeId.of(SCOPE + caller, key);
+  public static IdempotencyId id(String caller, String key) {
+    return IdempotencyId.of(SCOPE + caller, key);
   }
 
   /** Refuses a key on a call that keeps no response, unless the call is safe to repeat. */

@@ -21,7 +21,10 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  */
 @Component
 public final class InputCheck implements HandlerInterceptor, WebMvcConfigurer {
-  /** After {@link Guard}: a caller who may not make the call learns nothing about it. */
+  /**
+   * After {@link AuthorizationInterceptor}: a caller who may not make the call learns nothing about
+   * it.
+   */
   private static final int ORDER = 1;
 
   private final Map<Method, DeclaredInput> inputs = new ConcurrentHashMap<>();
@@ -36,7 +39,7 @@ public final class InputCheck implements HandlerInterceptor, WebMvcConfigurer {
   @Override
   public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
       throws IOException {
-    if (handler instanceof HandlerMethod method && Guard.isOfTheApi(method)) {
+    if (handler instanceof HandlerMethod method && AuthorizationInterceptor.isOfTheApi(method)) {
       inputs.computeIfAbsent(method.getMethod(), DeclaredInput::of).check(request);
     }
     return true;

@@ -23,10 +23,10 @@ final class ProblemValve extends ErrorReportValve {
       Pattern.compile("/v1/transactions/[^/]*/kv(-b64)?/");
 
   private final Problems problems;
-  private final SafetyHeaders safety;
+  private final SecurityHeaders safety;
   private final String contextPath;
 
-  ProblemValve(Problems problems, SafetyHeaders safety, String contextPath) {
+  ProblemValve(Problems problems, SecurityHeaders safety, String contextPath) {
     this.problems = problems;
     this.safety = safety;
     this.contextPath = contextPath;

@@ -3,7 +3,7 @@ package io.varve.web.gate;
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.tracing.RequestTrace;
 import io.varve.txn.Conflict;
 import io.varve.web.http.EntityTags;
@@ -37,14 +37,14 @@ public final class Problems {
   private static final long MS_PER_SECOND = 1000;
 
   private final JsonMapper json;
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final RejectionMeters rejections;
   private final AuditTrail audit;
   private final RevisionHeaders headers;
 
   Problems(
       JsonMapper json,
-      StoreSessions sessions,
+      StoreManager sessions,
       RejectionMeters rejections,
       AuditTrail audit,
       RevisionHeaders headers) {

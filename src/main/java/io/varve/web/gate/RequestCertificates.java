@@ -30,7 +30,7 @@ final class RequestCertificates {
   /** Returns the certificate of the caller, or null. A request with other credentials has none. */
   static @Nullable ClientCertificate of(HttpServletRequest request, CertificateCallers callers) {
     if (request.getHeader(HttpHeaders.AUTHORIZATION) != null
-        || OriginGuard.isOfAnotherSite(request)
+        || CrossSiteFilter.isOfAnotherSite(request)
         || !(request.getAttribute(VERIFIED_CHAIN) instanceof X509Certificate[] chain)
         || chain.length == 0) {
       return null;

@@ -1,7 +1,7 @@
 package io.varve.web.gate;
 
 import io.varve.model.Revision;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -23,9 +23,9 @@ public final class RevisionHeaders extends OncePerRequestFilter {
   static final String DURABLE_REVISION = "Varve-Durable-Revision";
   static final String STORE_ID = "Varve-Store-Id";
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
 
-  RevisionHeaders(StoreSessions sessions) {
+  RevisionHeaders(StoreManager sessions) {
     this.sessions = sessions;
   }
 

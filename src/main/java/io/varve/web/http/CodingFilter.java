@@ -35,7 +35,7 @@ public final class CodingFilter implements Filter {
         var decoded = isDecoded ? new DecodedRequest(asked, answer, pools) : null) {
       chain.doFilter(decoded == null ? asked : decoded, coded);
       coded.finish();
-      WholeAnswer.note(asked);
+      CompleteResponseValve.note(asked);
     }
   }
 }

@@ -36,11 +36,11 @@ public record EntityTags(boolean any, List<Tag> tags) {
 
   /** Returns the tag of a stored entry. It is strong, since revisions are never reused. */
   public static String of(StoreId storeId, Revision revision) {
-    return of(storeId, revision, Form.RAW);
+    return of(storeId, revision, Representation.RAW);
   }
 
   /** The tag of a form of an entry. */
-  public static String of(StoreId storeId, Revision revision, Form form) {
+  public static String of(StoreId storeId, Revision revision, Representation form) {
     return '"' + opaque(storeId, revision) + form.tagSuffix() + '"';
   }
 
@@ -108,7 +108,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
   }
 
   /** For If-None-Match of a read: whether one of the tags names this form of it, weak or not. */
-  public boolean matchWeakly(StoreId storeId, Revision current, Form form) {
+  public boolean matchWeakly(StoreId storeId, Revision current, Representation form) {
     return any || tags.stream().anyMatch(tag -> isOf(tag, storeId, current, form));
   }
 
@@ -118,10 +118,11 @@ public record EntityTags(boolean any, List<Tag> tags) {
   }
 
   private static boolean isOf(Tag tag, StoreId storeId, Revision revision) {
-    return isOf(tag, storeId, revision, Form.RAW) || isOf(tag, storeId, revision, Form.ENTRY);
+    return isOf(tag, storeId, revision, Representation.RAW)
+        || isOf(tag, storeId, revision, Representation.ENTRY);
   }
 
-  private static boolean isOf(Tag tag, StoreId storeId, Revision revision, Form form) {
+  private static boolean isOf(Tag tag, StoreId storeId, Revision revision, Representation form) {
     return uncoded(tag).equals(opaque(storeId, revision) + form.tagSuffix());
   }
 

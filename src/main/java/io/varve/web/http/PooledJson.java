@@ -76,7 +76,7 @@ final class PooledJson extends JacksonJsonHttpMessageConverter {
       HttpOutputMessage message,
       @Nullable Map<String, Object> hints)
       throws IOException {
-    if (answer instanceof PooledAnswer pooled) {
+    if (answer instanceof PooledResponse pooled) {
       ServletRequest request = currentRequest();
       ConcurrencyLimit.Call<JsonOutput, RuntimeException> write =
           () -> JsonOutput.of(ByteBudget.of(request), out -> writer.writeValue(out, answer));

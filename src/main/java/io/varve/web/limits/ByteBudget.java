@@ -22,7 +22,7 @@ public final class ByteBudget {
   private static final int NEARLY_ALONE = 16;
 
   private final long maxBytes;
-  private final MeanDuration meanHold = new MeanDuration();
+  private final Ewma meanHold = new Ewma();
   private final AtomicLong held = new AtomicLong();
 
   /** Bounds all shares together by {@code maxBytes}. */

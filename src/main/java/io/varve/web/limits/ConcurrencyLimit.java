@@ -24,7 +24,7 @@ public final class ConcurrencyLimit {
   private final LongSupplier nanoTime;
   private final Semaphore permits;
   private final AtomicInteger waiting = new AtomicInteger();
-  private final MeanDuration mean = new MeanDuration();
+  private final Ewma mean = new Ewma();
 
   /** Creates a limit; messages name {@code kind}, which is a plural. */
   ConcurrencyLimit(

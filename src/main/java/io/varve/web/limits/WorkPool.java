@@ -25,7 +25,7 @@ public final class WorkPool implements AutoCloseable {
   private final int threads;
   private final int maxWaiting;
   private final ThreadPoolExecutor executor;
-  private final MeanDuration mean = new MeanDuration();
+  private final Ewma mean = new Ewma();
 
   /** Creates a pool. Its threads and messages are named after {@code kind}, which is a plural. */
   public WorkPool(String kind, int threads, int maxWaiting) {
@@ -102,14 +102,14 @@ public final class WorkPool implements AutoCloseable {
   private static final class Task<T extends @Nullable Object, E extends Exception>
       implements Runnable {
     private final ConcurrencyLimit.Call<T, E> call;
-    private final MeanDuration mean;
+    private final Ewma mean;
     private final AtomicBoolean claimed = new AtomicBoolean();
     private final CountDownLatch done = new CountDownLatch(1);
 
     /** Written before the latch opens and read after it. */
     private ConcurrencyLimit.@Nullable Call<T, E> outcome;
 
-    Task(ConcurrencyLimit.Call<T, E> call, MeanDuration mean) {
+    Task(ConcurrencyLimit.Call<T, E> call, Ewma mean) {
       this.call = call;
       this.mean = mean;
     }

@@ -7,10 +7,10 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
-import io.varve.txn.FrequentConflicts.Frequent;
+import io.varve.session.StoreManager;
+import io.varve.txn.HotKeys.Frequent;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.http.Bytes;
 import io.varve.web.http.QueryParameters;
 import jakarta.servlet.http.HttpServletRequest;
@@ -21,15 +21,15 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reports the keys that most transactions conflict on. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Transactions")
 final class ConflictsController {
   private static final int DEFAULT_KEYS = 10;
   private static final int MAX_KEYS = 256;
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
 
-  ConflictsController(StoreSessions sessions) {
+  ConflictsController(StoreManager sessions) {
     this.sessions = sessions;
   }
 

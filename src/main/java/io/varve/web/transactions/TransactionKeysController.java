@@ -9,21 +9,21 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.WriteView;
-import io.varve.web.data.EntryAnswer;
-import io.varve.web.data.EntryAnswers;
+import io.varve.web.data.EntryResponse;
+import io.varve.web.data.EntryResponseWriter;
 import io.varve.web.data.Preconditions;
 import io.varve.web.data.ValueBody;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.gate.RevisionHeaders;
-import io.varve.web.http.Form;
 import io.varve.web.http.KeyConverter;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.limits.Admission;
+import io.varve.web.http.Representation;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -44,7 +44,7 @@ import org.springframework.web.bind.annotation.RestController;
  * writes.
  */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Transactions")
 @RequestMapping(
     path = {
@@ -54,17 +54,17 @@ import org.springframework.web.bind.annotation.RestController;
       "/v1/transactions/{id}/kv-b64"
     })
 final class TransactionKeysController {
-  private final StoreSessions sessions;
-  private final Admission admission;
+  private final StoreManager sessions;
+  private final Bulkheads admission;
   private final RevisionHeaders headers;
-  private final EntryAnswers answers;
+  private final EntryResponseWriter answers;
   private final ValueBody values;
 
   TransactionKeysController(
-      StoreSessions sessions,
-      Admission admission,
+      StoreManager sessions,
+      Bulkheads admission,
       RevisionHeaders headers,
-      EntryAnswers answers,
+      EntryResponseWriter answers,
       ValueBody values) {
     this.sessions = sessions;
     this.admission = admission;
@@ -74,9 +74,9 @@ final class TransactionKeysController {
   }
 
   @Operation(summary = "Read a key in a transaction")
-  @Takes.TransactionId
-  @Takes.Key
-  @EntryAnswer
+  @ApiParams.TransactionId
+  @ApiParams.Key
+  @EntryResponse
   @Errors.InTransaction
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   void getKeyInTransaction(
@@ -85,16 +85,16 @@ final class TransactionKeysController {
     Key key = KeyConverter.fromTransactionPath(request);
     Caller caller = Caller.of(request);
     caller.require(Action.READ, key);
-    Form.Wish wish = Form.of(request, QueryParameters.of(request));
+    Representation.Negotiation wish = Representation.of(request, QueryParameters.of(request));
     Function<WriteView, Entry> read = view -> answers.read(response, view, key);
     Entry entry = admission.read(() -> sessions.registry().call(caller.transaction(id), read));
     answers.write(request, response, entry, wish);
   }
 
   @Operation(summary = "Write a key in a transaction")
-  @Takes.TransactionId
-  @Takes.Value
-  @Takes.Key
+  @ApiParams.TransactionId
+  @ApiParams.Value
+  @ApiParams.Key
   @Errors.InTransaction
   @Errors(ErrorCode.TRANSACTION_TOO_LARGE)
   @ApiResponse(responseCode = "202", description = "The write is buffered until the commit.")
@@ -107,8 +107,8 @@ final class TransactionKeysController {
   }
 
   @Operation(summary = "Delete a key in a transaction")
-  @Takes.TransactionId
-  @Takes.Key
+  @ApiParams.TransactionId
+  @ApiParams.Key
   @Errors.InTransaction
   @Errors(ErrorCode.TRANSACTION_TOO_LARGE)
   @ApiResponse(responseCode = "202", description = "The delete is buffered until the commit.")

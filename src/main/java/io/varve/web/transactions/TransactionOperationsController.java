@@ -4,8 +4,8 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
-import io.varve.session.StoreSessions;
-import io.varve.txn.OneShot;
+import io.varve.session.StoreManager;
+import io.varve.txn.ConditionalTxn;
 import io.varve.txn.Operation;
 import io.varve.txn.WriteView;
 import io.varve.web.data.EntryPages;
@@ -13,16 +13,16 @@ import io.varve.web.data.ResultJson;
 import io.varve.web.data.ScanRequest;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.gate.RevisionHeaders;
-import io.varve.web.http.PooledAnswer;
+import io.varve.web.http.PooledResponse;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.limits.Admission;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.InstantSource;
@@ -41,11 +41,11 @@ import org.springframework.web.bind.annotation.RestController;
  * none.
  */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Transactions")
 final class TransactionOperationsController {
-  private final StoreSessions sessions;
-  private final Admission admission;
+  private final StoreManager sessions;
+  private final Bulkheads admission;
   private final RevisionHeaders headers;
   private final WebLimits limits;
   private final InstantSource clock;
@@ -53,8 +53,8 @@ final class TransactionOperationsController {
   private final WorkPools pools;
 
   TransactionOperationsController(
-      StoreSessions sessions,
-      Admission admission,
+      StoreManager sessions,
+      Bulkheads admission,
       RevisionHeaders headers,
       WebLimits limits,
       EntryPages pages,
@@ -71,9 +71,9 @@ final class TransactionOperationsController {
 
   /** Reads a page at the snapshot, with the transaction's own writes as they are at that time. */
   @io.swagger.v3.oas.annotations.Operation(summary = "Read a range in a transaction")
-  @Takes.TransactionId
-  @Takes.Range
-  @Takes.Page
+  @ApiParams.TransactionId
+  @ApiParams.Range
+  @ApiParams.Page
   @Errors.InTransaction
   @ApiResponse(responseCode = "200", description = "A page.")
   @GetMapping(path = "/v1/transactions/{id}/entries", produces = MediaType.APPLICATION_JSON_VALUE)
@@ -95,7 +95,7 @@ final class TransactionOperationsController {
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Run operations in a transaction",
       description = "Either all operations run or none.")
-  @Takes.TransactionId
+  @ApiParams.TransactionId
   @Errors.InTransaction
   @Errors({
     ErrorCode.NOT_A_NUMBER,
@@ -118,20 +118,20 @@ final class TransactionOperationsController {
         OperationJson.toOperations("operations", body.operations(), limits, clock);
     Caller caller = Caller.of(request);
     caller.requireOperations(operations);
-    OneShot work =
-        new OneShot(
+    ConditionalTxn work =
+        new ConditionalTxn(
             List.of(),
             operations,
             List.of(),
-            new OneShot.Limits(
+            new ConditionalTxn.Limits(
                 limits.pageBytes(), limits.resultBytes(), ByteBudget.of(request)::add));
-    Function<WriteView, OneShot.Result> run =
+    Function<WriteView, ConditionalTxn.Result> run =
         view -> {
           headers.set(response, view.readRevision());
           return work.run(view);
         };
     boolean isLarge = WorkPools.isLarge(request, operations);
-    OneShot.Result result =
+    ConditionalTxn.Result result =
         admission.read(
             () ->
                 pools.workIf(isLarge, () -> sessions.registry().call(caller.transaction(id), run)));
@@ -147,7 +147,7 @@ final class TransactionOperationsController {
   @Schema(description = "The results of operations in a transaction.")
   record OperationsAnswer(
       @Schema(description = "The results, one per operation.") List<ResultJson> results)
-      implements PooledAnswer {
+      implements PooledResponse {
     @Override
     public int itemCount() {
       return results.size();

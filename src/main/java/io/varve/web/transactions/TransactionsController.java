@@ -10,21 +10,21 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.txn.CommittedTransaction;
 import io.varve.txn.Executed;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionRef;
 import io.varve.txn.TransactionStatus;
 import io.varve.web.data.PendingRevision;
-import io.varve.web.data.Writes;
+import io.varve.web.data.WriteExecutor;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
+import io.varve.web.gate.Requires;
 import io.varve.web.gate.RevisionHeaders;
-import io.varve.web.openapi.AnswerHeader;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.OnceUnderKey;
-import io.varve.web.openapi.Takes;
+import io.varve.web.openapi.Idempotent;
+import io.varve.web.openapi.ResponseHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -46,7 +46,7 @@ import org.springframework.web.bind.annotation.RestController;
  * controllers run operations in them.
  */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(
     name = "Transactions",
     description = "Atomic operations on many keys, in one request or in several.")
@@ -55,13 +55,16 @@ final class TransactionsController {
   private static final String SAVEPOINTS = PATH + "/{id}/savepoints";
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final TransactionOptions options;
   private final RevisionHeaders headers;
-  private final Writes writes;
+  private final WriteExecutor writes;
 
   TransactionsController(
-      StoreSessions sessions, TransactionOptions options, RevisionHeaders headers, Writes writes) {
+      StoreManager sessions,
+      TransactionOptions options,
+      RevisionHeaders headers,
+      WriteExecutor writes) {
     this.sessions = sessions;
     this.options = options;
     this.headers = headers;
@@ -78,7 +81,7 @@ final class TransactionsController {
     ErrorCode.REVISION_LOST
   })
   @ApiResponse(responseCode = "201", description = "The transaction has begun.")
-  @AnswerHeader("Location")
+  @ResponseHeader("Location")
   @PostMapping(
       path = PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -103,7 +106,7 @@ final class TransactionsController {
       summary = "Read the state of a transaction",
       description =
           "The state of a committed transaction is kept for an hour, also across restarts.")
-  @Takes.TransactionId
+  @ApiParams.TransactionId
   @ApiResponse(responseCode = "200", description = "The state of the transaction.")
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson getTransaction(HttpServletRequest request, @PathVariable String id) {
@@ -113,9 +116,9 @@ final class TransactionsController {
   @Operation(
       summary = "Commit a transaction",
       description = "A repeated commit gets the same answer.")
-  @Takes.TransactionId
+  @ApiParams.TransactionId
   @Errors.InTransaction
-  @OnceUnderKey
+  @Idempotent
   @ApiResponse(
       responseCode = "200",
       description = "The transaction is committed.",
@@ -126,7 +129,7 @@ final class TransactionsController {
       throws IOException {
     Caller caller = Caller.of(request);
     TransactionRef transaction = caller.transaction(id);
-    Writes.Execution<CommittedTransaction> execution =
+    WriteExecutor.Execution<CommittedTransaction> execution =
         (session, outcomes) -> {
           CommittedTransaction done =
               session
@@ -142,7 +145,7 @@ final class TransactionsController {
         response,
         execution,
         (done, revision, durable) ->
-            Writes.Answer.ok(
+            WriteExecutor.Answer.ok(
                 TransactionJson.committed(
                     id, revision, durable(done, durable), done.generatedKeys())));
   }
@@ -162,7 +165,7 @@ final class TransactionsController {
   @Operation(
       summary = "Roll back a transaction",
       description = "A repeated rollback has no effect.")
-  @Takes.TransactionId
+  @ApiParams.TransactionId
   @Errors.InTransaction
   @ApiResponse(responseCode = "200", description = "The transaction is rolled back.")
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
@@ -173,7 +176,7 @@ final class TransactionsController {
   }
 
   @Operation(summary = "Create a savepoint in a transaction")
-  @Takes.TransactionId
+  @ApiParams.TransactionId
   @Errors.InTransaction
   @Errors(ErrorCode.TRANSACTION_TOO_LARGE)
   @ApiResponse(responseCode = "201", description = "The savepoint was created.")
@@ -189,7 +192,7 @@ final class TransactionsController {
       description =
           "Undoes the writes since the savepoint and removes later savepoints. Reads still count"
               + " for conflicts.")
-  @Takes.TransactionId
+  @ApiParams.TransactionId
   @Parameter(
       name = "savepoint",
       in = ParameterIn.PATH,

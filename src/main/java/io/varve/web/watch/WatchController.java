@@ -10,16 +10,16 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.feed.FeedEnd;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreId;
-import io.varve.security.Identification;
+import io.varve.security.AuthenticationMode;
 import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.session.StoreSessions;
 import io.varve.web.gate.Caller;
-import io.varve.web.gate.Guarded;
-import io.varve.web.gate.LastingCaller;
+import io.varve.web.gate.Requires;
+import io.varve.web.gate.StreamCredentials;
 import io.varve.web.http.NdjsonOutput;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.Takes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -36,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Streams commits as they are made. */
 @RestController
-@Guarded(Guarded.By.OPERATION)
+@Requires(Requires.By.OPERATION)
 @Tag(name = "Watch", description = "A stream of commits.")
 final class WatchController {
   private static final String PATH = "/v1/watch";
@@ -44,17 +44,17 @@ final class WatchController {
   /** The header that tells a follower which stores the range comes through, this one last. */
   private static final String ORIGINS = "Varve-Origins";
 
-  private final StoreSessions sessions;
-  private final Identification identification;
-  private final WatchPlaces places;
+  private final StoreManager sessions;
+  private final AuthenticationMode identification;
+  private final WatcherLimit places;
   private final WatchStreams streams;
   private final WatchMeters meters;
   private final ObjectWriter writer;
 
   WatchController(
-      StoreSessions sessions,
-      Identification identification,
-      WatchPlaces places,
+      StoreManager sessions,
+      AuthenticationMode identification,
+      WatcherLimit places,
       WatchStreams streams,
       WatchMeters meters,
       JsonMapper json) {
@@ -89,7 +89,7 @@ final class WatchController {
       description = "The first key of the range, inclusive.",
       example = "users/10")
   @Parameter(name = "end", description = "The end of the range, exclusive.", example = "users/20")
-  @Takes.KeyEncoding
+  @ApiParams.KeyEncoding
   @Parameter(
       name = "after",
       description =
@@ -190,8 +190,8 @@ final class WatchController {
       out.begin();
       return;
     }
-    try (WatchPlaces.Place _ = places.take(caller.principal().id())) {
-      streams.send(request, asked, LastingCaller.of(request, identification), session, out);
+    try (WatcherLimit.Place _ = places.take(caller.principal().id())) {
+      streams.send(request, asked, StreamCredentials.of(request, identification), session, out);
     } catch (UncheckedIOException e) {
       meters.left();
       throw e.getCause();

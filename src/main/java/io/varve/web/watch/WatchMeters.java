@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.varve.feed.FeedStats;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
@@ -16,7 +16,7 @@ final class WatchMeters {
   /** How long numbers are kept, so that all gauges of a scrape share one reading. */
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private final InstantSource clock;
   private final Counter events;
   private final Counter bytes;
@@ -27,7 +27,7 @@ final class WatchMeters {
 
   private record Reading(FeedStats stats, long nanos) {}
 
-  WatchMeters(StoreSessions sessions, InstantSource clock, MeterRegistry registry) {
+  WatchMeters(StoreManager sessions, InstantSource clock, MeterRegistry registry) {
     this.sessions = sessions;
     this.clock = clock;
     this.reading = read();

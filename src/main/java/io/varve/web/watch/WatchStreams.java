@@ -17,11 +17,11 @@ import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.data.EntryJson;
 import io.varve.web.data.EntryStream;
-import io.varve.web.gate.LastingCaller;
 import io.varve.web.gate.Problems;
+import io.varve.web.gate.StreamCredentials;
 import io.varve.web.http.ClientConnection;
 import io.varve.web.http.JsonOutput;
-import io.varve.web.limits.Admission;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.watch.WatchJson.GoAway.Reason;
@@ -46,12 +46,12 @@ final class WatchStreams {
   /** How often a stream that waits looks whether its client is still there. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  private final Admission admission;
+  private final Bulkheads admission;
   private final WorkPools pools;
-  private final WatchPlaces places;
+  private final WatcherLimit places;
   private final WatchMeters meters;
 
-  WatchStreams(Admission admission, WorkPools pools, WatchPlaces places, WatchMeters meters) {
+  WatchStreams(Bulkheads admission, WorkPools pools, WatcherLimit places, WatchMeters meters) {
     this.admission = admission;
     this.pools = pools;
     this.places = places;
@@ -66,7 +66,7 @@ final class WatchStreams {
   void send(
       HttpServletRequest request,
       WatchRequest asked,
-      LastingCaller caller,
+      StreamCredentials caller,
       StoreSession session,
       WatchOutput out) {
     Revision begin = begin(asked, session);
@@ -130,7 +130,7 @@ final class WatchStreams {
   private final class Stream {
     private final HttpServletRequest request;
     private final WatchRequest asked;
-    private final LastingCaller caller;
+    private final StreamCredentials caller;
     private final StoreSession session;
     private final WatchOutput out;
     private final WatchEncoder encoder;
@@ -144,7 +144,7 @@ final class WatchStreams {
     Stream(
         HttpServletRequest request,
         WatchRequest asked,
-        LastingCaller caller,
+        StreamCredentials caller,
         StoreSession session,
         WatchOutput out) {
       this.request = request;

@@ -41,13 +41,15 @@ final class JsonRpcTest {
 
   private List<Method> methods() {
     return List.of(
-        new Method("read", Work.LOOKUP, 0, _ -> events.add("read")),
-        new Method("text", Work.LOOKUP, 1, p -> "x".repeat((int) p.at(0).number())),
-        new Method("slow", Work.CALL, 0, _ -> nanos.addAndGet(Duration.ofSeconds(16).toNanos())),
-        new Method("send", Work.SEND, 0, _ -> submit()),
-        new Method("dev", Work.DEV, 0, _ -> submit()),
-        new Method("failToSubmit", Work.SEND, 0, _ -> fail()),
-        new Method("failToSync", Work.SEND, 0, _ -> new Method.Submitted(Word.of(7), this::fail)));
+        new Method("read", MethodKind.LOOKUP, 0, _ -> events.add("read")),
+        new Method("text", MethodKind.LOOKUP, 1, p -> "x".repeat((int) p.at(0).number())),
+        new Method(
+            "slow", MethodKind.CALL, 0, _ -> nanos.addAndGet(Duration.ofSeconds(16).toNanos())),
+        new Method("send", MethodKind.SEND, 0, _ -> submit()),
+        new Method("dev", MethodKind.DEV, 0, _ -> submit()),
+        new Method("failToSubmit", MethodKind.SEND, 0, _ -> fail()),
+        new Method(
+            "failToSync", MethodKind.SEND, 0, _ -> new Method.Submitted(Word.of(7), this::fail)));
   }
 
   private Method.Submitted submit() {
@@ -100,7 +102,7 @@ final class JsonRpcTest {
   @Test
   void manyTokens_areRefusedInAPool() {
     rpc.assertError(-32005, "tokens", "text", "[" + "0,".repeat(250_000) + "0]");
-    assertThat(host.steps).startsWith(Work.SCAN);
+    assertThat(host.steps).startsWith(MethodKind.SCAN);
   }
 
   @Test
@@ -117,14 +119,15 @@ final class JsonRpcTest {
     assertThat(events)
         .containsExactly(
             "submit", "submit", "wait", "wait", "read", "submit", "wait", "submit", "wait");
-    assertThat(host.steps).containsExactly(Work.SEND, Work.LOOKUP, Work.DEV, Work.DEV);
+    assertThat(host.steps)
+        .containsExactly(MethodKind.SEND, MethodKind.LOOKUP, MethodKind.DEV, MethodKind.DEV);
   }
 
   @Test
   void lateCalls_areNotRun() {
     assertThat(codes(request("slow"), request("slow"), SEND, READ))
         .containsExactly(0, 0, -32005, -32005);
-    assertThat(host.steps).as("long calls take turns").startsWith(Work.CALL, Work.CALL);
+    assertThat(host.steps).as("long calls take turns").startsWith(MethodKind.CALL, MethodKind.CALL);
     assertThat(events).isEmpty();
   }
 

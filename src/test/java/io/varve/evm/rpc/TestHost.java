@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /** Runs requests on the calling thread, and refuses them as a test chooses. */
 final class TestHost implements RpcHost {
   /** The work of each step so far. */
-  final List<Work> steps = new ArrayList<>();
+  final List<MethodKind> steps = new ArrayList<>();
 
   int maxSteps = Integer.MAX_VALUE;
   long freeBytes = Long.MAX_VALUE;
@@ -36,7 +36,7 @@ final class TestHost implements RpcHost {
   }
 
   @Override
-  public <T> T run(Work work, Supplier<T> step) {
+  public <T> T run(MethodKind work, Supplier<T> step) {
     if (steps.size() >= maxSteps) {
       throw LimitErrors.tooManyRequests("No thread.", maxSteps, 1);
     }

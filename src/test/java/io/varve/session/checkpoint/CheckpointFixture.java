@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.HistoryEntry;
@@ -22,7 +23,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.StoreLogs;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -95,7 +95,7 @@ public final class CheckpointFixture implements StoreSwap {
         new MvccSettings(
                 dataDirectory,
                 durability,
-                new OverlayLimits(1L << 20, 1_000_000, 1L << 26),
+                new MemTableLimits(1L << 20, 1_000_000, 1L << 26),
                 1 << 20,
                 new Retention(1_000, Duration.ofDays(1)),
                 new LogRetention(Duration.ofHours(1), 1L << 30),

@@ -179,8 +179,8 @@ final class CheckpointServiceTest {
   void verify_seesEveryFlippedByteAndNothingDamagedIsRestored() throws Exception {
     CheckpointManifest manifest = create(CheckpointOrigin.MANUAL);
     Path checkpoint = pathOf(manifest);
-    Map<String, Path> files = new TreeMap<>(Sums.files(checkpoint));
-    files.put(Sums.NAME, checkpoint.resolve(Sums.NAME));
+    Map<String, Path> files = new TreeMap<>(ChecksumFile.files(checkpoint));
+    files.put(ChecksumFile.NAME, checkpoint.resolve(ChecksumFile.NAME));
     long revision = fixture.put("k", "running");
     for (Path file : files.values()) {
       byte[] sound = Files.readAllBytes(file);
@@ -296,8 +296,8 @@ final class CheckpointServiceTest {
 
   private static void writeSums(Path checkpoint) throws Exception {
     var sums = new TreeMap<String, String>();
-    Sums.files(checkpoint).forEach((name, file) -> sums.put(name, Disk.sha256(file)));
-    Files.write(checkpoint.resolve(Sums.NAME), Sums.format(sums));
+    ChecksumFile.files(checkpoint).forEach((name, file) -> sums.put(name, Disk.sha256(file)));
+    Files.write(checkpoint.resolve(ChecksumFile.NAME), ChecksumFile.format(sums));
   }
 
   @Test

@@ -19,7 +19,7 @@ public final class ForeignCheckpoints {
         manifest,
         Files.readString(manifest).replaceFirst("(\"formatVersion\" *: *)3", "$1" + format));
     SortedMap<String, String> sums = new TreeMap<>();
-    Sums.files(checkpoint).forEach((name, file) -> sums.put(name, Disk.sha256(file)));
-    Files.write(checkpoint.resolve(Sums.NAME), Sums.format(sums));
+    ChecksumFile.files(checkpoint).forEach((name, file) -> sums.put(name, Disk.sha256(file)));
+    Files.write(checkpoint.resolve(ChecksumFile.NAME), ChecksumFile.format(sums));
   }
 }

@@ -12,14 +12,14 @@ import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
+import io.varve.txn.IdempotentRequests;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.txn.RequestOutcomes;
 import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionRef;
-import io.varve.web.gate.Guarded;
 import io.varve.web.gate.IdempotencyKey;
+import io.varve.web.gate.Requires;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -38,17 +38,17 @@ import org.springframework.web.bind.annotation.RestController;
 /** Requests that fail in ways a test cannot bring about from outside, one a path. */
 @TestComponent
 @RestController
-@Guarded(Guarded.By.CALLER)
+@Requires(Requires.By.CALLER)
 public final class TestFaults {
   private static final Key CONTESTED = Key.of("contested");
 
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   private volatile @Nullable CountDownLatch holding;
-  private final Queue<RequestOutcomes.Claim> claims = new ConcurrentLinkedQueue<>();
+  private final Queue<IdempotentRequests.Claim> claims = new ConcurrentLinkedQueue<>();
 
   private final EntryStream stream;
 
-  TestFaults(StoreSessions sessions, EntryStream stream) {
+  TestFaults(StoreManager sessions, EntryStream stream) {
     this.stream = stream;
     this.sessions = sessions;
   }
@@ -63,7 +63,7 @@ public final class TestFaults {
   /** Lets go of all such claims. */
   @PostMapping("/test/release")
   void release() {
-    claims.forEach(RequestOutcomes.Claim::close);
+    claims.forEach(IdempotentRequests.Claim::close);
     claims.clear();
   }
 

@@ -11,8 +11,8 @@ import io.varve.config.EvmProperties;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;
+import io.varve.evm.rpc.MethodKind;
 import io.varve.evm.rpc.TestRpc;
-import io.varve.evm.rpc.Work;
 import io.varve.web.Api;
 import io.varve.web.GateProbe;
 import io.varve.web.VarveServer;
@@ -300,7 +300,9 @@ final class EvmIT {
     var runner = new CompletableFuture<Thread>();
     var end = new CompletableFuture<Boolean>();
     Thread.startVirtualThread(
-        () -> pools.run(Work.CALL, () -> runner.complete(Thread.currentThread()) && end.join()));
+        () ->
+            pools.run(
+                MethodKind.CALL, () -> runner.complete(Thread.currentThread()) && end.join()));
     try {
       assertThat(runner.join().isVirtual()).isFalse();
       assertThat(api("GET", "/v1/entries?prefix=else", "").status()).isEqualTo(200);

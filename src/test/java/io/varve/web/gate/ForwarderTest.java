@@ -38,7 +38,8 @@ import org.springframework.mock.web.MockHttpServletResponse;
 /** Tests for {@link Forwarder}. */
 @Timeout(60)
 final class ForwarderTest {
-  private final Forwarder forwarder = new Forwarder("n1", new GroupHttp(null), Duration.ofHours(1));
+  private final Forwarder forwarder =
+      new Forwarder("n1", new ClusterHttpSettings(null), Duration.ofHours(1));
   private final MockHttpServletResponse response = new MockHttpServletResponse();
 
   private static ServerSocket listen() throws IOException {
@@ -81,7 +82,7 @@ final class ForwarderTest {
   @ParameterizedTest
   @ValueSource(strings = {"Idempotency-Key", "Content-Type", "If-Match"})
   void headerThatWouldArriveChanged_isRefused(String name) throws IOException {
-    Forwarder hasty = new Forwarder("n1", new GroupHttp(null), Duration.ofMillis(1));
+    Forwarder hasty = new Forwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
     var request = new MockHttpServletRequest("DELETE", "/v1/kv/k");
     request.addHeader(name, "bestellung-ä");
     try (ServerSocket node = listen()) {
@@ -139,7 +140,7 @@ final class ForwarderTest {
   /** The node still leads, and takes the connection, but no answer comes. */
   @Test
   void deadline_endsAWriteWithAnUnknownOutcome_andLetsAReadBeSentAgain() throws IOException {
-    Forwarder hasty = new Forwarder("n1", new GroupHttp(null), Duration.ofMillis(1));
+    Forwarder hasty = new Forwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
     try (ServerSocket node = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       var write = hasty.accept(new MockHttpServletRequest("DELETE", "/v1/kv/k"), System.nanoTime());
       assertThatThrownBy(() -> write.sendTo(member(node), response, () -> true))
@@ -151,7 +152,7 @@ final class ForwarderTest {
 
   @Test
   void deadline_endsAnAnswerThatFallsSilent() throws IOException {
-    Forwarder hasty = new Forwarder("n1", new GroupHttp(null), Duration.ofMillis(1));
+    Forwarder hasty = new Forwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
     try (ServerSocket node = listen()) {
       CompletableFuture<Socket> connection =
           CompletableFuture.supplyAsync(() -> answerInPart(node));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.web.Api;
 import io.varve.web.Api.Answer;
 import io.varve.web.VarveServer;
-import io.varve.web.openapi.OnceUnderKey;
+import io.varve.web.openapi.Idempotent;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ final class KeyedCallsIT {
             (info, method) -> {
               if (method.getBeanType().getName().startsWith("io.varve.web.")) {
                 for (String call : writesOf(info)) {
-                  if (method.hasMethodAnnotation(OnceUnderKey.class)) {
+                  if (method.hasMethodAnnotation(Idempotent.class)) {
                     kept.add(call);
                   } else {
                     requireRefusal(call, info);

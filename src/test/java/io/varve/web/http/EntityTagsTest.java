@@ -63,12 +63,17 @@ final class EntityTagsTest {
 
   @Test
   void matchWeakly_ofAForm_takesThatFormOnly() {
-    assertThat(parse("W/\"00000000000000aa-7-gzip\"").matchWeakly(STORE, REVISION, Form.RAW))
+    assertThat(
+            parse("W/\"00000000000000aa-7-gzip\"").matchWeakly(STORE, REVISION, Representation.RAW))
         .isTrue();
-    assertThat(parse("\"00000000000000aa-7\"").matchWeakly(STORE, REVISION, Form.ENTRY)).isFalse();
-    assertThat(parse("\"00000000000000aa-7-entry\"").matchWeakly(STORE, REVISION, Form.RAW))
+    assertThat(parse("\"00000000000000aa-7\"").matchWeakly(STORE, REVISION, Representation.ENTRY))
         .isFalse();
-    assertThat(parse("\"00000000000000aa-7-entry\"").matchWeakly(STORE, REVISION, Form.ENTRY))
+    assertThat(
+            parse("\"00000000000000aa-7-entry\"").matchWeakly(STORE, REVISION, Representation.RAW))
+        .isFalse();
+    assertThat(
+            parse("\"00000000000000aa-7-entry\"")
+                .matchWeakly(STORE, REVISION, Representation.ENTRY))
         .isTrue();
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.RawMessage;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.Api.Answer;
 import io.varve.web.OpenConnection;
@@ -48,12 +48,12 @@ final class BackpressureIT {
 
   private final TestHolds holds;
   private final ByteBudget budget;
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   @LocalServerPort private int port;
   private Api api = new Api(0);
 
   @Autowired
-  BackpressureIT(TestHolds holds, ByteBudget budget, StoreSessions sessions) {
+  BackpressureIT(TestHolds holds, ByteBudget budget, StoreManager sessions) {
     this.holds = holds;
     this.budget = budget;
     this.sessions = sessions;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.RawMessage;
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.FuzzRequests;
 import io.varve.web.FuzzRequests.FuzzRequest;
@@ -67,7 +67,7 @@ final class FuzzIT {
   private static final int FORBIDDEN = 403;
 
   private final ByteBudget budget;
-  private final StoreSessions sessions;
+  private final StoreManager sessions;
   @LocalServerPort private int port;
 
   /** What came of how many requests. */
@@ -76,7 +76,7 @@ final class FuzzIT {
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
   @Autowired
-  FuzzIT(ByteBudget budget, StoreSessions sessions) {
+  FuzzIT(ByteBudget budget, StoreManager sessions) {
     this.budget = budget;
     this.sessions = sessions;
   }

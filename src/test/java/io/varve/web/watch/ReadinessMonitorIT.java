@@ -2,7 +2,7 @@ package io.varve.web.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.VarveServer;
 import io.varve.web.WatchedLines;
@@ -25,7 +25,7 @@ final class ReadinessMonitorIT {
   private boolean isReady;
   private long nanos;
 
-  ReadinessMonitorIT(@Autowired StoreSessions sessions) {
+  ReadinessMonitorIT(@Autowired StoreManager sessions) {
     monitor =
         new ReadinessMonitor(() -> isReady, () -> sessions.latest().feed(), GRACE, () -> nanos);
   }

@@ -3,7 +3,7 @@ package io.varve.web.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.session.StoreSessions;
+import io.varve.session.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.Api.Answer;
 import io.varve.web.VarveServer;
@@ -37,7 +37,7 @@ final class WatchIT {
   private static final int MAX_WATCHERS = 20;
 
   @LocalServerPort private int port;
-  @Autowired private StoreSessions sessions;
+  @Autowired private StoreManager sessions;
   private Api api = new Api(0);
 
   @BeforeEach

@@ -1,5 +1,6 @@
 package io.varve.bench;
 
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.StoreId;
@@ -7,7 +8,6 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.StoreTransactionManager;
@@ -35,8 +35,8 @@ record OpeningTime(double engineMillis, double storeMillis, long revision) {
   private static final int FILL_THREADS = 32;
 
   /** So much that nobody asks for a flush. */
-  private static final OverlayLimits NO_FLUSH =
-      new OverlayLimits(1L << 40, Long.MAX_VALUE, 1L << 41);
+  private static final MemTableLimits NO_FLUSH =
+      new MemTableLimits(1L << 40, Long.MAX_VALUE, 1L << 41);
 
   /** Opens a store as the service does, and leaves it open. */
   static OpeningTime measure(Path directory) {

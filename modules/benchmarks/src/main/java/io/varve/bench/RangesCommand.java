@@ -14,9 +14,9 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.AdaptiveBatchWriter;
 import io.varve.txn.Comparison;
 import io.varve.txn.Condition;
-import io.varve.txn.OneShot;
+import io.varve.txn.ConditionalTxn;
 import io.varve.txn.Operation;
-import io.varve.txn.Outcome;
+import io.varve.txn.OperationResult;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionOptions;
@@ -46,7 +46,7 @@ import picocli.CommandLine;
 final class RangesCommand implements Callable<Integer> {
   private static final KeyRange KEYS = KeyRange.prefix(Key.of("key/"));
   private static final KeyRange JOBS = KeyRange.prefix(Key.of("job/"));
-  private static final OneShot.Limits LIMITS = new OneShot.Limits(1 << 20, 1 << 20);
+  private static final ConditionalTxn.Limits LIMITS = new ConditionalTxn.Limits(1 << 20, 1 << 20);
 
   @CommandLine.Mixin private RunOptions options;
 
@@ -190,15 +190,16 @@ final class RangesCommand implements Callable<Integer> {
             ReadPoint.LATEST, view -> view.scan(JOBS, ScanOptions.first(1)).entries().getFirst());
     Condition isThere =
         new Condition.OfRevision(first.key(), Comparison.EQ, first.revision().value());
-    OneShot work =
-        new OneShot(
+    ConditionalTxn work =
+        new ConditionalTxn(
             List.of(isThere), List.of(new Operation.Delete(first.key())), List.of(), LIMITS);
     return manager.execute(TransactionOptions.DEFAULTS, work::run).result().succeeded();
   }
 
   private static boolean pop(StoreTransactionManager manager) {
-    OneShot work = new OneShot(List.of(), List.of(new Operation.Pop(JOBS, 1)), List.of(), LIMITS);
-    OneShot.Result result = manager.execute(TransactionOptions.DEFAULTS, work::run).result();
-    return !((Outcome.Popped) result.outcomes().getFirst()).entries().isEmpty();
+    ConditionalTxn work =
+        new ConditionalTxn(List.of(), List.of(new Operation.Pop(JOBS, 1)), List.of(), LIMITS);
+    ConditionalTxn.Result result = manager.execute(TransactionOptions.DEFAULTS, work::run).result();
+    return !((OperationResult.Popped) result.outcomes().getFirst()).entries().isEmpty();
   }
 }

@@ -1,9 +1,9 @@
 package io.varve.bench;
 
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Retention;
 import io.varve.mvcc.MvccSettings;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,13 +35,13 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
             .withMaxBackgroundJobs(
                 (int) changes.take("rocksdb.max-background-jobs", engine.maxBackgroundJobs()));
     MvccSettings defaults = MvccSettings.defaults(directory);
-    OverlayLimits overlay = defaults.overlay();
+    MemTableLimits overlay = defaults.overlay();
     long versions = changes.take("prune.keep-versions", defaults.retention().keepVersions());
     MvccSettings store =
         new MvccSettings(
             directory,
             changes.takeDurability(),
-            new OverlayLimits(
+            new MemTableLimits(
                 changes.take("flush.max-bytes", overlay.flushBytes()),
                 overlay.flushCommits(),
                 changes.take("overlay.max-bytes", overlay.maxBytes())),

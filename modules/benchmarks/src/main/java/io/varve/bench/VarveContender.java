@@ -1,6 +1,7 @@
 package io.varve.bench;
 
 import io.varve.admission.WriteAdmission;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -15,7 +16,6 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.PruneRequest;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -270,7 +270,7 @@ final class VarveContender implements Contender {
           case SYNC_ON_INTERVAL -> "log on, synced every 100 ms";
           case SYNC_ON_COMMIT -> "log on, synced before a commit is acknowledged";
         });
-    OverlayLimits overlay = MvccSettings.defaults(Path.of("")).overlay();
+    MemTableLimits overlay = MvccSettings.defaults(Path.of("")).overlay();
     settings.put("overlay", "flushed at " + (overlay.flushBytes() >> 20) + " MiB");
     settings.put("readCache", (READ_CACHE_BYTES >> 20) + " MiB, in the heap");
     settings.put("blockCache", (BLOCK_CACHE_BYTES >> 20) + " MiB");

@@ -163,7 +163,7 @@ public final class Cli {
 
   private static VarveKey key(String text) {
     try {
-      return VarveKey.of(Notation.read(text));
+      return VarveKey.of(KeyEscaping.read(text));
     } catch (IllegalArgumentException e) {
       throw new TypeConversionException(e.getMessage());
     }

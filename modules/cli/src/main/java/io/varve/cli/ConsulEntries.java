@@ -15,9 +15,9 @@ final class ConsulEntries implements EntrySource {
   private static final List<String> FIELDS = List.of("key", "flags", "value");
 
   private final JsonParser parser;
-  private final Misfits misfits;
+  private final SkippedEntries misfits;
 
-  ConsulEntries(InputStream in, Misfits misfits) {
+  ConsulEntries(InputStream in, SkippedEntries misfits) {
     this.parser = JsonInput.open(in);
     this.misfits = misfits;
     JsonInput.require(

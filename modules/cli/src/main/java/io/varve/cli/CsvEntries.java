@@ -52,8 +52,8 @@ final class CsvEntries implements EntrySource {
   static String row(VarveEntry entry) {
     return CsvRows.write(
         List.of(
-            Notation.write(entry.key().bytes()),
-            Notation.write(entry.value().bytes()),
+            KeyEscaping.write(entry.key().bytes()),
+            KeyEscaping.write(entry.value().bytes()),
             entry.value().declaredContentType().map(CsvEntries::typeCell).orElse(""),
             entry.value().expiresAt().map(Instant::toString).orElse("")));
   }
@@ -61,7 +61,7 @@ final class CsvEntries implements EntrySource {
   /** An empty cell stands for no content type, so an empty content type is encoded. */
   private static String typeCell(String type) {
     byte[] bytes = type.getBytes(UTF_8);
-    return type.isEmpty() ? Notation.base64(bytes) : Notation.write(bytes);
+    return type.isEmpty() ? KeyEscaping.base64(bytes) : KeyEscaping.write(bytes);
   }
 
   static String endMark(long entries) {
@@ -93,9 +93,9 @@ final class CsvEntries implements EntrySource {
     String type = cell(row, CONTENT_TYPE);
     String expiresAt = cell(row, EXPIRES_AT);
     return EntrySource.put(
-        Notation.read(cell(row, KEY)),
-        Notation.read(cell(row, VALUE)),
-        type.isEmpty() ? null : new String(Notation.read(type), UTF_8),
+        KeyEscaping.read(cell(row, KEY)),
+        KeyEscaping.read(cell(row, VALUE)),
+        type.isEmpty() ? null : new String(KeyEscaping.read(type), UTF_8),
         expiresAt.isEmpty() ? null : expiresAt);
   }
 

@@ -48,7 +48,7 @@ enum EntryFormat {
    *
    * @param hasEndMark whether an export must end with its mark
    */
-  EntrySource read(InputStream in, Misfits misfits, boolean hasEndMark) throws IOException {
+  EntrySource read(InputStream in, SkippedEntries misfits, boolean hasEndMark) throws IOException {
     return switch (this) {
       case NDJSON -> new JsonEntries(in, new EndMark(hasEndMark));
       case CSV -> new CsvEntries(in, new EndMark(hasEndMark));

@@ -21,7 +21,7 @@ final class EtcdEntries implements EntrySource {
   private static final String REMEDY = " Use the output of: etcdctl get --prefix '' -w json";
 
   private final JsonParser parser;
-  private final Misfits misfits;
+  private final SkippedEntries misfits;
 
   /** The fields of the dump besides its entries. They may come before or after them. */
   private final ObjectNode summary = Result.object();
@@ -33,7 +33,7 @@ final class EtcdEntries implements EntrySource {
   private long entries;
   private boolean hasValues;
 
-  EtcdEntries(InputStream in, Misfits misfits) {
+  EtcdEntries(InputStream in, SkippedEntries misfits) {
     this.parser = JsonInput.open(in);
     this.misfits = misfits;
     require(JsonInput.skip(parser, JsonToken.START_OBJECT), "The input is not a JSON object.");

@@ -39,7 +39,7 @@ final class EtcdGateway implements AutoCloseable {
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(5))
           .build();
-  private final Misfits misfits;
+  private final SkippedEntries misfits;
 
   /** The time that each lease had left when it was first seen, by its id. */
   private final Map<String, Duration> leases = new HashMap<>();
@@ -49,12 +49,12 @@ final class EtcdGateway implements AutoCloseable {
   private int limit = 16;
   private boolean isLast;
 
-  EtcdGateway(URI url, Misfits misfits) {
+  EtcdGateway(URI url, SkippedEntries misfits) {
     this(url, misfits, Duration.ofMinutes(1));
   }
 
   /** Creates a gateway whose requests may each take {@code timeout}. */
-  EtcdGateway(URI url, Misfits misfits, Duration timeout) {
+  EtcdGateway(URI url, SkippedEntries misfits, Duration timeout) {
     this.base = url.toString().replaceFirst("/$", "");
     this.timeout = timeout;
     this.misfits = misfits;
@@ -89,14 +89,14 @@ final class EtcdGateway implements AutoCloseable {
     isLast = !answer.path("more").asBoolean(false);
     limit = answer.toString().length() < PAGE_CHARS ? limit * 2 : Math.max(1, limit / 2);
     JsonNode page = answer.path("kvs");
-    byte[] last = Notation.ofBase64(page.path(page.size() - 1).path("key"));
+    byte[] last = KeyEscaping.ofBase64(page.path(page.size() - 1).path("key"));
     next = Arrays.copyOf(last, last.length + 1); // the first key after it
     return page;
   }
 
   private VarveOperation.@Nullable Put put(JsonNode kv) {
-    byte[] key = Notation.ofBase64(kv.path("key"));
-    VarveOperation.Put put = misfits.fitting(key, Notation.ofBase64(kv.path("value")));
+    byte[] key = KeyEscaping.ofBase64(kv.path("key"));
+    VarveOperation.Put put = misfits.fitting(key, KeyEscaping.ofBase64(kv.path("value")));
     String lease = kv.path("lease").asString("");
     if (put == null || lease.isEmpty()) {
       return put;

@@ -68,7 +68,7 @@ final class ImportPosition {
       var _ =
           client
               .at(Long.parseLong(kept.getProperty(REVISION)))
-              .get(VarveKey.of(Notation.read(kept.getProperty(KEY))));
+              .get(VarveKey.of(KeyEscaping.read(kept.getProperty(KEY))));
       return true;
     } catch (VarveException e) {
       if (ExitCode.ofStatus(e.status()) == ExitCode.UNAVAILABLE) {
@@ -96,7 +96,7 @@ final class ImportPosition {
     now.setProperty(SOURCE, source);
     now.setProperty(ENTRIES, Long.toString(newEntries));
     now.setProperty(REVISION, Long.toString(revision));
-    now.setProperty(KEY, Notation.write(key.bytes()));
+    now.setProperty(KEY, KeyEscaping.write(key.bytes()));
     Path next = Path.of(file + ".new");
     try {
       try (Writer writer = Files.newBufferedWriter(next)) {

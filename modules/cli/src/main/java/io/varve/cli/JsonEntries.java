@@ -58,8 +58,8 @@ final class JsonEntries implements EntrySource {
 
   private static VarveOperation.Put entry(JsonNode line) {
     return EntrySource.put(
-        Notation.ofJson(JsonInput.required(line, "key")),
-        Notation.ofJson(JsonInput.required(line, "value")),
+        KeyEscaping.ofJson(JsonInput.required(line, "key")),
+        KeyEscaping.ofJson(JsonInput.required(line, "value")),
         JsonInput.textOrNull(line, "contentType"),
         JsonInput.textOrNull(line, "expiresAt"));
   }

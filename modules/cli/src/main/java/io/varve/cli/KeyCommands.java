@@ -36,7 +36,9 @@ final class KeyCommands {
 
   @Command(name = "get", description = "Prints a value, byte for byte.")
   static void get(
-      @Mixin Session session, @Mixin Moment moment, @Parameters(paramLabel = "KEY") VarveKey key) {
+      @Mixin Session session,
+      @Mixin AsOfOptions moment,
+      @Parameters(paramLabel = "KEY") VarveKey key) {
     VarveEntry entry = moment.of(session.client()).get(key).orElseThrow(() -> missing(key));
     Printer printer = session.printer();
     if (printer.isText()) {
@@ -48,7 +50,7 @@ final class KeyCommands {
 
   private static Failure missing(VarveKey key) {
     return new Failure(
-        ExitCode.NOT_FOUND, "There is no key " + Notation.writeLine(key.bytes()) + '.');
+        ExitCode.NOT_FOUND, "There is no key " + KeyEscaping.writeLine(key.bytes()) + '.');
   }
 
   @Command(name = "put", description = "Writes a key. Without VALUE, reads standard input.")

@@ -15,6 +15,6 @@ final class Range {
 
   Scan scan() {
     return bounds.scan(
-        prefix == null || prefix.isEmpty() ? null : VarveKey.of(Notation.read(prefix)));
+        prefix == null || prefix.isEmpty() ? null : VarveKey.of(KeyEscaping.read(prefix)));
   }
 }

@@ -25,10 +25,10 @@ final class RangeCommands {
   @Command(name = "ls", description = "Lists the keys and folders below a folder, one level deep.")
   static void ls(
       @Mixin Session session,
-      @Mixin Moment moment,
+      @Mixin AsOfOptions moment,
       @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "Such as users/.")
           @Nullable String folder) {
-    byte[] path = Notation.read(folder == null ? "" : folder);
+    byte[] path = KeyEscaping.read(folder == null ? "" : folder);
     var level = new FolderLevel(moment.of(session.client()), path);
     long found = session.printer().all(level.read().map(Result::key));
     if (found == 0) {
@@ -40,7 +40,7 @@ final class RangeCommands {
   static void scan(
       @Mixin Session session,
       @Mixin Range range,
-      @Mixin Moment moment,
+      @Mixin AsOfOptions moment,
       @Option(names = "--reverse", description = "The last key first.") boolean reverse,
       @Option(names = "--limit", paramLabel = "N", description = "Entries at most.")
           @Nullable Integer limit,
@@ -60,7 +60,7 @@ final class RangeCommands {
    * Reads the entries of a range at one revision. The newest ones come as one stream, those of the
    * past page by page.
    */
-  static Stream<VarveEntry> entries(VarveClient client, Moment moment, Scan scan) {
+  static Stream<VarveEntry> entries(VarveClient client, AsOfOptions moment, Scan scan) {
     return moment.isNow() ? client.scanAll(scan) : moment.of(client).scan(scan);
   }
 

@@ -51,7 +51,7 @@ record Result(JsonNode json, String text) {
   }
 
   private static String shown(JsonNode text) {
-    return Notation.show(text.stringValue().getBytes(StandardCharsets.UTF_8));
+    return KeyEscaping.show(text.stringValue().getBytes(StandardCharsets.UTF_8));
   }
 
   static ObjectNode object() {
@@ -59,12 +59,12 @@ record Result(JsonNode json, String text) {
   }
 
   static Result key(VarveKey key) {
-    return new Result(keyed(key), Notation.writeLine(key.bytes()));
+    return new Result(keyed(key), KeyEscaping.writeLine(key.bytes()));
   }
 
   static Result entry(VarveEntry entry) {
     return new Result(
-        json(entry), Notation.writeLine(entry.key().bytes()) + '\t' + shown(entry.value()));
+        json(entry), KeyEscaping.writeLine(entry.key().bytes()) + '\t' + shown(entry.value()));
   }
 
   static ObjectNode json(VarveEntry entry) {
@@ -83,7 +83,7 @@ record Result(JsonNode json, String text) {
   /** The values of a key at two revisions; null where the key did not exist. */
   static Result difference(VarveKey key, @Nullable VarveValue before, @Nullable VarveValue after) {
     ObjectNode json = keyed(key);
-    String name = Notation.writeLine(key.bytes()) + '\t';
+    String name = KeyEscaping.writeLine(key.bytes()) + '\t';
     List<String> lines = new ArrayList<>();
     if (before != null) {
       json.set("before", withValue(object(), before));
@@ -114,14 +114,15 @@ record Result(JsonNode json, String text) {
     for (WatchEvent.Change change : commit.changes()) {
       ObjectNode entry = withValue(keyed(change.key()), change.written());
       changes.add(change.deleted() ? entry.put(DELETED, true) : entry);
-      lines.add(start + Notation.writeLine(change.key().bytes()) + '\t' + shown(change.written()));
+      lines.add(
+          start + KeyEscaping.writeLine(change.key().bytes()) + '\t' + shown(change.written()));
     }
     for (WatchEvent.Renewal renewal : commit.renewals()) {
       ObjectNode entry = keyed(renewal.key());
       Instant until = renewal.expiresAt();
       json.withArray("renewals")
           .add(until == null ? entry : entry.put("expiresAt", until.toString()));
-      lines.add(start + Notation.writeLine(renewal.key().bytes()) + "\t(renewed)");
+      lines.add(start + KeyEscaping.writeLine(renewal.key().bytes()) + "\t(renewed)");
     }
     return new Result(json, String.join("\n", lines));
   }
@@ -134,13 +135,13 @@ record Result(JsonNode json, String text) {
 
   private static void setKey(ObjectNode json, String name, @Nullable VarveKey key) {
     if (key != null) {
-      json.set(name, Notation.toJson(key.bytes()));
+      json.set(name, KeyEscaping.toJson(key.bytes()));
     }
   }
 
   private static ObjectNode withValue(ObjectNode json, @Nullable VarveValue value) {
     if (value != null) {
-      json.set("value", Notation.toJson(value.bytes()));
+      json.set("value", KeyEscaping.toJson(value.bytes()));
       value.declaredContentType().ifPresent(type -> json.put("contentType", type));
       value.expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
     }
@@ -148,6 +149,6 @@ record Result(JsonNode json, String text) {
   }
 
   private static String shown(@Nullable VarveValue value) {
-    return value == null ? "(deleted)" : Notation.show(value.bytes());
+    return value == null ? "(deleted)" : KeyEscaping.show(value.bytes());
   }
 }

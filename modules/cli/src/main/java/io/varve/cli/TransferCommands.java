@@ -46,7 +46,7 @@ final class TransferCommands {
       description = "Writes the entries of one revision, as *.ndjson or *.csv, also with .gz.")
   static void exportEntries(
       @Mixin Session session,
-      @Mixin Moment moment,
+      @Mixin AsOfOptions moment,
       @Parameters(arity = "0..1", paramLabel = "FILE", description = "Else standard output.")
           @Nullable Path file,
       @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin so.")
@@ -149,7 +149,7 @@ final class TransferCommands {
     Path file = source == null || source.equals("-") || isAddress ? null : Path.of(source);
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
     NodeLimits limits = session.admin().limits();
-    var misfits = new Misfits(limits.keyBytes(), limits.valueBytes());
+    var misfits = new SkippedEntries(limits.keyBytes(), limits.valueBytes());
     Path regular = file != null && Files.isRegularFile(file) ? file.toRealPath() : null;
     String storeId = session.admin().storeId();
     String target = storeId + ' ' + format + ' ' + misfits.limits();
@@ -186,7 +186,8 @@ final class TransferCommands {
     }
   }
 
-  private static ExitCode report(Session session, long entries, long before, Misfits misfits) {
+  private static ExitCode report(
+      Session session, long entries, long before, SkippedEntries misfits) {
     misfits.report(session.shell().err());
     ObjectNode json =
         Result.object()

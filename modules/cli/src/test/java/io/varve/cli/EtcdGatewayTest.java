@@ -32,7 +32,7 @@ final class EtcdGatewayTest {
   private static final String LAST = "{\"kvs\":[{\"key\":\"Yw==\"}]}";
 
   private final List<String> asked = new CopyOnWriteArrayList<>();
-  private final Misfits misfits = new Misfits(100, 100);
+  private final SkippedEntries misfits = new SkippedEntries(100, 100);
 
   private void answer(HttpExchange exchange) throws IOException {
     String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);

@@ -7,11 +7,11 @@ final class Backoff {
   private static final int MAX_DOUBLINGS = 30;
 
   private final RetryPolicy policy;
-  private final Surroundings surroundings;
+  private final ClientRuntime surroundings;
   private final long startNanos;
   private int attempts = 1;
 
-  Backoff(RetryPolicy policy, Surroundings surroundings) {
+  Backoff(RetryPolicy policy, ClientRuntime surroundings) {
     this.policy = policy;
     this.surroundings = surroundings;
     this.startNanos = surroundings.nanoTime().getAsLong();

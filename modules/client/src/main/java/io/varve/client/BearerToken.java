@@ -57,6 +57,6 @@ final class BearerToken {
 
   private static VarveException missing(String why, @Nullable RuntimeException cause) {
     Problem problem = Problem.of(0, Problem.NO_TOKEN, "Nothing was sent: " + why, false);
-    return new VarveException(problem, Fate.REFUSED, cause);
+    return new VarveException(problem, FailureKind.REFUSED, cause);
   }
 }

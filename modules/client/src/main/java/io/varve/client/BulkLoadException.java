@@ -22,7 +22,7 @@ public final class BulkLoadException extends VarveException {
       boolean isExact,
       long line,
       @Nullable Throwable cause) {
-    super(problem, isExact ? Fate.REFUSED : Fate.UNKNOWN, cause);
+    super(problem, isExact ? FailureKind.REFUSED : FailureKind.UNKNOWN, cause);
     this.committedOperations = committed.operations();
     this.lastRevision = committed.revision();
     this.isExact = isExact;

@@ -109,7 +109,7 @@ final class BulkLoader {
       Filled filled = fill(pipe, source);
       pipe.end();
       HttpResponse<byte[]> response = HttpCalls.await(CALL.name(), answer, timeout);
-      read(new Answer(CALL, response, response.body()), filled);
+      read(new Response(CALL, response, response.body()), filled);
       return filled;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -135,7 +135,7 @@ final class BulkLoader {
     Backoff backoff = calls.backoff();
     while (true) {
       var asked = new CompletableFuture<BodyPipe>();
-      var unreadable = new CompletableFuture<Answer>();
+      var unreadable = new CompletableFuture<Response>();
       CompletableFuture<HttpResponse<byte[]>> answer = request(pipe, asked, unreadable);
       try {
         HttpCalls.await(CALL.name(), CompletableFuture.anyOf(asked, unreadable, answer), timeout);
@@ -153,7 +153,7 @@ final class BulkLoader {
           calls.send(CALL);
           throw VarveException.of(unreadable.join());
         }
-      } else if (!pauseAfter(new Answer(CALL, answer.join(), answer.join().body()), backoff)) {
+      } else if (!pauseAfter(new Response(CALL, answer.join(), answer.join().body()), backoff)) {
         return answer;
       }
     }
@@ -166,7 +166,7 @@ final class BulkLoader {
    * @param unreadable completes with the status and headers of a refusal whose body the JDK loses
    */
   private CompletableFuture<HttpResponse<byte[]>> request(
-      BodyPipe pipe, CompletableFuture<BodyPipe> asked, CompletableFuture<Answer> unreadable) {
+      BodyPipe pipe, CompletableFuture<BodyPipe> asked, CompletableFuture<Response> unreadable) {
     return calls.begin(
         CALL,
         BodyPublishers.ofInputStream(
@@ -176,14 +176,14 @@ final class BulkLoader {
             }),
         head -> {
           if (LOSES_EARLY_REFUSALS && !asked.isDone()) {
-            unreadable.complete(new Answer(CALL, head.statusCode(), head.headers(), new byte[0]));
+            unreadable.complete(new Response(CALL, head.statusCode(), head.headers(), new byte[0]));
           }
           return BodySubscribers.ofByteArray();
         });
   }
 
   /** Waits if the refusal is a 429, and returns whether to send the request again. */
-  private static boolean pauseAfter(Answer refusal, Backoff backoff) {
+  private static boolean pauseAfter(Response refusal, Backoff backoff) {
     return refusal.status() == TOO_MANY_REQUESTS && backoff.pause(refusal.retryAfter());
   }
 
@@ -225,7 +225,7 @@ final class BulkLoader {
   }
 
   /** Reads the answer to a request: a line for each chunk, and one that confirms the end. */
-  private void read(Answer answer, Filled filled) {
+  private void read(Response answer, Filled filled) {
     if (!answer.isSuccess()) {
       throw failed(VarveException.of(answer));
     }
@@ -268,14 +268,14 @@ final class BulkLoader {
    */
   private BulkLoadException ended(Problem problem) {
     long line = problem.member("line") instanceof Number number ? number.longValue() : 0;
-    boolean isExact = Fate.of(problem) != Fate.UNKNOWN;
+    boolean isExact = FailureKind.of(problem) != FailureKind.UNKNOWN;
     return new BulkLoadException(
         problem, committed, isExact, line == 0 ? 0 : sentBefore + line, null);
   }
 
   private BulkLoadException failed(VarveException cause) {
     // A follower that times out has forwarded lines already, and cannot tell what the leader did.
-    boolean isExact = cause.fate() != Fate.UNKNOWN && cause.status() != HTTP_CLIENT_TIMEOUT;
+    boolean isExact = cause.fate() != FailureKind.UNKNOWN && cause.status() != HTTP_CLIENT_TIMEOUT;
     return new BulkLoadException(cause.problem(), committed, isExact, 0, cause);
   }
 

@@ -109,18 +109,18 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
   @Override
   public void put(VarveKey key, VarveValue value) {
-    observed(buffered("PUT", Targets.key(path, key)).body(value));
+    observed(buffered("PUT", RequestPaths.key(path, key)).body(value));
   }
 
   @Override
   public void delete(VarveKey key) {
-    observed(buffered("DELETE", Targets.key(path, key)));
+    observed(buffered("DELETE", RequestPaths.key(path, key)));
   }
 
   @Override
   public OperationResults run(List<VarveOperation> operations) {
     Call call = buffered("POST", path + "/operations").json(RequestJson.of(operations));
-    Answer answer = observed(call);
+    Response answer = observed(call);
     return answer.read(results -> Json.results(results, answer.storeId()));
   }
 
@@ -133,12 +133,12 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   /** Sends a request within the transaction, and records a failure that breaks the transaction. */
-  private Answer observed(Call call) {
+  private Response observed(Call call) {
     try {
       return calls.send(call);
     } catch (VarveException e) {
       boolean hasEnded = ENDED.contains(e.code());
-      boolean isUncertain = call.kind() == Call.Kind.UNKEYED && e.fate() == Fate.UNKNOWN;
+      boolean isUncertain = call.kind() == Call.Kind.UNKEYED && e.fate() == FailureKind.UNKNOWN;
       if (hasEnded || isUncertain) {
         isOver |= hasEnded;
         broken = e;
@@ -188,7 +188,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     Call call =
         Call.write("POST", path + "/commit", idempotencyKey)
             .expecting(ENDED.toArray(String[]::new));
-    Answer answer;
+    Response answer;
     try {
       answer = calls.send(call);
       if (answer.isSuccess()) {
@@ -213,7 +213,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
    * @param unknown the exception to throw if the state does not tell the outcome either
    */
   private CommitOutcome outcomeByState(UnknownOutcomeException unknown) {
-    Answer answer;
+    Response answer;
     try {
       answer = calls.send(Call.read(path).expecting(Problem.TRANSACTION_NOT_FOUND));
     } catch (VarveException e) {
@@ -235,7 +235,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     };
   }
 
-  private CommitOutcome committed(ClientTransactionStatus status, Answer answer) {
+  private CommitOutcome committed(ClientTransactionStatus status, Response answer) {
     long revision = status.revision() == null ? snapshotRevision : status.revision();
     long durable = answer.header("Varve-Durable-Revision").map(Long::parseLong).orElse(0L);
     return new CommitOutcome.Committed(revision, durable);

@@ -60,7 +60,7 @@ final class EntryLines extends Spliterators.AbstractSpliterator<VarveEntry> {
       JsonNode line = Json.parse(lines.next());
       Problem problem = Json.problemInLine(line);
       if (problem != null) {
-        throw new VarveException(problem, Fate.of(problem), null);
+        throw new VarveException(problem, FailureKind.of(problem), null);
       }
       if (!Json.isTrue(line, "done")) {
         return Json.entry(line, storeId);
@@ -88,6 +88,7 @@ final class EntryLines extends Spliterators.AbstractSpliterator<VarveEntry> {
 
   private static VarveException incomplete(String call, String fact) {
     String detail = "The response to " + call + " is incomplete: " + fact + ". Read again.";
-    return new VarveException(Problem.of(0, Problem.NO_ANSWER, detail, true), Fate.UNKNOWN, null);
+    return new VarveException(
+        Problem.of(0, Problem.NO_ANSWER, detail, true), FailureKind.UNKNOWN, null);
   }
 }

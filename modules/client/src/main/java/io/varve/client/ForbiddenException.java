@@ -8,6 +8,6 @@ public final class ForbiddenException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   ForbiddenException(Problem problem) {
-    super(problem, Fate.REFUSED, null);
+    super(problem, FailureKind.REFUSED, null);
   }
 }

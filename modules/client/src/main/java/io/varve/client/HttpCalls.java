@@ -43,10 +43,10 @@ final class HttpCalls {
   private final HttpClient sender;
 
   private final ClientSettings settings;
-  private final Surroundings surroundings;
+  private final ClientRuntime surroundings;
   private final Nodes nodes;
 
-  HttpCalls(HttpClient http, ClientSettings settings, Surroundings surroundings) {
+  HttpCalls(HttpClient http, ClientSettings settings, ClientRuntime surroundings) {
     this.http = http;
     this.shutdown = new HttpShutdown(http);
     this.sender = settings.instrumentation().apply(http);
@@ -62,7 +62,7 @@ final class HttpCalls {
    * @throws UnknownOutcomeException if a write may have been done
    * @throws VarveException if there was no such answer
    */
-  Answer send(Call call) {
+  Response send(Call call) {
     return send(call, settings.requestTimeout());
   }
 
@@ -72,15 +72,15 @@ final class HttpCalls {
    * @param timeout how long one attempt may take
    * @throws UnknownOutcomeException if it may have been done
    */
-  Answer sendUnkeyed(Call call, Duration timeout) {
+  Response sendUnkeyed(Call call, Duration timeout) {
     try {
       return send(call, timeout);
     } catch (VarveException e) {
-      throw e.fate() == Fate.UNKNOWN ? new UnknownOutcomeException(call.name(), e) : e;
+      throw e.fate() == FailureKind.UNKNOWN ? new UnknownOutcomeException(call.name(), e) : e;
     }
   }
 
-  private Answer send(Call call, Duration timeout) {
+  private Response send(Call call, Duration timeout) {
     return repeat(
         call,
         node -> {
@@ -89,7 +89,7 @@ final class HttpCalls {
                   call.name(),
                   start(call, request(call, node), BodyHandlers.ofByteArray()),
                   timeout);
-          Answer answer = new Answer(call, response, response.body());
+          Response answer = new Response(call, response, response.body());
           if (!answer.isSuccess() && !call.expected().contains(answer.problem().code())) {
             throw VarveException.of(answer);
           }
@@ -116,7 +116,7 @@ final class HttpCalls {
   Endless openEndless(Call call, Duration silence) {
     BodyHandler<TimedBody> body =
         head ->
-            Answer.isSuccess(head.statusCode())
+            Response.isSuccess(head.statusCode())
                 ? TimedBody.endless(call.name(), silence)
                 : TimedBody.finite(call.name(), settings.idleTimeout());
     return repeat(call, node -> new Endless(node, open(call, node, body)));
@@ -131,11 +131,11 @@ final class HttpCalls {
     HttpResponse<TimedBody> response =
         await(call.name(), start(call, request(call, node), body), settings.requestTimeout());
     shutdown.register(response.body().ended(), response.body()::close);
-    if (Answer.isSuccess(response.statusCode())) {
+    if (Response.isSuccess(response.statusCode())) {
       return response;
     }
     try (TimedBody problem = response.body()) {
-      throw VarveException.of(new Answer(call, response, problem.readAllBytes()));
+      throw VarveException.of(new Response(call, response, problem.readAllBytes()));
     } catch (IOException e) {
       throw lost(call.name(), e);
     }
@@ -165,7 +165,8 @@ final class HttpCalls {
       Call call, HttpRequest request, BodyHandler<T> body) {
     if (isClosed()) {
       String detail = call.name() + " was not sent: the client is closed.";
-      throw new VarveException(Problem.of(0, Problem.NO_ANSWER, detail, false), Fate.REFUSED, null);
+      throw new VarveException(
+          Problem.of(0, Problem.NO_ANSWER, detail, false), FailureKind.REFUSED, null);
     }
     nodes.refresh(node -> group(node, call, request));
     return abortable(sender.sendAsync(request, body));
@@ -197,7 +198,7 @@ final class HttpCalls {
               GROUP.name(),
               abortable(http.sendAsync(question, BodyHandlers.ofByteArray())),
               http.connectTimeout().orElseThrow());
-      Answer answer = new Answer(GROUP, response, response.body());
+      Response answer = new Response(GROUP, response, response.body());
       return answer.isSuccess() ? answer.read(Json::group) : null;
     } catch (VarveException | IllegalArgumentException e) {
       return null;
@@ -242,7 +243,7 @@ final class HttpCalls {
         return attempt.apply(node);
       } catch (VarveException e) {
         nodes.failed(node, e);
-        mayBeDone |= call.kind() == Call.Kind.KEYED && e.fate() == Fate.UNKNOWN;
+        mayBeDone |= call.kind() == Call.Kind.KEYED && e.fate() == FailureKind.UNKNOWN;
         if (isClosed() || !mayRepeat(call, e.fate()) || !backoff.pause(e.retryAfter())) {
           boolean isJudged = e.code().equals(Problem.TRANSACTION_CONFLICT);
           throw mayBeDone && !isJudged ? new UnknownOutcomeException(call.name(), e) : e;
@@ -251,10 +252,10 @@ final class HttpCalls {
     }
   }
 
-  private static boolean mayRepeat(Call call, Fate fate) {
+  private static boolean mayRepeat(Call call, FailureKind fate) {
     return switch (call.kind()) {
-      case SAFE, KEYED -> fate != Fate.REFUSED;
-      case UNKEYED -> fate == Fate.REFUSED_FOR_NOW;
+      case SAFE, KEYED -> fate != FailureKind.REFUSED;
+      case UNKEYED -> fate == FailureKind.REFUSED_FOR_NOW;
       case ONCE -> false;
     };
   }
@@ -296,7 +297,7 @@ final class HttpCalls {
 
   private static VarveException noHeaders(String why, @Nullable RuntimeException cause) {
     Problem problem = Problem.of(0, Problem.NO_HEADERS, "Nothing was sent: " + why, true);
-    return new VarveException(problem, Fate.REFUSED_FOR_NOW, cause);
+    return new VarveException(problem, FailureKind.REFUSED_FOR_NOW, cause);
   }
 
   /**
@@ -323,7 +324,7 @@ final class HttpCalls {
 
   static VarveException interrupted(String what, InterruptedException cause) {
     Problem problem = Problem.of(0, Problem.INTERRUPTED, what + " was interrupted.", false);
-    return new VarveException(problem, Fate.UNKNOWN, cause);
+    return new VarveException(problem, FailureKind.UNKNOWN, cause);
   }
 
   /** Returns the exception for a request that got no answer. */
@@ -339,7 +340,7 @@ final class HttpCalls {
             : what + " was not sent: the server cannot be reached.";
     return new VarveException(
         Problem.of(0, Problem.NO_ANSWER, detail, true),
-        wasSent ? Fate.UNKNOWN : Fate.REFUSED_FOR_NOW,
+        wasSent ? FailureKind.UNKNOWN : FailureKind.REFUSED_FOR_NOW,
         cause instanceof UncheckedIOException unchecked ? unchecked.getCause() : cause);
   }
 
@@ -353,6 +354,6 @@ final class HttpCalls {
             + " was not sent: the TLS handshake failed. The certificate of the server or of the"
             + " client is not accepted, or they share no version of TLS.";
     return new VarveException(
-        Problem.of(0, Problem.TLS_FAILED, detail, false), Fate.REFUSED, cause);
+        Problem.of(0, Problem.TLS_FAILED, detail, false), FailureKind.REFUSED, cause);
   }
 }

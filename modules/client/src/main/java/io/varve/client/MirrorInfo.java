@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A range that the server mirrors from another store, as set in {@code varve.sync}. Not to be
- * confused with {@link Mirror}, the copy of a range in the memory of a client.
+ * confused with {@link RangeCache}, the copy of a range in the memory of a client.
  *
  * @param name the name in the settings
  * @param state {@code CONNECTING}, {@code COPYING}, {@code FOLLOWING}, {@code PAUSED}, {@code

@@ -38,7 +38,7 @@ final class Nodes {
 
   private final List<String> given;
   private final String scheme;
-  private final Surroundings surroundings;
+  private final ClientRuntime surroundings;
   private final AtomicInteger turn = new AtomicInteger();
   private final AtomicBoolean isAsking = new AtomicBoolean();
 
@@ -52,7 +52,7 @@ final class Nodes {
   private volatile boolean isAlone;
   private volatile long askedNanos;
 
-  Nodes(List<String> given, Surroundings surroundings) {
+  Nodes(List<String> given, ClientRuntime surroundings) {
     this.given = given;
     this.scheme = given.get(0).substring(0, given.get(0).indexOf("://") + 3);
     this.surroundings = surroundings;

@@ -39,7 +39,9 @@ public record Problem(
   /** A commit that came in parts has more bytes than {@link Watch#maxCommitBytes} allows. */
   public static final String COMMIT_TOO_LARGE = "COMMIT_TOO_LARGE";
 
-  /** A {@link Mirror} has not reached the awaited state in time. The cause says why, if known. */
+  /**
+   * A {@link RangeCache} has not reached the awaited state in time. The cause says why, if known.
+   */
   public static final String MIRROR_BEHIND = "MIRROR_BEHIND";
 
   static final String STORE_UNAVAILABLE = "STORE_UNAVAILABLE";

@@ -12,7 +12,7 @@ final class Reads implements EntryReader {
   /** In place of the page token that the first page does not have. */
   private static final String FIRST = "";
 
-  private final Function<Call, Answer> send;
+  private final Function<Call, Response> send;
   private final String base;
   private final @Nullable String point;
 
@@ -22,7 +22,7 @@ final class Reads implements EntryReader {
    * @param send sends a request, as {@link HttpCalls#send} does
    * @param point the query parameter that selects a state of the past; null for the newest
    */
-  Reads(Function<Call, Answer> send, String base, @Nullable String point) {
+  Reads(Function<Call, Response> send, String base, @Nullable String point) {
     this.send = send;
     this.base = base;
     this.point = point;
@@ -30,9 +30,9 @@ final class Reads implements EntryReader {
 
   @Override
   public Optional<VarveEntry> get(VarveKey key) {
-    String query = new Targets.Query().addAll(point).toString();
-    Answer answer =
-        send.apply(Call.read(Targets.key(base, key) + query).expecting(Problem.KEY_NOT_FOUND));
+    String query = new RequestPaths.Query().addAll(point).toString();
+    Response answer =
+        send.apply(Call.read(RequestPaths.key(base, key) + query).expecting(Problem.KEY_NOT_FOUND));
     if (!answer.isSuccess()) {
       return Optional.empty();
     }
@@ -52,7 +52,7 @@ final class Reads implements EntryReader {
 
   @Override
   public long count(Scan range) {
-    return send.apply(Call.read(base + "/count" + Targets.scan(range, point)))
+    return send.apply(Call.read(base + "/count" + RequestPaths.scan(range, point)))
         .read(answer -> Json.number(answer, "keys"));
   }
 
@@ -63,19 +63,19 @@ final class Reads implements EntryReader {
 
   /** Converts an item of an answer to an entry or a key. */
   private interface Item<T> {
-    T of(JsonNode node, Answer answer);
+    T of(JsonNode node, Response answer);
   }
 
   /** Returns the items of all pages. {@code filter} is a query parameter of every page, or null. */
   private <T> Stream<T> pages(Scan scan, boolean keysOnly, @Nullable String filter, Item<T> item) {
     Function<String, Json.Page<T>> fetch =
         token -> {
-          Targets.Query query =
+          RequestPaths.Query query =
               token.equals(FIRST)
-                  ? Targets.scan(scan, point)
-                  : new Targets.Query().add("pageToken", token);
+                  ? RequestPaths.scan(scan, point)
+                  : new RequestPaths.Query().add("pageToken", token);
           query.add("limit", scan.pageSize()).addFlag("keysOnly", keysOnly).addAll(filter);
-          Answer answer = send.apply(Call.read(base + "/entries" + query));
+          Response answer = send.apply(Call.read(base + "/entries" + query));
           return answer.read(page -> Json.page(page, node -> item.of(node, answer)));
         };
     // Each page is fetched when the one before it is used up.

@@ -182,7 +182,8 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
             + " is incomplete: the server has sent nothing for "
             + silence
             + ". Read again; if the server is only slow, set a longer idleTimeout.";
-    return new VarveException(Problem.of(0, Problem.NO_ANSWER, detail, true), Fate.UNKNOWN, cause);
+    return new VarveException(
+        Problem.of(0, Problem.NO_ANSWER, detail, true), FailureKind.UNKNOWN, cause);
   }
 
   /** Closes the connection. A read that waits in another thread ends. */

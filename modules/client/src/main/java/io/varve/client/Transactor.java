@@ -58,6 +58,6 @@ final class Transactor {
   }
 
   private static VarveException failed(Problem problem) {
-    return new VarveException(problem, Fate.REFUSED_FOR_NOW, null);
+    return new VarveException(problem, FailureKind.REFUSED_FOR_NOW, null);
   }
 }

@@ -8,6 +8,6 @@ public final class UnauthenticatedException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   UnauthenticatedException(Problem problem) {
-    super(problem, Fate.REFUSED, null);
+    super(problem, FailureKind.REFUSED, null);
   }
 }

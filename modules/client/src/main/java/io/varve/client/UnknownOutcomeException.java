@@ -16,7 +16,7 @@ public final class UnknownOutcomeException extends VarveException {
             "Whether " + what + " was done is unknown. " + last.problem().detail(),
             false,
             last.problem().members()),
-        Fate.UNKNOWN,
+        FailureKind.UNKNOWN,
         last);
   }
 }

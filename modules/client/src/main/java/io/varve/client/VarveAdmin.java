@@ -87,7 +87,8 @@ public final class VarveAdmin {
 
   /** Reads all of a checkpoint and compares its checksums. Damage is a result, not an exception. */
   public VerificationReport verifyCheckpoint(String id) {
-    return runJob(post(Targets.element(CHECKPOINTS, id) + "/verify")).read(AdminJson::verification);
+    return runJob(post(RequestPaths.element(CHECKPOINTS, id) + "/verify"))
+        .read(AdminJson::verification);
   }
 
   /**
@@ -97,7 +98,7 @@ public final class VarveAdmin {
    *     call fails with status 412 if another store is open
    */
   public RestoreReport restoreCheckpoint(String id, String replacedStoreId) {
-    Call call = post(Targets.element(CHECKPOINTS, id) + "/restore");
+    Call call = post(RequestPaths.element(CHECKPOINTS, id) + "/restore");
     return runJob(call.json(RequestJson.member("storeId", replacedStoreId)))
         .read(AdminJson::restore);
   }
@@ -129,7 +130,7 @@ public final class VarveAdmin {
 
   /** Lets a hold expire after {@code ttl} from now. Retried like a read. */
   public HoldInfo renewHold(String id, Duration ttl) {
-    Call call = Call.of("PUT", Targets.element(HOLDS, id), Call.Kind.SAFE);
+    Call call = Call.of("PUT", RequestPaths.element(HOLDS, id), Call.Kind.SAFE);
     return change(call.json(RequestJson.member("ttl", ttl))).read(AdminJson::hold);
   }
 
@@ -145,22 +146,22 @@ public final class VarveAdmin {
 
   /** Pauses a mirror until it is resumed or the server restarts. */
   public void pauseMirror(String name) {
-    change(post(Targets.element(MIRRORS, name) + "/pause"));
+    change(post(RequestPaths.element(MIRRORS, name) + "/pause"));
   }
 
   /** Resumes a mirror that is paused or blocked. */
   public void resumeMirror(String name) {
-    change(post(Targets.element(MIRRORS, name) + "/resume"));
+    change(post(RequestPaths.element(MIRRORS, name) + "/resume"));
   }
 
   /** Makes the range of a mirror equal to its source, even if that was replaced or is empty. */
   public void resyncMirror(String name) {
-    change(post(Targets.element(MIRRORS, name) + "/resync"));
+    change(post(RequestPaths.element(MIRRORS, name) + "/resync"));
   }
 
   /** Ends a mirror. Its keys stay, and can be written again. */
   public void detachMirror(String name) {
-    change(post(Targets.element(MIRRORS, name) + "/detach"));
+    change(post(RequestPaths.element(MIRRORS, name) + "/detach"));
   }
 
   /** Returns the members of the cluster and its leader. Needs no particular role. */
@@ -199,11 +200,11 @@ public final class VarveAdmin {
     return calls.send(Call.read(target)).read(json -> Json.list(json.required(member), element));
   }
 
-  private Answer change(Call call) {
+  private Response change(Call call) {
     return calls.sendUnkeyed(call, calls.requestTimeout());
   }
 
-  private Answer runJob(Call call) {
+  private Response runJob(Call call) {
     return calls.sendUnkeyed(call, NO_TIMEOUT);
   }
 
@@ -212,6 +213,6 @@ public final class VarveAdmin {
   }
 
   private static Call delete(String collection, String id) {
-    return Call.of("DELETE", Targets.element(collection, id), Call.Kind.UNKEYED);
+    return Call.of("DELETE", RequestPaths.element(collection, id), Call.Kind.UNKEYED);
   }
 }

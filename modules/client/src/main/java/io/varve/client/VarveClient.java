@@ -44,7 +44,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   private final HttpCalls calls;
   private final Reads newest;
 
-  private VarveClient(HttpClient http, ClientSettings settings, Surroundings surroundings) {
+  private VarveClient(HttpClient http, ClientSettings settings, ClientRuntime surroundings) {
     this.calls = new HttpCalls(http, settings, surroundings);
     this.newest = new Reads(calls::send, BASE, null);
   }
@@ -108,7 +108,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public Stream<VarveEntry> scanAll(Scan scan) {
     Call call =
-        Call.read(BASE + "/entries" + Targets.scan(scan, null))
+        Call.read(BASE + "/entries" + RequestPaths.scan(scan, null))
             .header("Accept", "application/x-ndjson");
     return EntryLines.stream(calls.open(call));
   }
@@ -120,8 +120,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** The newest versions of a key, at most {@code limit}; null for the server's default. */
   public KeyHistory history(VarveKey key, @Nullable Integer limit) {
-    Targets.Query query =
-        new Targets.Query().add("encoding", "base64url").addKey("key", key).add("limit", limit);
+    RequestPaths.Query query =
+        new RequestPaths.Query()
+            .add("encoding", "base64url")
+            .addKey("key", key)
+            .add("limit", limit);
     return calls.send(Call.read(BASE + "/history" + query)).read(Json::history);
   }
 
@@ -182,7 +185,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Runs a transaction in one request. The server itself retries it after conflicts. */
   public OneShotResult run(OneShotRequest transaction) {
-    Answer answer = calls.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
+    Response answer = calls.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
     return answer.read(result -> Json.oneShot(result, answer.storeId()));
   }
 
@@ -196,7 +199,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public String runJson(String transaction, @Nullable String idempotencyKey) {
     byte[] body = Utf8.encode(transaction);
-    Answer answer =
+    Response answer =
         idempotencyKey == null
             ? calls.sendUnkeyed(
                 Call.of("POST", BASE + "/txn", Call.Kind.UNKEYED).json(body),
@@ -212,7 +215,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @throws IllegalArgumentException if the range has no bound, as with an empty prefix
    */
   public List<VarveEntry> pop(Scan range) {
-    Answer answer =
+    Response answer =
         calls.send(write("POST", BASE + "/pop").json(RequestJson.of(VarveOperation.pop(range))));
     return answer.read(popped -> Json.popped(popped, answer.storeId())).entries();
   }
@@ -309,7 +312,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /** Keeps a copy of a range in memory, and follows the server until it is closed. */
-  public Mirror mirror(Scan range) {
+  public RangeCache mirror(Scan range) {
     return watch(range).mirror();
   }
 
@@ -332,23 +335,23 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   private Call putCall(VarveKey key, VarveValue value) {
-    return write("PUT", Targets.key(BASE, key)).body(value);
+    return write("PUT", RequestPaths.key(BASE, key)).body(value);
   }
 
   private Call deleteCall(VarveKey key) {
-    return write("DELETE", Targets.key(BASE, key));
+    return write("DELETE", RequestPaths.key(BASE, key));
   }
 
-  private static PutResult putResult(Answer answer) {
+  private static PutResult putResult(Response answer) {
     return answer.read(put -> Json.put(put, answer.storeId()));
   }
 
-  private static DeleteResult deleteResult(Answer answer) {
+  private static DeleteResult deleteResult(Response answer) {
     return answer.read(Json::deleted);
   }
 
-  private <T> Conditional<T> conditionally(Call call, Function<Answer, T> result) {
-    Answer answer = calls.send(call.expecting(Problem.PRECONDITION_FAILED));
+  private <T> Conditional<T> conditionally(Call call, Function<Response, T> result) {
+    Response answer = calls.send(call.expecting(Problem.PRECONDITION_FAILED));
     return answer.isSuccess()
         ? new Conditional.Applied<>(result.apply(answer))
         : new Conditional.Refused<>(answer.header("ETag").orElse(null));
@@ -369,7 +372,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     private UnaryOperator<HttpClient> instrumentation = UnaryOperator.identity();
 
     private Builder(List<URI> nodes) {
-      baseUris = nodes.stream().map(Targets::base).toList();
+      baseUris = nodes.stream().map(RequestPaths::base).toList();
     }
 
     /** Sets how long making a connection may take; 5 s by default. */
@@ -457,10 +460,10 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
     /** Creates the client, which connects when it is first used. */
     public VarveClient build() {
-      return build(Surroundings.real());
+      return build(ClientRuntime.real());
     }
 
-    VarveClient build(Surroundings surroundings) {
+    VarveClient build(ClientRuntime surroundings) {
       ClientSettings settings =
           new ClientSettings(
               baseUris, requestTimeout, idleTimeout, token, retry, headers, instrumentation);

@@ -14,27 +14,28 @@ public class VarveException extends RuntimeException {
   private static final int FORBIDDEN = 403;
 
   private final transient Problem problem;
-  private final Fate fate;
+  private final FailureKind fate;
   private final Duration retryAfter;
 
-  VarveException(Problem problem, Fate fate, Duration retryAfter, @Nullable Throwable cause) {
+  VarveException(
+      Problem problem, FailureKind fate, Duration retryAfter, @Nullable Throwable cause) {
     super(problem.toString(), cause);
     this.problem = problem;
     this.fate = fate;
     this.retryAfter = retryAfter;
   }
 
-  VarveException(Problem problem, Fate fate, @Nullable Throwable cause) {
+  VarveException(Problem problem, FailureKind fate, @Nullable Throwable cause) {
     this(problem, fate, Duration.ZERO, cause);
   }
 
   /** Creates the exception for a problem that the server reported. */
-  static VarveException of(Answer answer) {
+  static VarveException of(Response answer) {
     Problem problem = answer.problem();
     return switch (problem.status()) {
       case UNAUTHENTICATED -> new UnauthenticatedException(problem);
       case FORBIDDEN -> new ForbiddenException(problem);
-      default -> new VarveException(problem, Fate.of(problem), answer.retryAfter(), null);
+      default -> new VarveException(problem, FailureKind.of(problem), answer.retryAfter(), null);
     };
   }
 
@@ -59,7 +60,7 @@ public class VarveException extends RuntimeException {
   }
 
   /** What is known about the effect of the request. */
-  Fate fate() {
+  FailureKind fate() {
     return fate;
   }
 
@@ -76,7 +77,7 @@ public class VarveException extends RuntimeException {
     return new VarveException(
         Problem.of(
             status, Problem.UNEXPECTED_ANSWER, what + " got an answer of an unknown form.", false),
-        Fate.UNKNOWN,
+        FailureKind.UNKNOWN,
         null);
   }
 }

@@ -143,8 +143,8 @@ public final class Watch {
   }
 
   /** Keeps a copy of the range. */
-  Mirror mirror() {
-    return new Mirror(new WatchStream(calls, snapshot().request(true)));
+  RangeCache mirror() {
+    return new RangeCache(new WatchStream(calls, snapshot().request(true)));
   }
 
   private WatchParameters request(boolean persistent) {

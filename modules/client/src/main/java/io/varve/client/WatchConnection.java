@@ -91,7 +91,7 @@ final class WatchConnection implements AutoCloseable {
       try {
         event = event(line());
       } catch (JacksonException | IllegalArgumentException e) {
-        throw VarveException.unexpected(Answer.SUCCESS, name);
+        throw VarveException.unexpected(Response.SUCCESS, name);
       }
     }
     return event;
@@ -111,7 +111,7 @@ final class WatchConnection implements AutoCloseable {
   private @Nullable WatchEvent event(JsonNode line) {
     Problem problem = Json.problemInLine(line);
     if (problem != null) {
-      throw new VarveException(problem, Fate.of(problem), null);
+      throw new VarveException(problem, FailureKind.of(problem), null);
     }
     if (line.has("goaway")) {
       throw ended(Json.text(line, "goaway"), Duration.ofMillis(Json.number(line, "retryMs")));
@@ -160,7 +160,7 @@ final class WatchConnection implements AutoCloseable {
   private VarveException ended(String reason, Duration pause) {
     String detail = "The server has ended the stream; the client connects again.";
     return new VarveException(
-        Problem.of(0, reason, detail, true), Fate.REFUSED_FOR_NOW, pause, null);
+        Problem.of(0, reason, detail, true), FailureKind.REFUSED_FOR_NOW, pause, null);
   }
 
   private VarveException tooLarge(long revision) {
@@ -171,7 +171,7 @@ final class WatchConnection implements AutoCloseable {
             + maxCommitBytes
             + " bytes in the watched range. Raise Watch.maxCommitBytes, or watch a smaller range.";
     return new VarveException(
-        Problem.of(0, Problem.COMMIT_TOO_LARGE, detail, false), Fate.REFUSED, null);
+        Problem.of(0, Problem.COMMIT_TOO_LARGE, detail, false), FailureKind.REFUSED, null);
   }
 
   @Override

@@ -27,8 +27,8 @@ record WatchParameters(
 
   /** Creates the request that resumes after {@code position}. It is sent once. */
   Call call(@Nullable String position) {
-    Targets.Query query =
-        Targets.scan(range, null)
+    RequestPaths.Query query =
+        RequestPaths.scan(range, null)
             .add("after", position)
             .addFlag("snapshot", asksForSnapshot(position))
             .addFlag("previous", previous)

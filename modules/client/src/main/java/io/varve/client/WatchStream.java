@@ -161,7 +161,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
     Duration pause = reason.retryAfter();
     if (startsOver(reason)) {
       position = null;
-    } else if (reason.fate() == Fate.REFUSED || Answer.isSuccess(reason.status())) {
+    } else if (reason.fate() == FailureKind.REFUSED || Response.isSuccess(reason.status())) {
       if (!request.persistent()) {
         throw reason;
       }

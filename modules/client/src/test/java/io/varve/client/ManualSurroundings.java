@@ -11,8 +11,8 @@ final class ManualSurroundings {
   private double chance;
   private int names;
 
-  Surroundings surroundings() {
-    return new Surroundings(
+  ClientRuntime surroundings() {
+    return new ClientRuntime(
         this::sleep, () -> nanos, () -> chance, () -> "name" + ++names, Runnable::run);
   }
 

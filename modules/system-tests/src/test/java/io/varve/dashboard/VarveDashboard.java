@@ -22,7 +22,7 @@ final class VarveDashboard {
             Row.of("Requests and process", ProcessPanels.process()),
             Row.of("Watchers", ProcessPanels.watchers()),
             Row.of("Followers", ProcessPanels.followers()),
-            Row.of("Group", GroupPanels.group()),
+            Row.of("Group", ClusterPanels.group()),
             Row.of("Jobs and checkpoints", ProcessPanels.jobs()),
             Row.of("Chain", ChainPanels.chain()),
             Row.of("JSON-RPC", ChainPanels.rpc())));

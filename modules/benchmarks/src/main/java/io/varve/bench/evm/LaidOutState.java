@@ -11,7 +11,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
-import io.varve.txn.RangeUpdate;
+import io.varve.txn.OwnedRangeTransaction;
 import io.varve.txn.ReadView;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -54,7 +54,7 @@ final class LaidOutState implements AutoCloseable {
 
   /** Commits the changes that {@code block} makes of the state, and returns them once synced. */
   StateChanges commit(Function<State, StateChanges> block) {
-    try (RangeUpdate update =
+    try (OwnedRangeTransaction update =
         store.transactions().beginUpdate(KeyRange.prefix(Transfers.CHAIN.prefix()))) {
       ReadView view = new CountingView(update.view());
       State keys = flat.state(view);

@@ -20,7 +20,7 @@ final class Connection implements AutoCloseable {
 
   private final InetSocketAddress address;
   private final Request request;
-  private final ExpectedAnswer expected;
+  private final ExpectedResponse expected;
   private final Tally tally;
   private final ResponseReader response = new ResponseReader();
   private @Nullable SocketChannel channel;
@@ -28,7 +28,7 @@ final class Connection implements AutoCloseable {
   private boolean waiting;
   private long sentNanos;
 
-  Connection(InetSocketAddress address, Request request, ExpectedAnswer expected, Tally tally) {
+  Connection(InetSocketAddress address, Request request, ExpectedResponse expected, Tally tally) {
     this.address = address;
     this.request = request;
     this.expected = expected;

@@ -21,14 +21,14 @@ enum LoadTarget {
     }
 
     @Override
-    ExpectedAnswer answer(LoadWorkload workload, int valueBytes) {
+    ExpectedResponse answer(LoadWorkload workload, int valueBytes) {
       String begin = "{\"succeeded\":true,\"revision\":";
       String put = "{\"put\":{\"revision\":";
       return switch (workload) {
-        case GET_PUT -> ExpectedAnswer.withParts(begin, "\"entry\":{\"key\":\"", K, put, "}}]}");
-        case GET -> ExpectedAnswer.ofLength(valueBytes);
-        case PUT -> ExpectedAnswer.withParts("{\"revision\":");
-        case BULK -> ExpectedAnswer.withParts(begin, put, "}}]}");
+        case GET_PUT -> ExpectedResponse.withParts(begin, "\"entry\":{\"key\":\"", K, put, "}}]}");
+        case GET -> ExpectedResponse.ofLength(valueBytes);
+        case PUT -> ExpectedResponse.withParts("{\"revision\":");
+        case BULK -> ExpectedResponse.withParts(begin, put, "}}]}");
       };
     }
   },
@@ -53,15 +53,15 @@ enum LoadTarget {
     }
 
     @Override
-    ExpectedAnswer answer(LoadWorkload workload, int valueBytes) {
+    ExpectedResponse answer(LoadWorkload workload, int valueBytes) {
       String succeeded = "\"succeeded\":true";
       String found = "\"kvs\":[{\"key\":\"";
       String put = "\"response_put\":";
       return switch (workload) {
-        case GET_PUT -> ExpectedAnswer.withParts(succeeded, found, K, put);
-        case GET -> ExpectedAnswer.withParts(found, K);
-        case PUT -> ExpectedAnswer.withParts("\"revision\":");
-        case BULK -> ExpectedAnswer.withParts(succeeded, put);
+        case GET_PUT -> ExpectedResponse.withParts(succeeded, found, K, put);
+        case GET -> ExpectedResponse.withParts(found, K);
+        case PUT -> ExpectedResponse.withParts("\"revision\":");
+        case BULK -> ExpectedResponse.withParts(succeeded, put);
       };
     }
   };
@@ -82,7 +82,7 @@ enum LoadTarget {
   abstract RequestText request(LoadWorkload workload, int batchEntries);
 
   /** What the body of a good answer to it looks like. */
-  abstract ExpectedAnswer answer(LoadWorkload workload, int valueBytes);
+  abstract ExpectedResponse answer(LoadWorkload workload, int valueBytes);
 
   /** How keys and values stand in requests and answers. */
   FieldEncoding encoding() {

@@ -273,7 +273,7 @@ final class ResponseReader {
   }
 
   /** Whether the body looks as {@code expected}. */
-  boolean matches(ExpectedAnswer expected, byte[] key) {
+  boolean matches(ExpectedResponse expected, byte[] key) {
     return expected.matches(bytes, bodyStart, bodyEnd, key);
   }
 

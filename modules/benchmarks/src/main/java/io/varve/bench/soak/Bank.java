@@ -14,9 +14,9 @@ final class Bank {
   private static final int LARGEST_TRANSFER = 50;
 
   private final String prefix;
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
 
-  Bank(String prefix, WrongAnswers wrong) {
+  Bank(String prefix, WrongResponses wrong) {
     this.prefix = prefix;
     this.wrong = wrong;
   }

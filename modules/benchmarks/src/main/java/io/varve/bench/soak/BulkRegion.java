@@ -15,11 +15,11 @@ final class BulkRegion {
   private static final String FILLER = "-".repeat(60);
 
   private final String prefix;
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
   private long loaded;
   private boolean inDoubt;
 
-  BulkRegion(String prefix, WrongAnswers wrong) {
+  BulkRegion(String prefix, WrongResponses wrong) {
     this.prefix = prefix;
     this.wrong = wrong;
   }

@@ -8,13 +8,13 @@ final class CheckpointKeeper {
   private static final int KEPT = 2;
 
   private final SoakCheckpoints checkpoints;
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
   private final Deque<String> kept = new ArrayDeque<>();
 
   /** Read by other threads. */
   private volatile CheckpointCounts counts = CheckpointCounts.NONE;
 
-  CheckpointKeeper(SoakCheckpoints checkpoints, WrongAnswers wrong) {
+  CheckpointKeeper(SoakCheckpoints checkpoints, WrongResponses wrong) {
     this.checkpoints = checkpoints;
     this.wrong = wrong;
   }

@@ -14,7 +14,7 @@ final class Counters {
   private static final int COUNTERS = 4;
 
   private final String prefix;
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
   private final List<Bounds> bounds = new ArrayList<>();
 
   /** What is known of one counter. */
@@ -23,7 +23,7 @@ final class Counters {
     private final AtomicLong acknowledged = new AtomicLong();
   }
 
-  Counters(String prefix, WrongAnswers wrong) {
+  Counters(String prefix, WrongResponses wrong) {
     this.prefix = prefix;
     this.wrong = wrong;
     for (int i = 0; i < COUNTERS; i++) {

@@ -4,6 +4,7 @@ import io.varve.jobs.FlushJob;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.PruneJob;
 import io.varve.log.LogRetention;
+import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
@@ -12,7 +13,6 @@ import io.varve.model.StoreId;
 import io.varve.model.StoreStatus;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.overlay.OverlayLimits;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -48,14 +48,14 @@ final class EmbeddedTarget implements SoakTarget {
 
   private volatile @Nullable Opened open;
   private volatile long epoch;
-  private volatile UpkeepCounts closedUpkeep = UpkeepCounts.NONE;
+  private volatile MaintenanceCounts closedUpkeep = MaintenanceCounts.NONE;
 
   /** One life of the store. */
   private record Opened(
       MvccStore engine,
       StoreTransactionManager manager,
       EmbeddedStore store,
-      EmbeddedUpkeep upkeep) {}
+      EmbeddedMaintenance upkeep) {}
 
   private EmbeddedTarget(Path directory, Durability durability, SoakPlan plan) {
     this.directory = directory;
@@ -96,8 +96,8 @@ final class EmbeddedTarget implements SoakTarget {
                 TransactionSettings.DEFAULTS.commitTimeout()),
             new SecureRandom(),
             InstantSource.system());
-    EmbeddedUpkeep upkeep =
-        EmbeddedUpkeep.start(
+    EmbeddedMaintenance upkeep =
+        EmbeddedMaintenance.start(
             plan,
             new FlushJob(() -> store, 0),
             new PruneJob(() -> store, PRUNE_BUDGET),
@@ -110,7 +110,7 @@ final class EmbeddedTarget implements SoakTarget {
   private MvccSettings settings() {
     return MvccSettings.defaults(directory)
         .with(durability)
-        .with(new OverlayLimits(16 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE))
+        .with(new MemTableLimits(16 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE))
         .with(new Retention(KEEP_VERSIONS, plan.keepAge()))
         .with(new LogRetention(plan.logAge(), 256 * MEBIBYTE));
   }
@@ -170,7 +170,7 @@ final class EmbeddedTarget implements SoakTarget {
   }
 
   @Override
-  public UpkeepCounts upkeep() {
+  public MaintenanceCounts upkeep() {
     synchronized (lock) {
       Opened now = open;
       return now == null ? closedUpkeep : closedUpkeep.plus(now.upkeep().counts());

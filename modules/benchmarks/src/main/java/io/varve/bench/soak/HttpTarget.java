@@ -1,6 +1,6 @@
 package io.varve.bench.soak;
 
-import io.varve.client.Mirror;
+import io.varve.client.RangeCache;
 import io.varve.client.Scan;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveClient;
@@ -25,10 +25,10 @@ final class HttpTarget implements SoakTarget {
   private final boolean watches;
   private final Promise promise;
   private final List<VarveClient> followers;
-  private final List<Mirror> mirrors = new CopyOnWriteArrayList<>();
+  private final List<RangeCache> mirrors = new CopyOnWriteArrayList<>();
 
   /** What upkeep had done when the run began. */
-  private final UpkeepCounts upkeepBefore;
+  private final MaintenanceCounts upkeepBefore;
 
   private HttpTarget(URI url, String token, boolean watches, List<URI> followers, Promise promise) {
     this.followers = followers.stream().map(follower -> client(follower, token)).toList();
@@ -98,7 +98,7 @@ final class HttpTarget implements SoakTarget {
   }
 
   @Override
-  public UpkeepCounts upkeep() {
+  public MaintenanceCounts upkeep() {
     return calls.upkeep().minus(upkeepBefore);
   }
 
@@ -111,7 +111,7 @@ final class HttpTarget implements SoakTarget {
   public List<SoakCopy> copies(String prefix) {
     List<SoakCopy> copies = new ArrayList<>();
     if (watches) {
-      Mirror lasting = client.mirror(Scan.prefix(prefix));
+      RangeCache lasting = client.mirror(Scan.prefix(prefix));
       mirrors.add(lasting);
       copies.add(new SoakCopy("a watch that lasts", span -> read(lasting, span)));
       copies.add(new SoakCopy("a new watch each time", this::readByNewWatch));
@@ -123,12 +123,12 @@ final class HttpTarget implements SoakTarget {
   }
 
   private Snapshot readByNewWatch(Span span) {
-    try (Mirror mirror = client.mirror(Scan.range(span.start(), span.end()))) {
+    try (RangeCache mirror = client.mirror(Scan.range(span.start(), span.end()))) {
       return read(mirror, span);
     }
   }
 
-  private static Snapshot read(Mirror mirror, Span span) {
+  private static Snapshot read(RangeCache mirror, Span span) {
     mirror.awaitCurrent(FIRST_COPY);
     var entries = mirror.snapshot().subMap(VarveKey.of(span.start()), VarveKey.of(span.end()));
     return new Snapshot(
@@ -157,7 +157,7 @@ final class HttpTarget implements SoakTarget {
 
   @Override
   public void close() {
-    mirrors.forEach(Mirror::close);
+    mirrors.forEach(RangeCache::close);
     followers.forEach(VarveClient::close);
     client.close();
     calls.close();

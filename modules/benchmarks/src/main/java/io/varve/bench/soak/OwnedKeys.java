@@ -20,7 +20,7 @@ final class OwnedKeys {
   /** Versions of a key that are remembered; fewer than a store keeps in any case. */
   private static final int REMEMBERED = 8;
 
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
   private final SequencedMap<String, Line> lines = new LinkedHashMap<>();
 
   /** A version that is known to be, or to have been, there. */
@@ -52,7 +52,7 @@ final class OwnedKeys {
     }
   }
 
-  OwnedKeys(List<String> keys, WrongAnswers wrong) {
+  OwnedKeys(List<String> keys, WrongResponses wrong) {
     this.wrong = wrong;
     keys.forEach(key -> lines.put(key, new Line()));
   }

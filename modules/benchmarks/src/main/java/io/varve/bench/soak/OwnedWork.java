@@ -35,7 +35,7 @@ final class OwnedWork {
       RevisionOrder order,
       RandomGenerator random,
       LongSupplier nanoTime,
-      WrongAnswers wrong) {
+      WrongResponses wrong) {
     this.target = target;
     this.order = order;
     this.random = random;

@@ -15,9 +15,9 @@ final class Pairs {
   private static final String OFF = "off";
 
   private final String prefix;
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
 
-  Pairs(String prefix, WrongAnswers wrong) {
+  Pairs(String prefix, WrongResponses wrong) {
     this.prefix = prefix;
     this.wrong = wrong;
   }

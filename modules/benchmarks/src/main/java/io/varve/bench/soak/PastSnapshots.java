@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class PastSnapshots {
   private static final int KEPT = 64;
 
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
 
   @GuardedBy("this")
   private final Deque<Taken> taken = new ArrayDeque<>();
@@ -22,7 +22,7 @@ final class PastSnapshots {
   /** A snapshot, and when it was the newest. */
   record Taken(Snapshot snapshot, long nanos) {}
 
-  PastSnapshots(WrongAnswers wrong) {
+  PastSnapshots(WrongResponses wrong) {
     this.wrong = wrong;
   }
 

@@ -10,9 +10,9 @@ final class RecentRevisions {
   private static final int SIZE = 1 << 16;
 
   private final AtomicLongArray slots = new AtomicLongArray(SIZE);
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
 
-  RecentRevisions(WrongAnswers wrong) {
+  RecentRevisions(WrongResponses wrong) {
     this.wrong = wrong;
   }
 

@@ -9,7 +9,7 @@ import java.util.Map;
  * a new revision, and what it writes comes after all it has seen.
  */
 final class RevisionOrder {
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
   private final RecentRevisions recent;
   private final Map<String, Seen> keys = new HashMap<>();
   private long newest;
@@ -17,7 +17,7 @@ final class RevisionOrder {
   /** The newest version of a key that was seen; for a delete, no value. */
   private record Seen(long revision, int valueHash, boolean deleted) {}
 
-  RevisionOrder(WrongAnswers wrong, RecentRevisions recent) {
+  RevisionOrder(WrongResponses wrong, RecentRevisions recent) {
     this.wrong = wrong;
     this.recent = recent;
   }

@@ -85,11 +85,11 @@ final class ServiceCalls implements SoakCheckpoints, AutoCloseable {
   }
 
   /** What upkeep has done since the service was started. */
-  UpkeepCounts upkeep() {
+  MaintenanceCounts upkeep() {
     JsonNode status = ask("GET", "/v1/status");
     JsonNode flush = status.path("flush");
     JsonNode prune = status.path("prune");
-    return new UpkeepCounts(
+    return new MaintenanceCounts(
         flush.path("runs").asLong(0),
         prune.path("runs").asLong(0),
         prune.path("versions").asLong(0),

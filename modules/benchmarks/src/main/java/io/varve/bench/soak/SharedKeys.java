@@ -23,7 +23,7 @@ final class SharedKeys {
    *
    * @param blindKeys how many that anybody overwrites
    */
-  SharedKeys(String prefix, int blindKeys, WrongAnswers wrong) {
+  SharedKeys(String prefix, int blindKeys, WrongResponses wrong) {
     this.auditPrefix = prefix + "shared/";
     this.blindPrefix = prefix + "blind/";
     this.blindKeys = blindKeys;

@@ -210,7 +210,7 @@ final class SoakReport {
   }
 
   private void appendUpkeep(SoakResult result) {
-    UpkeepCounts upkeep = result.upkeep();
+    MaintenanceCounts upkeep = result.upkeep();
     CheckpointCounts checkpoints = result.checkpoints();
     add("%s Beside the work\n\n| | |\n|---|---|\n", section);
     row("restarts under load", number(result.restarts()));

@@ -38,7 +38,7 @@ record SoakResult(
     long wrongAnswers,
     List<String> wrongDetails,
     long restarts,
-    UpkeepCounts upkeep,
+    MaintenanceCounts upkeep,
     @Nullable CheckpointCounts checkpoints,
     SortedMap<String, Long> copyAudits,
     List<Long> acknowledged,

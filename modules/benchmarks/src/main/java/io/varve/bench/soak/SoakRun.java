@@ -33,7 +33,7 @@ final class SoakRun {
   /** Opens when the run is over, or cannot go on. */
   private final CountDownLatch over = new CountDownLatch(1);
 
-  private UpkeepCounts upkeep = UpkeepCounts.NONE;
+  private MaintenanceCounts upkeep = MaintenanceCounts.NONE;
   private long startedNanos;
   private long sampledNanos;
   private long sampledConflicts;
@@ -254,7 +254,7 @@ final class SoakRun {
     }
   }
 
-  private UpkeepCounts upkeepOrError() {
+  private MaintenanceCounts upkeepOrError() {
     try {
       return target.upkeep();
     } catch (RuntimeException e) {

@@ -21,7 +21,7 @@ interface SoakTarget extends AutoCloseable {
   Figures figures();
 
   /** What upkeep has done so far. */
-  UpkeepCounts upkeep();
+  MaintenanceCounts upkeep();
 
   /** Its checkpoints, if it can make any. */
   Optional<SoakCheckpoints> checkpoints();

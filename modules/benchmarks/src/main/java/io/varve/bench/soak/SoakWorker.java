@@ -19,7 +19,7 @@ final class SoakWorker implements Runnable {
   private final BooleanSupplier isOver;
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
-  private final WrongAnswers wrong;
+  private final WrongResponses wrong;
   private final RevisionOrder order;
   private final OwnedWork own;
   private final String name;

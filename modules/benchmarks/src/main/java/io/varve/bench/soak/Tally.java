@@ -20,7 +20,7 @@ final class Tally {
   private static final int DIGITS = 3;
   private static final long LONGEST_MICROS = TimeUnit.HOURS.toMicros(1);
 
-  private final WrongAnswers wrong = new WrongAnswers();
+  private final WrongResponses wrong = new WrongResponses();
   private final LongAdder conflicts = new LongAdder();
   private final LongAdder refusals = new LongAdder();
   private final LongAdder errors = new LongAdder();
@@ -58,7 +58,7 @@ final class Tally {
   }
 
   /** Where wrong answers go. */
-  WrongAnswers wrong() {
+  WrongResponses wrong() {
     return wrong;
   }
 

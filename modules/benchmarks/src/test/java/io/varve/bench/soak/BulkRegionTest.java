@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** What bulk loads leave, and what proves a store wrong about them. */
 final class BulkRegionTest {
-  private final WrongAnswers wrong = new WrongAnswers();
+  private final WrongResponses wrong = new WrongResponses();
   private final BulkRegion region = new BulkRegion("bulk/", wrong);
 
   private static List<Stored> stored(List<Change> changes) {

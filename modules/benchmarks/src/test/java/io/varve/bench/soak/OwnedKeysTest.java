@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a worker knows of its own keys, and what proves a store wrong about them. */
 final class OwnedKeysTest {
-  private final WrongAnswers wrong = new WrongAnswers();
+  private final WrongResponses wrong = new WrongResponses();
   private final OwnedKeys keys = new OwnedKeys(List.of("a", "b"), wrong);
 
   private void put(String key, String value, long revision) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class RevisionOrderTest {
   private static final Span SPAN = Span.below("k/");
 
-  private final WrongAnswers wrong = new WrongAnswers();
+  private final WrongResponses wrong = new WrongResponses();
   private final RecentRevisions recent = new RecentRevisions(wrong);
   private final RevisionOrder order = new RevisionOrder(wrong, recent);
 

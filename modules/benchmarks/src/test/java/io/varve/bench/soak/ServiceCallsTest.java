@@ -86,9 +86,9 @@ final class ServiceCallsTest {
         """
         {"flush":{"runs":5,"failures":1},"prune":{"runs":3,"failures":2,"versions":90}}\
         """);
-    assertThat(calls.upkeep()).isEqualTo(new UpkeepCounts(5, 3, 90, 3));
-    assertThat(calls.upkeep().minus(new UpkeepCounts(4, 1, 80, 3)))
-        .isEqualTo(new UpkeepCounts(1, 2, 10, 0));
+    assertThat(calls.upkeep()).isEqualTo(new MaintenanceCounts(5, 3, 90, 3));
+    assertThat(calls.upkeep().minus(new MaintenanceCounts(4, 1, 80, 3)))
+        .isEqualTo(new MaintenanceCounts(1, 2, 10, 0));
   }
 
   @Test
@@ -96,7 +96,7 @@ final class ServiceCallsTest {
     answer("/v1/admin/checkpoints", 201, "{\"id\":\"c1\",\"revision\":7}");
     answer("/v1/admin/checkpoints/c1/verify", 200, "{\"ok\":true}");
     answer("/v1/admin/checkpoints/c1", 200, "");
-    WrongAnswers wrong = new WrongAnswers();
+    WrongResponses wrong = new WrongResponses();
     CheckpointKeeper keeper = new CheckpointKeeper(calls, wrong);
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -114,7 +114,7 @@ final class ServiceCallsTest {
   void damagedCheckpoint_isAWrongAnswer() {
     answer("/v1/admin/checkpoints", 201, "{\"id\":\"c1\",\"revision\":7}");
     answer("/v1/admin/checkpoints/c1/verify", 200, "{\"ok\":false}");
-    WrongAnswers wrong = new WrongAnswers();
+    WrongResponses wrong = new WrongResponses();
     CheckpointKeeper keeper = new CheckpointKeeper(calls, wrong);
     keeper.runOnce();
     assertThat(wrong.first()).singleElement().asString().startsWith("checkpoint");

@@ -17,7 +17,7 @@ final class SharedKeysTest {
   private static final String BANK = "shared/bank/";
   private static final String COUNTER = "shared/counter/";
 
-  private final WrongAnswers wrong = new WrongAnswers();
+  private final WrongResponses wrong = new WrongResponses();
   private final SharedKeys shared = new SharedKeys("", 10, wrong);
   private final SplittableRandom random = new SplittableRandom(1);
   private final MapView state = new MapView();

@@ -52,7 +52,7 @@ final class SoakReportTest {
             wrongDetails.size(),
             wrongDetails,
             2,
-            UpkeepCounts.NONE,
+            MaintenanceCounts.NONE,
             null,
             new TreeMap<>(Map.of("follower 1", 6L)),
             List.of(1L, 2L, 3L, 4L),

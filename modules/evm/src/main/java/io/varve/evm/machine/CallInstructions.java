@@ -2,8 +2,8 @@ package io.varve.evm.machine;
 
 import io.varve.evm.crypto.Keccak;
 import io.varve.evm.machine.Execution.Status;
-import io.varve.evm.machine.LiveAccount.Flag;
 import io.varve.evm.machine.Message.Kind;
+import io.varve.evm.machine.MutableAccount.Flag;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Fork;
@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The instructions that send a message or end one. The {@link CallStack} runs what they send. */
 final class CallInstructions {
-  private final World world;
+  private final JournaledState world;
   private final Fork fork;
   private final @Nullable Tracer tracer;
 
-  CallInstructions(World world, Fork fork, @Nullable Tracer tracer) {
+  CallInstructions(JournaledState world, Fork fork, @Nullable Tracer tracer) {
     this.world = world;
     this.fork = fork;
     this.tracer = tracer;
@@ -81,13 +81,13 @@ final class CallInstructions {
             own.isStatic() || kind == Kind.STATICCALL);
   }
 
-  private void chargeCall(Frame frame, Kind kind, LiveAccount target, Word value) {
+  private void chargeCall(Frame frame, Kind kind, MutableAccount target, Word value) {
     frame.charge(target.access() + (value.isZero() ? 0 : Gas.CALL_VALUE));
     if (kind == Kind.CALL && !value.isZero()) {
       frame.requireWritable();
       frame.charge(target.get().isEmpty() ? Gas.NEW_ACCOUNT : 0);
     }
-    LiveAccount delegate = world.delegate(target);
+    MutableAccount delegate = world.delegate(target);
     if (delegate != null) {
       frame.charge(delegate.access());
     }
@@ -124,8 +124,8 @@ final class CallInstructions {
 
   private void selfDestruct(Frame frame) {
     frame.requireWritable();
-    LiveAccount self = frame.account;
-    LiveAccount heir = world.account(frame.stack.popAddress());
+    MutableAccount self = frame.account;
+    MutableAccount heir = world.account(frame.stack.popAddress());
     BigInteger balance = self.get().balance();
     frame.charge(heir.mark(Flag.WARM) ? Gas.COLD_ACCOUNT : 0);
     frame.charge(balance.signum() > 0 && heir.get().isEmpty() ? Gas.NEW_ACCOUNT : 0);

@@ -3,8 +3,8 @@ package io.varve.evm.machine;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.evm.machine.Execution.Status;
-import io.varve.evm.machine.LiveAccount.Flag;
 import io.varve.evm.machine.Message.Kind;
+import io.varve.evm.machine.MutableAccount.Flag;
 import io.varve.evm.precompile.Input;
 import io.varve.evm.precompile.Precompile;
 import java.math.BigInteger;
@@ -22,12 +22,12 @@ final class CallStack {
   /** The first byte that no new contract may have (EIP-3541). */
   private static final byte RESERVED_PREFIX = (byte) 0xef;
 
-  private final World world;
+  private final JournaledState world;
   private final Interpreter interpreter;
   private final @Nullable Tracer tracer;
   private final Runnable checkDeadline;
 
-  CallStack(World world, Environment environment, Machine.Options options) {
+  CallStack(JournaledState world, Environment environment, Evm.Options options) {
     this.world = world;
     this.interpreter = new Interpreter(world, environment, options);
     this.tracer = options.tracer();
@@ -59,7 +59,7 @@ final class CallStack {
       tracer.enter(message);
     }
     var frame = new Frame(message, world.account(message.address()), world.journal.mark());
-    LiveAccount caller = world.account(message.caller());
+    MutableAccount caller = world.account(message.caller());
     boolean pays = message.kind() != Kind.DELEGATECALL && !message.value().isZero();
     BigInteger wei = pays ? message.value().toBigInteger() : BigInteger.ZERO;
     if (message.depth() > MAX_DEPTH) {
@@ -74,12 +74,12 @@ final class CallStack {
     return frame;
   }
 
-  private void beginCreation(Frame frame, LiveAccount creator, BigInteger wei) {
+  private void beginCreation(Frame frame, MutableAccount creator, BigInteger wei) {
     if (creator.get().nonce() == Validation.MAX_NONCE) {
       frame.end(Status.NONCE_OVERFLOW);
       return;
     }
-    LiveAccount contract = frame.account;
+    MutableAccount contract = frame.account;
     creator.incrementNonce();
     contract.mark(Flag.WARM);
     frame.journalMark = world.journal.mark(); // both outlast a failure
@@ -95,7 +95,7 @@ final class CallStack {
     load(frame, code, code.destinations());
   }
 
-  private void beginCall(Frame frame, LiveAccount caller, BigInteger wei) {
+  private void beginCall(Frame frame, MutableAccount caller, BigInteger wei) {
     caller.debit(wei);
     frame.account.credit(wei);
     Precompile precompile = world.precompile(frame.message.codeAddress());
@@ -104,8 +104,8 @@ final class CallStack {
       return;
     }
     // One delegation is followed, and it never leads to a precompile (EIP-7702).
-    LiveAccount target = world.account(frame.message.codeAddress());
-    LiveAccount delegate = world.delegate(target);
+    MutableAccount target = world.account(frame.message.codeAddress());
+    MutableAccount delegate = world.delegate(target);
     Code code = world.code(delegate == null ? target : delegate);
     load(frame, code, world.destinations(code));
   }

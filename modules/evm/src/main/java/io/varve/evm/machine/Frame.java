@@ -8,7 +8,7 @@ final class Frame {
   final Message message;
 
   /** The account whose storage and balance the code uses. */
-  final LiveAccount account;
+  final MutableAccount account;
 
   final OperandStack stack = new OperandStack();
   final Memory memory = new Memory();
@@ -33,7 +33,7 @@ final class Frame {
 
   Slice output = Slice.EMPTY;
 
-  Frame(Message message, LiveAccount account, int journalMark) {
+  Frame(Message message, MutableAccount account, int journalMark) {
     this.message = message;
     this.account = account;
     this.journalMark = journalMark;

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * counter.
  */
 final class Instructions {
-  private final World world;
+  private final JournaledState world;
   private final Environment environment;
   private final Divider divider = new Divider();
   private final Keccak keccak = new Keccak();
   private final StorageInstructions storage;
   private final CallInstructions calls;
 
-  Instructions(World world, Environment environment, @Nullable Tracer tracer) {
+  Instructions(JournaledState world, Environment environment, @Nullable Tracer tracer) {
     this.world = world;
     this.environment = environment;
     this.storage = new StorageInstructions(world, tracer);
@@ -95,8 +95,8 @@ final class Instructions {
     }
   }
 
-  private LiveAccount popAccount(Frame frame) {
-    LiveAccount account = world.account(frame.stack.popAddress());
+  private MutableAccount popAccount(Frame frame) {
+    MutableAccount account = world.account(frame.stack.popAddress());
     frame.charge(account.access());
     return account;
   }

@@ -23,13 +23,13 @@ final class Interpreter {
   private static final int WORD = Limbs.WORD;
 
   private final int[] rules;
-  private final World world;
+  private final JournaledState world;
   private final Instructions instructions;
   private final @Nullable Tracer stepTracer;
   private final Runnable checkDeadline;
   private long gasSinceDeadlineCheck;
 
-  Interpreter(World world, Environment environment, Machine.Options options) {
+  Interpreter(JournaledState world, Environment environment, Evm.Options options) {
     Tracer tracer = options.tracer();
     this.rules = InstructionSet.of(environment.block.fork()).rules();
     this.world = world;

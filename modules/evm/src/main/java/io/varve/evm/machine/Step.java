@@ -5,9 +5,9 @@ import io.varve.evm.model.Word;
 /** A view of the machine before an instruction, for a {@link Tracer}. Not thread-safe. */
 public final class Step {
   private final Frame frame;
-  private final World world;
+  private final JournaledState world;
 
-  Step(Frame frame, World world) {
+  Step(Frame frame, JournaledState world) {
     this.frame = frame;
     this.world = world;
   }

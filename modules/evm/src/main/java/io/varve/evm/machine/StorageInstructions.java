@@ -8,17 +8,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The instructions for storage and logs. The prices are those of EIP-2200, 2929 and 3529. */
 final class StorageInstructions {
-  private final World world;
+  private final JournaledState world;
   private final @Nullable Tracer tracer;
 
-  StorageInstructions(World world, @Nullable Tracer tracer) {
+  StorageInstructions(JournaledState world, @Nullable Tracer tracer) {
     this.world = world;
     this.tracer = tracer;
   }
 
   void load(Frame frame) {
     Word key = frame.stack.popWord();
-    LiveAccount.Slot slot = frame.account.slot(key);
+    MutableAccount.Slot slot = frame.account.slot(key);
     frame.charge(slot.warmUp() ? Gas.COLD_SLOT : Gas.WARM_ACCESS);
     frame.stack.push(slot.read());
     if (tracer != null) {
@@ -33,7 +33,7 @@ final class StorageInstructions {
     }
     Word key = frame.stack.popWord();
     Word next = frame.stack.popWord();
-    LiveAccount.Slot slot = frame.account.slot(key);
+    MutableAccount.Slot slot = frame.account.slot(key);
     frame.charge(slot.warmUp() ? Gas.COLD_SLOT : 0);
     Word current = slot.read();
     if (next.equals(current)) {

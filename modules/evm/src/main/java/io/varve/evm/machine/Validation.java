@@ -115,7 +115,7 @@ final class Validation {
     }
   }
 
-  void checkSender(World world, LiveAccount sender) {
+  void checkSender(JournaledState world, MutableAccount sender) {
     Account account = sender.get();
     int order = Long.compareUnsigned(transaction.nonce(), account.nonce());
     if (!simulated && order != 0) {

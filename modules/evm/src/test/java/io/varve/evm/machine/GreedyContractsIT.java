@@ -63,12 +63,12 @@ final class GreedyContractsIT {
           scenario.gasLimit = Long.parseLong(args[0]);
           var done =
               (Execution.Done)
-                  Machine.execute(
+                  Evm.execute(
                       new CrowdedState(scenario.state),
                       scenario.block(),
                       scenario.transaction(),
                       Scenario.SENDER,
-                      Machine.Options.DEFAULTS);
+                      Evm.Options.DEFAULTS);
           System.out.println(name + ": " + done.status());
         });
   }

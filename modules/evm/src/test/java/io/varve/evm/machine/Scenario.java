@@ -109,17 +109,17 @@ public final class Scenario {
   }
 
   /** Executes the transaction, and leaves the state as it is. */
-  Execution execute(Machine.Options options) {
-    return Machine.execute(state, block(), transaction(), SENDER, options);
+  Execution execute(Evm.Options options) {
+    return Evm.execute(state, block(), transaction(), SENDER, options);
   }
 
   @Nullable Reason refusal() {
-    return execute(Machine.Options.DEFAULTS) instanceof Invalid invalid ? invalid.reason() : null;
+    return execute(Evm.Options.DEFAULTS) instanceof Invalid invalid ? invalid.reason() : null;
   }
 
   /** Executes the transaction, which must be valid, and leaves the state as it is. */
   public Done trace(@Nullable Tracer tracer) {
-    return switch (execute(new Machine.Options(false, tracer, () -> {}))) {
+    return switch (execute(new Evm.Options(false, tracer, () -> {}))) {
       case Done done -> done;
       case Invalid invalid -> throw new AssertionError(invalid);
     };

@@ -58,8 +58,8 @@ record StateFixture(JsonNode test, Fork fork, JsonNode expected) {
     } catch (IllegalArgumentException malformed) {
       return judgeRefusal(List.of("MALFORMED"), state);
     }
-    return switch (Machine.execute(
-        state, block, sent.transaction(), sent.sender(), Machine.Options.DEFAULTS)) {
+    return switch (Evm.execute(
+        state, block, sent.transaction(), sent.sender(), Evm.Options.DEFAULTS)) {
       case Invalid invalid -> judgeRefusal(faults(invalid, state, sent), state);
       case Done done -> {
         state.apply(done, block.coinbase());
@@ -70,7 +70,7 @@ record StateFixture(JsonNode test, Fork fork, JsonNode expected) {
 
   /** Returns the reason that the machine gave, and the other faults of the transaction. */
   private List<String> faults(Invalid given, State state, Sent sent) {
-    var world = new World(state, block());
+    var world = new JournaledState(state, block());
     var validation = new Validation(block(), sent.transaction(), false);
     validation.checkWithoutState();
     validation.checkSender(world, world.account(sent.sender()));

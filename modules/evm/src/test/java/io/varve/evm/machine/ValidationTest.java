@@ -72,9 +72,7 @@ final class ValidationTest {
 
     assertThat(
             Stream.of(least - 1, least, most, most + 1, -1L)
-                .map(
-                    gas ->
-                        Machine.check(scenario.block(), scenario.transaction().withGasLimit(gas)))
+                .map(gas -> Evm.check(scenario.block(), scenario.transaction().withGasLimit(gas)))
                 .map(invalid -> invalid == null ? null : invalid.reason()))
         .containsExactly(
             Reason.INTRINSIC_GAS_TOO_LOW,
@@ -130,7 +128,7 @@ final class ValidationTest {
     scenario.tipCap = 0;
     scenario.blobFeeCap = 0;
 
-    var done = (Done) scenario.execute(new Machine.Options(true, null, () -> {}));
+    var done = (Done) scenario.execute(new Evm.Options(true, null, () -> {}));
     scenario.state.apply(done, Scenario.COINBASE);
 
     assertThat(done.tip()).isZero();

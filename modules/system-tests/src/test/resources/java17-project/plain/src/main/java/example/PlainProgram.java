@@ -1,7 +1,7 @@
 package example;
 
 import io.varve.client.BulkLoadException;
-import io.varve.client.Mirror;
+import io.varve.client.RangeCache;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
@@ -28,7 +28,8 @@ public final class PlainProgram {
       readAndWrite(varve);
       watch(varve);
       print("state", varve.admin().status().state());
-      print("checkpoint", varve.admin().verifyCheckpoint(varve.admin().createCheckpoint().id()).ok());
+      print(
+          "checkpoint", varve.admin().verifyCheckpoint(varve.admin().createCheckpoint().id()).ok());
     }
     refusedBulkLoad(uri);
     closeDuringWatch(VarveClient.builder(uri).token(arguments[1]).build());
@@ -37,7 +38,7 @@ public final class PlainProgram {
 
     // Neither of these is closed, and the JVM must end all the same.
     VarveClient forgotten = VarveClient.builder(uri).token(arguments[1]).build();
-    Mirror mirror = forgotten.mirror(Scan.prefix("users/"));
+    RangeCache mirror = forgotten.mirror(Scan.prefix("users/"));
     mirror.awaitCurrent(Duration.ofMinutes(1));
     print("mirror", mirror.get("users/42").orElseThrow().text());
   }

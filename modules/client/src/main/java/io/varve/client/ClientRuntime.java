@@ -1,0 +1,37 @@
+package io.varve.client;
+
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The client's sources of time, randomness, names and threads; a test provides its own.
+ *
+ * @param nanoTime a clock for measuring, in nanoseconds
+ * @param chance a random number from 0, inclusive, to 1, exclusive
+ * @param background runs tasks that no call waits for
+ */
+record ClientRuntime(
+    Sleeper sleeper,
+    LongSupplier nanoTime,
+    DoubleSupplier chance,
+    Supplier<String> names,
+    Executor background) {
+  /** Waits for a given time. */
+  interface Sleeper {
+    void sleep(Duration pause) throws InterruptedException;
+  }
+
+  static ClientRuntime real() {
+    return new ClientRuntime(
+        pause -> Thread.sleep(pause.toMillis(), pause.toNanosPart() % 1_000_000),
+        System::nanoTime,
+        () -> ThreadLocalRandom.current().nextDouble(),
+        () -> UUID.randomUUID().toString(),
+        task -> BackgroundThreads.start("varve-nodes", task));
+  }
+}

@@ -1,0 +1,37 @@
+package io.varve.client;
+
+/** What is known about the effect of a request that failed. */
+enum FailureKind {
+  /** The server did nothing, and would refuse the request again. */
+  REFUSED,
+  /** The server did nothing, but may do it later. */
+  REFUSED_FOR_NOW,
+  /** The server may have done it. */
+  UNKNOWN;
+
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final int SERVER_ERROR = 500;
+  private static final int UNAVAILABLE = 503;
+  private static final int INSUFFICIENT_STORAGE = 507;
+
+  /** Returns what a problem reveals about the effect of the request. */
+  static FailureKind of(Problem problem) {
+    return switch (problem.status()) {
+      case TOO_MANY_REQUESTS -> REFUSED_FOR_NOW;
+      case INSUFFICIENT_STORAGE -> REFUSED;
+      // A proxy's 503 may hide an answer that was lost behind it; the server's own says what it
+      // means.
+      case UNAVAILABLE ->
+          problem.code().equals(Problem.UNEXPECTED_ANSWER) || problem.member("outcome") != null
+              ? UNKNOWN
+              : REFUSED_FOR_NOW;
+      default ->
+          switch (problem.code()) {
+            case Problem.TRANSACTION_BUSY -> REFUSED_FOR_NOW;
+            // It is our own earlier request that is in progress, or was done.
+            case Problem.IDEMPOTENCY_IN_PROGRESS, Problem.RESPONSE_EXPIRED -> UNKNOWN;
+            default -> problem.status() >= SERVER_ERROR ? UNKNOWN : REFUSED;
+          };
+    };
+  }
+}

@@ -1,0 +1,100 @@
+package io.varve.client;
+
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the paths and queries of requests. */
+final class RequestPaths {
+  /** Paths that no proxy and no server has a reason to change. */
+  private static final Pattern PLAIN = Pattern.compile("[\\w~.-]+(/[\\w~.-]+)*");
+
+  private static final Pattern DOTS = Pattern.compile("(.*/)?\\.\\.?(/.*)?");
+  private static final Base64.Encoder BASE64URL = Base64.getUrlEncoder().withoutPadding();
+
+  private RequestPaths() {}
+
+  /** The text of a base URI, without a slash at the end. */
+  static String base(URI baseUri) {
+    if (!baseUri.isAbsolute() || baseUri.getHost() == null) {
+      throw new IllegalArgumentException(
+          "baseUri must have a scheme and a host, such as http://localhost:8080: " + baseUri);
+    }
+    if (baseUri.getQuery() != null || baseUri.getFragment() != null) {
+      throw new IllegalArgumentException("baseUri must have no query and no fragment");
+    }
+    String text = baseUri.toString();
+    return text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
+  }
+
+  /** The path of a key below {@code base}: readable if that is safe, otherwise in base64url. */
+  static String key(String base, VarveKey key) {
+    String text = Utf8.decode(key.array());
+    boolean isPlain =
+        text != null && PLAIN.matcher(text).matches() && !DOTS.matcher(text).matches();
+    return isPlain ? base + "/kv/" + text : base + "/kv-b64/" + base64(key);
+  }
+
+  /** The path of the resource with this id below {@code collection}. */
+  static String element(String collection, String id) {
+    if (id.isEmpty() || id.equals(".") || id.equals("..")) {
+      throw new IllegalArgumentException("\"" + id + "\" is not an id in " + collection + '.');
+    }
+    return collection + '/' + URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  static String base64(VarveKey key) {
+    return BASE64URL.encodeToString(key.array());
+  }
+
+  /** The query of the first page of a scan, at {@code point}. */
+  static Query scan(Scan scan, @Nullable String point) {
+    Query query = new Query().addAll(point);
+    if (scan.prefix() != null || scan.start() != null || scan.end() != null) {
+      query.add("encoding", "base64url");
+    }
+    return query
+        .addKey("prefix", scan.prefix())
+        .addKey("start", scan.start())
+        .addKey("end", scan.end())
+        .addFlag("reverse", scan.reverse());
+  }
+
+  /**
+   * Builds a query. Values must be of a form that needs no encoding, such as numbers, times and
+   * base64url.
+   */
+  static final class Query {
+    private final StringJoiner parameters = new StringJoiner("&", "?", "").setEmptyValue("");
+
+    /** Adds a parameter, unless its value is null. */
+    Query add(String name, @Nullable Object value) {
+      return addAll(value == null ? null : name + '=' + value);
+    }
+
+    Query addKey(String name, @Nullable VarveKey key) {
+      return add(name, key == null ? null : base64(key));
+    }
+
+    Query addFlag(String name, boolean flag) {
+      return add(name, flag ? true : null);
+    }
+
+    /** Adds parameters that are already in the form of a query. */
+    Query addAll(@Nullable String written) {
+      if (written != null) {
+        parameters.add(written);
+      }
+      return this;
+    }
+
+    @Override
+    public String toString() {
+      return parameters.toString();
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.varve.client;
+
+import java.net.http.HttpHeaders;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/** A complete answer of the server. */
+final class Response {
+  static final int SUCCESS = 200;
+  private static final int REDIRECT = 300;
+  private static final String CONTENT_TYPE = "Content-Type";
+
+  private final Call call;
+  private final int status;
+  private final HttpHeaders headers;
+  private final byte[] body;
+
+  Response(Call call, HttpResponse<?> response, byte[] body) {
+    this(call, response.statusCode(), response.headers(), body);
+  }
+
+  Response(Call call, int status, HttpHeaders headers, byte[] body) {
+    this.call = call;
+    this.status = status;
+    this.headers = headers;
+    this.body = body;
+  }
+
+  int status() {
+    return status;
+  }
+
+  boolean isSuccess() {
+    return isSuccess(status());
+  }
+
+  static boolean isSuccess(int status) {
+    return status >= SUCCESS && status < REDIRECT;
+  }
+
+  Optional<String> header(String name) {
+    return headers.firstValue(name);
+  }
+
+  /** The id of the store that answered. */
+  String storeId() {
+    return header("Varve-Store-Id").orElse("");
+  }
+
+  /** The body as a value. */
+  VarveValue value() {
+    Optional<String> declared =
+        header(CONTENT_TYPE).filter(type -> !type.equals(VarveValue.OCTET_STREAM));
+    return VarveValue.wrap(body, declared.orElse(null))
+        .expiringAt(header(Call.EXPIRES).map(Instant::parse).orElse(null));
+  }
+
+  /** The body, which must not be changed. */
+  byte[] body() {
+    return body;
+  }
+
+  /** Parses the body as JSON, and converts it with {@code reader}. */
+  <T> T read(Function<JsonNode, T> reader) {
+    try {
+      return reader.apply(Json.parse(body));
+    } catch (JacksonException | IllegalArgumentException e) {
+      // Their messages may quote the body.
+      VarveException unexpected = VarveException.unexpected(status(), call.name());
+      throw call.kind() == Call.Kind.KEYED
+          ? new UnknownOutcomeException(call.name(), unexpected)
+          : unexpected;
+    }
+  }
+
+  /** The problem that the body describes, or a general one if it describes none. */
+  Problem problem() {
+    if (header(CONTENT_TYPE)
+        .filter(type -> type.startsWith("application/problem+json"))
+        .isEmpty()) {
+      return unknownProblem();
+    }
+    try {
+      return Json.problem(status(), Json.parse(body));
+    } catch (JacksonException | IllegalArgumentException e) {
+      return unknownProblem();
+    }
+  }
+
+  private Problem unknownProblem() {
+    return Problem.of(
+        status(), Problem.UNEXPECTED_ANSWER, call.name() + " got status " + status() + ".", false);
+  }
+
+  /** How long the server asks to wait; zero if it does not ask. */
+  Duration retryAfter() {
+    try {
+      return header("Retry-After")
+          .map(Long::parseLong)
+          .map(Duration::ofSeconds)
+          .orElse(Duration.ZERO);
+    } catch (NumberFormatException e) {
+      return Duration.ZERO;
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.varve.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A range in memory, over connections that break and positions that are lost. */
+@Timeout(60)
+final class RangeCacheTest {
+  private static final String STORE = "00000000000000aa";
+  private static final Duration PATIENCE = Duration.ofSeconds(50);
+  private static final String A1 = "{'entry':{'key':'a','value':'1','revision':1}}";
+  private static final String B1 = "{'entry':{'key':'b','value':'1','revision':1}}";
+
+  private static final ClientRuntime HASTY =
+      new ClientRuntime(
+          _ -> Thread.sleep(1), System::nanoTime, () -> 0, () -> "unused", Runnable::run);
+
+  private final ScriptedServer server = new ScriptedServer();
+  private final VarveClient client = VarveClient.builder(server.uri()).build(HASTY);
+
+  @AfterEach
+  void stop() {
+    client.close();
+    server.close();
+  }
+
+  private static VarveEntry entry(String key, String value, long revision) {
+    return new VarveEntry(
+        VarveKey.of(key), VarveValue.text(value).as(VarveValue.OCTET_STREAM), revision, STORE);
+  }
+
+  @Test
+  void mirror_followsTheServer() {
+    server.stream(
+        A1,
+        B1,
+        "{'snapshotEnd':5}",
+        "{'revision':6,'time':'2026-12-18T12:00:00Z','changes':["
+            + "{'key':'a','deleted':true},{'key':'b','value':'2'},{'key':'c','value':'1'}]}",
+        "{'progress':9}");
+    try (RangeCache mirror = client.mirror(Scan.all())) {
+      mirror.await(9, PATIENCE);
+      assertThat(mirror.isCurrent()).isTrue();
+      assertThat(mirror.revision()).isEqualTo(9);
+      assertThat(mirror.get("a")).isEmpty();
+      assertThat(mirror.get("b")).contains(entry("b", "2", 6));
+      assertThat(mirror.snapshot().values())
+          .containsExactly(entry("b", "2", 6), entry("c", "1", 6));
+      assertThat(mirror.snapshot()).isSameAs(mirror.snapshot());
+      assertThatThrownBy(mirror.snapshot()::clear)
+          .isInstanceOf(UnsupportedOperationException.class);
+    }
+  }
+
+  @Test
+  void lostPosition_isReplacedAtOnce() throws InterruptedException {
+    BlockingQueue<NavigableMap<VarveKey, Optional<VarveEntry>>> changes =
+        new LinkedBlockingQueue<>();
+    CountDownLatch isHalfReplaced = new CountDownLatch(1);
+    server.stream(A1, B1, "{'snapshotEnd':5}", "{'goaway':'STORE_REPLACED','retryMs':0}");
+    try (RangeCache mirror = client.mirror(Scan.all())) {
+      mirror.await(5, PATIENCE);
+      mirror.onChange(changes::add);
+      server
+          .problem(410, "REVISION_LOST", "")
+          .brokenStream("{'entry':{'key':'b','value':'2','revision':2}}\n")
+          .then(
+              exchange -> {
+                isHalfReplaced.countDown();
+                exchange.close();
+              });
+      isHalfReplaced.await();
+      assertThat(mirror.isCurrent()).isFalse();
+      assertThat(mirror.snapshot().values())
+          .containsExactly(entry("a", "1", 1), entry("b", "1", 1));
+
+      server.stream(B1, "{'entry':{'key':'c','value':'1','revision':2}}", "{'snapshotEnd':4}");
+      assertThat(changes.take())
+          .isEqualTo(
+              Map.of(
+                  VarveKey.of("a"),
+                  Optional.empty(),
+                  VarveKey.of("c"),
+                  Optional.of(entry("c", "1", 2))));
+      mirror.awaitCurrent(PATIENCE);
+      assertThat(mirror.revision()).isEqualTo(4);
+      assertThat(mirror.snapshot().values())
+          .containsExactly(entry("b", "1", 1), entry("c", "1", 2));
+    }
+  }
+
+  @Test
+  void mirrorWithoutServer_saysWhy_andTriesOn() {
+    server.problem(401, "UNAUTHENTICATED", "");
+    try (RangeCache mirror = client.mirror(Scan.all())) {
+      assertThatThrownBy(() -> mirror.get("a")).hasMessageContaining("awaitCurrent");
+      assertThatThrownBy(mirror::snapshot).isInstanceOf(IllegalStateException.class);
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> mirror.awaitCurrent(Duration.ZERO))
+                      .hasMessageStartingWith(Problem.MIRROR_BEHIND)
+                      .hasCauseInstanceOf(VarveException.class));
+      server.stream(A1, "{'snapshotEnd':5}");
+      mirror.awaitCurrent(PATIENCE);
+      assertThat(mirror.get("a")).contains(entry("a", "1", 1));
+    }
+  }
+
+  @Test
+  void headersThatFail_areAFailureOfTheConnection() {
+    AtomicBoolean isVaultOpen = new AtomicBoolean();
+    Supplier<Map<String, String>> headers =
+        () -> {
+          if (!isVaultOpen.get()) {
+            throw new IllegalStateException("The vault is closed.");
+          }
+          return Map.of("X-Secret", "known");
+        };
+    try (VarveClient careful = VarveClient.builder(server.uri()).headers(headers).build(HASTY);
+        RangeCache mirror = careful.mirror(Scan.all())) {
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> mirror.awaitCurrent(Duration.ZERO))
+                      .hasMessageContaining(Problem.NO_HEADERS)
+                      .hasRootCauseMessage("The vault is closed."));
+      server.stream(A1, "{'snapshotEnd':5}");
+      isVaultOpen.set(true);
+      mirror.awaitCurrent(PATIENCE);
+      assertThat(mirror.get("a")).contains(entry("a", "1", 1));
+    }
+    assertThat(server.requests().getFirst().header("X-Secret")).contains("known");
+  }
+
+  @Test
+  void listenerThatThrows_stopsNothing() throws InterruptedException {
+    BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
+    RangeCache mirror = client.mirror(Scan.all());
+    mirror.onChange(
+        _ -> {
+          throw new IllegalStateException("thrown by a listener, as the test wants");
+        });
+    mirror.onChange(changes -> sizes.add(changes.size()));
+    server.stream(A1, B1, "{'snapshotEnd':5}");
+    assertThat(sizes.take()).isEqualTo(2);
+    mirror.close();
+    assertThat(mirror.snapshot()).hasSize(2);
+    assertThatThrownBy(() -> mirror.await(6, PATIENCE)).hasMessageContaining("revision 6");
+  }
+}

@@ -1,0 +1,142 @@
+package io.varve.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.web.Api;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Three containers lose nothing that was acknowledged, whatever a container engine does to them.
+ */
+@ContainerTest
+@Timeout(600)
+final class ClusterContainerIT {
+  private static final Logger log = LoggerFactory.getLogger(ClusterContainerIT.class);
+
+  private final ContainerCluster group = new ContainerCluster();
+
+  @BeforeEach
+  void start() {
+    group.start();
+  }
+
+  @AfterEach
+  void removeWhatWasMade() {
+    group.close();
+  }
+
+  @Test
+  void faultsAndUpgrade_loseNothing() throws Exception {
+    try (PersistentWriters writers = new PersistentWriters(group::uris)) {
+      writers.awaitSome();
+      killLeader(writers);
+      pauseLeader(writers);
+      cutOffLeader(writers);
+      slowLeaderDown(writers);
+      upgrade(writers);
+      Map<String, String> written = writers.end();
+      log.info("{}", writers.summary());
+      assertAllHave(written);
+    }
+  }
+
+  private void killLeader(PersistentWriters writers) {
+    String victim = group.awaitLeader();
+    group.node(victim).kill();
+    log.info("{} was killed, {} leads", victim, group.awaitLeaderOtherThan(victim));
+    writers.awaitSome();
+    group.startAgain(victim);
+    group.awaitWhole();
+  }
+
+  private void pauseLeader(PersistentWriters writers) {
+    String victim = group.awaitLeader();
+    group.node(victim).pause();
+    log.info("{} stands still, {} leads", victim, group.awaitLeaderOtherThan(victim));
+    writers.awaitSome();
+    group.node(victim).resume();
+    group.awaitWhole();
+  }
+
+  private void cutOffLeader(PersistentWriters writers) {
+    String victim = group.awaitLeader();
+    group.cutOff(victim);
+    log.info("{} is cut off, {} leads", victim, group.awaitLeaderOtherThan(victim));
+    writers.awaitSome();
+    group.connect(victim);
+    group.awaitWhole();
+  }
+
+  private void slowLeaderDown(PersistentWriters writers) throws IOException {
+    Optional<SlowNetwork> slow = group.slowDown(group.awaitLeader());
+    if (slow.isPresent()) {
+      try (SlowNetwork _ = slow.get()) {
+        writers.awaitSome();
+      }
+      group.awaitWhole();
+    }
+  }
+
+  /** As {@code docs/cluster.md} has it: one node after the other. */
+  private void upgrade(PersistentWriters writers) {
+    String next = VarveImage.ofNextVersion();
+    for (String id : group.ids()) {
+      group.replace(id, next);
+      group.node(id).awaitReady();
+      assertThat(group.node(id).version()).isEqualTo(VarveImage.NEXT_VERSION);
+      writers.awaitSome();
+    }
+    group.awaitWhole();
+  }
+
+  /** Each node must have all of {@code written} once, and be at the same revision. */
+  private void assertAllHave(Map<String, String> written) {
+    Map<String, String> expected = new HashMap<>(written);
+    expected.putAll(PersistentWriters.counters(written.keySet()));
+    long atLeast = revision(group.awaitLeader());
+    // Without a writer the revision still rises: the leader logs how far its group may prune.
+    await()
+        .atMost(HardenedContainer.PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(group.ids().stream().map(this::revision).distinct())
+                    .singleElement(LONG)
+                    .isGreaterThanOrEqualTo(atLeast));
+    for (String id : group.ids()) {
+      assertThat(entries(group.node(id).api())).as(id).isEqualTo(new TreeMap<>(expected));
+    }
+  }
+
+  private long revision(String id) {
+    return group.node(id).api().get("/v1/status").json().get("revision").asLong();
+  }
+
+  /** All that this node has. */
+  private static Map<String, String> entries(Api api) {
+    Map<String, String> entries = new TreeMap<>();
+    Api.Answer answer =
+        api.get("/v1/entries?prefix=&consistency=local", "Accept", "application/x-ndjson");
+    assertThat(answer.body()).contains("{\"done\":true,");
+    for (String line : answer.body().lines().toList()) {
+      JsonNode entry = JsonMapper.shared().readTree(line);
+      if (entry.has("key")) {
+        entries.put(entry.get("key").asString(), entry.get("value").asString());
+      }
+    }
+    return entries;
+  }
+}

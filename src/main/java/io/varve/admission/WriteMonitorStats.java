@@ -1,0 +1,19 @@
+package io.varve.admission;
+
+import io.varve.admission.WriteRules.Reading;
+import io.varve.admission.WriteRules.Verdict;
+
+/**
+ * The findings of the watch over writes.
+ *
+ * @param verdict which writes are let in, and why not all of them
+ * @param reading the readings on which the verdict is based
+ * @param reserveBytes the space of the disk that must stay free
+ * @param maxStoreBytes the size that the store may reach; 0 for no limit
+ */
+public record WriteMonitorStats(
+    Verdict verdict, Reading reading, long reserveBytes, long maxStoreBytes) {
+  /** The findings before the first run. */
+  public static final WriteMonitorStats NONE =
+      new WriteMonitorStats(Verdict.GOOD, new Reading(0, 0, 0, 0, 0, 0, 0), 0, 0);
+}

@@ -1,0 +1,287 @@
+package io.varve.cluster;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedSet;
+import org.apache.ratis.protocol.RaftPeer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Begins a group, and makes nodes members of it. */
+final class ClusterBootstrap {
+  /*
+   * The first of the members in the settings begins the group, alone and with the store that it
+   * has, and then takes the others in, one after the other. Each gets a copy of the store first. So
+   * the store of a group has one origin, and a store that has run alone becomes a group in the same
+   * way.
+   *
+   * A member that has lost its disk looks like one that was never there. If it could vote, the
+   * group might lose writes that it has acknowledged. So a node without a group never begins one
+   * unless all others answer that they have none either, and it never makes itself a member: it
+   * waits until it is made one.
+   *
+   * Ratis takes the whole list of members with each change. So changes are made under the lock of
+   * this object: otherwise one could undo another.
+   */
+  private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
+
+  /**
+   * The file that exists while this node has begun the group, and not all members are in it yet.
+   */
+  private static final String UNFINISHED = "FORMING";
+
+  /** The file with {@link #inCluster}. */
+  private static final String AWAITED = "AWAITED";
+
+  /** A node that waits for long greets the others less often: each greeting is a handshake. */
+  private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final ClusterSettings settings;
+  private final RaftNode node;
+  private final PeerClient others;
+  private final ReplicatedStore store;
+  private final Path unfinished;
+  private final long createdNanos = System.nanoTime();
+  private long nextAttemptNanos = createdNanos;
+  private String told = "";
+
+  /** The nodes that had a cluster when they last responded, even if they are no longer listed. */
+  private final SequencedSet<String> inCluster;
+
+  ClusterBootstrap(
+      ClusterSettings settings, RaftNode node, PeerClient others, ReplicatedStore store) {
+    this.settings = settings;
+    this.node = node;
+    this.others = others;
+    this.store = store;
+    this.inCluster = new LinkedHashSet<>(awaitedNodes(settings.directory()));
+    this.unfinished = settings.directory().resolve(UNFINISHED);
+  }
+
+  /** Whether this node has begun the group, and not all of its members are in it yet. */
+  static boolean isUnfinished(ClusterSettings settings) {
+    return Files.exists(settings.directory().resolve(UNFINISHED));
+  }
+
+  /** Returns the nodes whose cluster the empty node in {@code directory} has waited to join. */
+  static List<String> awaitedNodes(Path directory) {
+    Path file = directory.resolve(AWAITED);
+    try {
+      return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    } catch (IOException e) {
+      throw StoreErrors.io("read " + AWAITED, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * An empty node must not replace a cluster with an empty store, even if the others are taken off
+   * its list and it is restarted. A node with a store of its own may go on with that.
+   */
+  private void rememberCluster() {
+    if (store.position().isOfNoGroup()) {
+      inCluster.retainAll(others().stream().map(Member::id).toList());
+    } else if (!awaitedNodes(settings.directory()).equals(List.copyOf(inCluster))) {
+      byte[] lines = String.join("\n", inCluster).getBytes(StandardCharsets.UTF_8);
+      DurableFiles.write(settings.directory().resolve(AWAITED), lines);
+    }
+  }
+
+  /** Takes the next step of a node that has no members yet. */
+  void join() {
+    if (node.division() == null) {
+      if (System.nanoTime() - nextAttemptNanos >= 0) {
+        begin();
+        long now = System.nanoTime();
+        nextAttemptNanos = now + Math.min((now - createdNanos) / 10, MAX_PAUSE_NANOS);
+      }
+    } else if (isVoid()) {
+      node.forget(); // and begin it anew
+    }
+  }
+
+  /** Begins the group if this node is the first member, and all others answer and fit. */
+  private void begin() {
+    boolean isFirst = settings.listed().getFirst().id().equals(settings.nodeId());
+    // All are greeted in any case: they learn the address of this node from that.
+    List<String> obstacles =
+        others().stream().map(other -> obstacle(other, isFirst)).filter(Objects::nonNull).toList();
+    if (node.division() != null) {
+      return; // a leader has begun to add this node meanwhile
+    }
+    rememberCluster();
+    if (!obstacles.isEmpty()) {
+      tell(obstacles.getFirst());
+    } else if (!isFirst) {
+      tell("This node is in no group yet, and waits until it is made a member");
+    } else if (!inCluster.isEmpty()) {
+      tell(
+          "This node has no group, and node "
+              + inCluster.getFirst()
+              + " has. If this node has lost its disk, the leader must add it again. If its store"
+              + " is the right one, empty the data directories of the others");
+    } else {
+      found();
+    }
+  }
+
+  private @Nullable String obstacle(Member other, boolean isFirst) {
+    try {
+      Handshake greeting = others.greet(other);
+      String objection = greeting.objection(other, node.greeting());
+      if (greeting.isInGroup()) {
+        inCluster.add(other.id());
+      } else if (objection == null) {
+        inCluster.remove(other.id());
+      }
+      return objection;
+    } catch (IOException e) {
+      log.debug("Node {} does not answer", other.id(), e);
+      return isFirst
+          ? "The group begins when all of its members answer; node " + other.id() + " does not"
+          : null;
+    }
+  }
+
+  private void found() {
+    try {
+      Files.createDirectories(settings.directory());
+      if (!Files.exists(unfinished)) {
+        Files.createFile(unfinished);
+      }
+    } catch (IOException e) {
+      throw StoreErrors.io("begin the group", String.valueOf(e.getMessage()), e);
+    }
+    store.position().beginGroup();
+    node.found();
+    log.info("This node has begun the group {}", settings.group());
+  }
+
+  /**
+   * Whether the group was begun here and its first entry, which has this node as a member, did not
+   * reach the disk: the group has no members, and can never decide anything.
+   */
+  private boolean isVoid() {
+    return Files.exists(unfinished) && node.knowsNobody();
+  }
+
+  private List<Member> others() {
+    return settings.listed().stream().filter(each -> !each.id().equals(settings.nodeId())).toList();
+  }
+
+  private void tell(String state) {
+    if (!state.equals(told)) {
+      log.info("{}", state);
+      told = state;
+    }
+  }
+
+  /** Adds the next member of the settings, if this node has begun the group. Thread-safe. */
+  void goOn() {
+    if (Files.exists(unfinished)) {
+      addNextOrFinish();
+    }
+  }
+
+  /**
+   * Throws {@code STORE_UNAVAILABLE} unless the forming is over or can be ended now. Until then
+   * this node has priority, and no other can lead.
+   */
+  void requireFinished() {
+    goOn();
+    if (Files.exists(unfinished)) {
+      throw StoreErrors.unavailable(
+          "The cluster is still taking in its first members. Try again when it has them all.");
+    }
+  }
+
+  private synchronized void addNextOrFinish() {
+    if (!Files.exists(unfinished)) {
+      return;
+    }
+    List<String> here = node.members().stream().map(peer -> Member.idOf(peer.getId())).toList();
+    for (Member other : others()) {
+      if (!here.contains(other.id())) {
+        add(other);
+        return;
+      }
+    }
+    node.endPriority();
+    var _ = store.position().noteApplied(); // from now on the store is known to be that of a group
+    try {
+      Files.delete(unfinished);
+    } catch (IOException e) {
+      throw StoreErrors.io("end the forming of the group", String.valueOf(e.getMessage()), e);
+    }
+    log.info("The group has all of its members: {}", here);
+  }
+
+  /**
+   * Makes a node a member once it has a copy of the store; this node must lead. A member that waits
+   * to join again has lost its disk, and is removed first: it must not vote before it has the
+   * entries that it had acknowledged. Thread-safe.
+   */
+  synchronized void add(Member member) {
+    Handshake greeting;
+    try {
+      greeting = others.greet(member);
+    } catch (IOException e) {
+      throw cannotJoin(member, String.valueOf(e.getMessage()));
+    }
+    String objection = greeting.objection(member, node.greeting());
+    if (objection != null) {
+      throw cannotJoin(member, objection);
+    }
+    List<RaftPeer> members = new ArrayList<>(node.members());
+    RaftPeer joining = member.toPeer(greeting.incarnation());
+    if (members.stream().anyMatch(peer -> isSame(peer, joining))) {
+      return; // a repeated request; taking it out first might leave too few nodes
+    }
+    if (members.removeIf(peer -> Member.idOf(peer.getId()).equals(member.id()))) {
+      node.change(members);
+    }
+    try {
+      others.awaitGroup(member);
+    } catch (IOException e) {
+      throw cannotJoin(member, String.valueOf(e.getMessage()));
+    }
+    var _ = store.position().noteApplied();
+    members.add(joining);
+    node.change(members);
+    log.info("Node {} is a member of the group", member.id());
+  }
+
+  /** Removes members in one step; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
+  synchronized void remove(List<String> ids) {
+    List<RaftPeer> rest = new ArrayList<>(node.members());
+    if (!rest.removeIf(peer -> ids.contains(Member.idOf(peer.getId())))) {
+      throw noSuchMember();
+    }
+    node.change(rest);
+    ids.forEach(id -> log.info("Node {} is no member of the group any more", id));
+  }
+
+  static StoreException noSuchMember() {
+    return StoreErrors.of(ErrorCode.NOT_FOUND, "The group has no such member.");
+  }
+
+  private static boolean isSame(RaftPeer one, RaftPeer other) {
+    return one.getId().equals(other.getId())
+        && one.getAddress().equals(other.getAddress())
+        && one.getDataStreamAddress().equals(other.getDataStreamAddress());
+  }
+
+  private static StoreException cannotJoin(Member member, String why) {
+    return StoreErrors.unavailable("Node " + member.id() + " cannot join: " + why + ".");
+  }
+}

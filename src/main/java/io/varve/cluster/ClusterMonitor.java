@@ -1,0 +1,206 @@
+package io.varve.cluster;
+
+import io.varve.cluster.ClusterStatus.MemberStatus;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks the state of the group, as far as this node can tell. Thread-safe. */
+final class ClusterMonitor {
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  private final ClusterSettings settings;
+  private final RaftNode node;
+  private final Peers peers;
+  private final ReplicatedStore store;
+  private final MemberLifecycle lifecycle;
+
+  /** The assumed age of the state here at first, when its age is unknown. */
+  private static final long LONG_AGO_NANOS = Duration.ofDays(1).toNanos();
+
+  /**
+   * How far the group had decided at a moment.
+   *
+   * @param index the last entry that it had decided
+   * @param nanos the moment, by {@link System#nanoTime}
+   */
+  private record Decided(long index, long nanos) {}
+
+  /** The newest state that this node has, and its age. */
+  private volatile Decided here = new Decided(-1, System.nanoTime() - LONG_AGO_NANOS);
+
+  /** The state that it must reach next. Used by one thread. */
+  private Decided next = here;
+
+  ClusterMonitor(
+      ClusterSettings settings,
+      RaftNode node,
+      Peers peers,
+      ReplicatedStore store,
+      MemberLifecycle lifecycle) {
+    this.settings = settings;
+    this.node = node;
+    this.peers = peers;
+    this.store = store;
+    this.lifecycle = lifecycle;
+  }
+
+  /** Updates the state of the group. Must be called several times a second, by one thread. */
+  void look() {
+    RaftServer.Division division = node.division();
+    if (division == null
+        || division.getInfo().getCurrentRole() == null // while it starts
+        || division.getInfo().getLeaderId() == null) {
+      return;
+    }
+    Decided now = decided(division);
+    long applied = store.position().applied().entry().getIndex();
+    if (applied >= now.index) {
+      here = now;
+      next = now;
+    } else if (applied >= next.index) {
+      here = next; // under load there is always more on the way
+      next = now;
+    }
+  }
+
+  /**
+   * Returns the last decision that the leader has reported. The log here does not know of entries
+   * that it could not take in.
+   */
+  private Decided decided(RaftServer.Division division) {
+    long index =
+        division.getCommitInfos().stream()
+            .mapToLong(CommitInfoProto::getCommitIndex)
+            .max()
+            .orElse(0);
+    long silentMs =
+        silence(division.getInfo().getRoleInfoProto()).values().stream()
+            .mapToLong(Long::longValue)
+            .max()
+            .orElse(0);
+    return new Decided(
+        index, System.nanoTime() - (store.isLeading() ? 0 : silentMs * NANOS_PER_MS));
+  }
+
+  /**
+   * Returns how long each node in contact with this one has been silent, in milliseconds, by id.
+   */
+  private static Map<String, Long> silence(RoleInfoProto role) {
+    Map<String, Long> silentMs = new HashMap<>();
+    for (ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
+      silentMs.put(idOf(follower.getId()), follower.getLastRpcElapsedTimeMs());
+    }
+    if (role.hasFollowerInfo()) {
+      ServerRpcProto leader = role.getFollowerInfo().getLeaderInfo();
+      silentMs.put(idOf(leader.getId()), leader.getLastRpcElapsedTimeMs());
+    }
+    return silentMs;
+  }
+
+  @Nullable Member leader() {
+    RaftServer.Division division = node.division();
+    RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
+    if (division == null || id == null || (isHere(id) && !store.isLeading())) {
+      return null;
+    }
+    RaftPeer leader = division.getRaftConf().getPeer(id);
+    return leader == null ? null : Member.of(leader);
+  }
+
+  private static String idOf(RaftPeerProto peer) {
+    return Member.idOf(peer.getId().toStringUtf8());
+  }
+
+  private boolean isHere(RaftPeerId id) {
+    return Member.idOf(id).equals(settings.nodeId());
+  }
+
+  /** How old the newest state here may be. */
+  private long lagMs() {
+    return store.isLeading() ? 0 : (System.nanoTime() - here.nanos) / NANOS_PER_MS;
+  }
+
+  /** Whether this node is further behind than the settings allow. */
+  boolean isLagging() {
+    return lagMs() > settings.maxLag().toMillis();
+  }
+
+  /** Whether this node is no more than a second behind the last heartbeat that was due. */
+  boolean isCaughtUp() {
+    return lagMs() <= settings.electionTimeout().plusSeconds(1).toMillis();
+  }
+
+  /** Whether the leader runs a version that tells no state, and gives no read index. */
+  boolean isLeaderOlder() {
+    RaftServer.Division division = node.division();
+    RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
+    Peer leader = id == null ? null : peers.get(id);
+    Handshake greeting = leader == null ? null : leader.greeting();
+    return greeting != null && greeting.state() == null;
+  }
+
+  /** The oldest revision that a follower in service reads, or may begin to read. */
+  long oldestReadOfFollowers() {
+    return peers.greetings().stream()
+        .filter(greeting -> greeting.state() == MemberState.FOLLOWER)
+        .mapToLong(Handshake::oldestRead)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  ClusterStatus status() {
+    Member leader = leader();
+    RaftServer.Division division = node.division();
+    return new ClusterStatus(
+        settings.group(),
+        settings.nodeId(),
+        lifecycle.state(),
+        division == null ? 0 : division.getInfo().getCurrentTerm(),
+        leader == null ? null : leader.id(),
+        lagMs(),
+        division == null || division.getInfo().getCurrentRole() == null
+            ? List.of()
+            : members(division));
+  }
+
+  private List<MemberStatus> members(RaftServer.Division division) {
+    Map<String, Long> silentMs = silence(division.getInfo().getRoleInfoProto());
+    Map<String, Long> confirmed = new HashMap<>();
+    if (store.isLeading()) {
+      for (CommitInfoProto each : division.getCommitInfos()) {
+        confirmed.put(idOf(each.getServer()), each.getCommitIndex());
+      }
+    }
+    long decided = division.getRaftLog().getLastCommittedIndex();
+    return node.members().stream()
+        .map(
+            peer -> {
+              Member member = Member.of(peer);
+              Long index = confirmed.get(member.id());
+              Long missing = index == null ? null : Math.max(0, decided - index);
+              Peer other = peers.get(peer.getId());
+              return new MemberStatus(
+                  member,
+                  missing,
+                  silentMs.get(member.id()),
+                  isHere(peer.getId()) ? lifecycle.state() : stateOf(other),
+                  other == null || other.isReachable());
+            })
+        .toList();
+  }
+
+  private static @Nullable MemberState stateOf(@Nullable Peer other) {
+    Handshake greeting = other == null ? null : other.greeting();
+    return greeting == null ? null : greeting.state();
+  }
+}

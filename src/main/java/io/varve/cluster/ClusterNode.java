@@ -1,0 +1,458 @@
+package io.varve.cluster;
+
+import io.varve.clock.StoreClock;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.session.StoreManager;
+import io.varve.session.checkpoint.CheckpointEngine;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node as a member of its group, which it joins when it is started. Thread-safe. */
+public final class ClusterNode implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ClusterNode.class);
+
+  private static final long TEND_EVERY_MS = 200;
+
+  /**
+   * The pause between attempts to rejoin: a node whose disk is full fails again at the next entry.
+   */
+  private static final long REJOIN_EVERY_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** How long the store of an elected node may take to accept writes. */
+  private static final Duration ELECTED_TIMEOUT = Duration.ofMillis(400);
+
+  /** How long a read waits for its read index, and for the entries up to it. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+  private final ClusterSettings settings;
+  private final ReplicatedStore store;
+  private final StoreClock clock;
+  private final CheckpointEngine engine;
+  private final BooleanSupplier isDiskFull;
+  private final ScheduledExecutorService tending =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("varve-group").daemon().factory());
+
+  private final MemberLifecycle lifecycle = new MemberLifecycle();
+
+  /** Null until it is started. */
+  private volatile @Nullable Running running;
+
+  /** When this node last joined its group again. Used by one thread. */
+  private long rejoinedNanos = System.nanoTime() - REJOIN_EVERY_NANOS;
+
+  /** The last problem of the group, which is logged once. Used by one thread. */
+  private String told = "";
+
+  private record Running(
+      ClusterParts parts,
+      MemberMonitor monitor,
+      ConsistencyChecks consistency,
+      MemberReconciler reconciler,
+      QuorumGuard guard) {}
+
+  /**
+   * A member that is not started; {@code store} is the replication with which the store is opened.
+   * {@code isDiskFull} tells whether the store refuses all writes for lack of space.
+   */
+  public ClusterNode(
+      ClusterSettings settings,
+      ReplicatedStore store,
+      StoreClock clock,
+      CheckpointEngine engine,
+      BooleanSupplier isDiskFull) {
+    this.engine = engine;
+    this.isDiskFull = isDiskFull;
+    this.settings = settings;
+    this.clock = clock;
+    this.store = store;
+  }
+
+  /**
+   * Joins the group with a store that is open, or begins one. Called once. Throws {@code
+   * STORE_UNAVAILABLE} if another process runs as this node, or its disk does not fit the group,
+   * and {@code STORAGE_IO} if the disk fails.
+   */
+  public void start(StoreManager sessions) {
+    PeerClient others = new PeerClient(settings, clock);
+    if (NodeChecks.isTaken(others, settings, "")) {
+      throw StoreErrors.unavailable(isDouble());
+    }
+    store.start(sessions);
+    store.quarantine().onChange(this::followQuarantine);
+    followQuarantine();
+    RaftNode node = new RaftNode(settings, this::newStateMachine);
+    ClusterParts parts = ClusterParts.of(settings, node, others, store, lifecycle, clock);
+    MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle, isDiskFull);
+    var host = new StoreRepair.Host(node, tending, this::stepAside);
+    var consistency = new ConsistencyChecks(settings, store, others, host, engine);
+    var reconciler = new MemberReconciler(settings, this, parts, lifecycle);
+    var guard = new QuorumGuard(settings, parts, others, lifecycle);
+    running = new Running(parts, monitor, consistency, reconciler, guard);
+    reconciler.start();
+    monitor.start();
+    consistency.start();
+    var _ =
+        tending.scheduleWithFixedDelay(
+            this::tend, TEND_EVERY_MS, TEND_EVERY_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private String isDouble() {
+    return "Another process runs as this node, and answers in its place: "
+        + settings.self()
+        + ". Give each node an id of its own (varve.cluster.node-id), and each disk to one node.";
+  }
+
+  private RaftStateMachine newStateMachine() {
+    return new RaftStateMachine(
+        store, this::lead, this::fail, () -> ClusterBootstrap.isUnfinished(settings));
+  }
+
+  private void fail() {
+    lifecycle.enter(MemberState.FAILED);
+  }
+
+  /** A failed node stays so until its Raft server is restarted, which a repair needs too. */
+  private void followQuarantine() {
+    if (store.quarantine().isActive()) {
+      if (state() != MemberState.FAILED) {
+        lifecycle.enter(MemberState.REPAIRING);
+      }
+    } else if (state() == MemberState.REPAIRING) {
+      lifecycle.enter(MemberState.STARTING);
+    }
+  }
+
+  ClusterParts parts() {
+    return running().parts;
+  }
+
+  private Running running() {
+    Running now = running;
+    if (now == null) {
+      throw StoreErrors.unavailable("This node has not joined its group yet.");
+    }
+    return now;
+  }
+
+  /** Does what the state of the node calls for. May wait for the disk and for other nodes. */
+  private void tend() {
+    ClusterParts parts = parts();
+    try {
+      if (parts.checks().isDouble()) {
+        lifecycle.enter(MemberState.DUPLICATE);
+      } else if (parts.node().hasEnded()) {
+        fail();
+      }
+      switch (lifecycle.state()) {
+        case DUPLICATE -> leave(parts.node());
+        case FAILED -> rejoin(parts);
+        case JOINING -> parts.formation().join();
+        case ELECTED -> handOverIfIdle(parts);
+        case REPAIRING -> handOverIfElected(parts);
+        case LEADER -> maintain(parts);
+        case STARTING, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED -> {}
+      }
+      told = "";
+    } catch (RuntimeException e) {
+      String problem = String.valueOf(e.getMessage());
+      if (!problem.equals(told)) {
+        log.warn("The group is not as it should be, which is tried again until it is", e);
+        told = problem;
+      }
+    }
+  }
+
+  /** Leaves the group until the next start: two processes with one id could vote twice. */
+  private void leave(RaftNode node) {
+    if (!node.hasEnded()) {
+      log.error("{} This one is in no group until it is started again", isDouble());
+      node.close();
+    }
+  }
+
+  /** Restarts the node from what is on disk, unless the last attempt was a moment ago. */
+  private void rejoin(ClusterParts parts) {
+    if (System.nanoTime() - rejoinedNanos >= REJOIN_EVERY_NANOS && !parts.node().isEnding()) {
+      if (!parts.checks().isRemoved()) {
+        log.warn("This node could not go on in its group, and joins it again: see the lines above");
+      }
+      rejoinedNanos = System.nanoTime();
+      store.position().rewind();
+      parts
+          .node()
+          .restart(
+              () -> {
+                lifecycle.enter(MemberState.STARTING);
+                followQuarantine();
+              });
+    }
+  }
+
+  /** Transfers the lead if this node was elected, but its store still takes no writes. */
+  private void handOverIfIdle(ClusterParts parts) {
+    if (lifecycle.hasBeen(MemberState.ELECTED, ELECTED_TIMEOUT) && !isLeader()) {
+      log.warn("The store here takes no writes, so another node should lead the group");
+      parts.transfer().toAny();
+    }
+  }
+
+  /** A node in repair still takes part in elections, and may win one. */
+  private void handOverIfElected(ClusterParts parts) {
+    RaftServer.Division division = parts.node().division();
+    if (division != null && division.getInfo().isLeaderReady() && store.quarantine().isClosed()) {
+      parts.transfer().toAny();
+    }
+  }
+
+  /** Does the periodic work of a leader. */
+  private void maintain(ClusterParts parts) {
+    if (!isLeader()) {
+      return; // the state is a moment old
+    }
+    if (parts.checks().isClockWrong()) {
+      parts.transfer().toAny();
+    } else if (isDiskFull.getAsBoolean() && parts.transfer().hasSuccessor()) {
+      log.warn("The disk of this node is full, so a node that has room takes the lead");
+      parts.transfer().toAny();
+    } else {
+      parts.formation().goOn();
+      store.raiseFloor(parts.watch().oldestReadOfFollowers());
+    }
+  }
+
+  private void lead(long term, BooleanSupplier isElected) {
+    if (running != null && !parts().checks().mayLead()) {
+      return; // it hands over before long
+    }
+    try {
+      store.lead(new RaftCommitLog.Leadership(term, this::propose), isElected);
+    } catch (StoreException e) {
+      log.warn("The store here cannot lead the group", e); // it hands over before long
+      if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
+        fail(); // it gets the entries again
+      }
+    }
+  }
+
+  private void propose(Proposal proposal) {
+    var _ =
+        parts()
+            .node()
+            .submit(RaftClientRequest.writeRequestType(), proposal)
+            .whenComplete(
+                (reply, error) -> {
+                  if (reply == null || !reply.isSuccess()) {
+                    log.debug("A proposal was refused", error);
+                    store.lost(proposal.log()); // it is unknown which members have it
+                  }
+                });
+  }
+
+  public String nodeId() {
+    return settings.nodeId();
+  }
+
+  /** Whether this node takes writes. */
+  public boolean isLeader() {
+    return running != null && store.isLeading();
+  }
+
+  /** The node that leads; null if none is known, or it is this one and not ready. */
+  public @Nullable Member leader() {
+    Running now = running;
+    return now == null ? null : now.parts.watch().leader();
+  }
+
+  /** The state of this node. Its role is up to a tenth of a second old. */
+  public MemberState state() {
+    return lifecycle.state();
+  }
+
+  /**
+   * Whether clients should use this node: it is a member in service, knows a leader, and keeps up.
+   * A node that is being added knows the leader already while it still gets its copy of the store.
+   */
+  public boolean isReady() {
+    Running now = running;
+    return now != null
+        && !state().isOutOfService()
+        && !now.parts.node().hasEnded()
+        && now.parts.node().isMember()
+        && now.parts.watch().leader() != null
+        && !now.parts.watch().isLagging();
+  }
+
+  /** Whether the leader runs a version that cannot confirm the reads of followers. */
+  public boolean isLeaderOlder() {
+    return parts().watch().isLeaderOlder();
+  }
+
+  /** How often the entries of this node have stopped committing while it led. */
+  public long stalls() {
+    Running now = running;
+    return now == null ? 0 : now.monitor.stalls();
+  }
+
+  /** Whether the store differs or is damaged, and has not been replaced yet. */
+  public boolean needsRepair() {
+    return store.quarantine().needsRepair();
+  }
+
+  /** How often this node has begun to replace a store that differed or was damaged. */
+  public long repairs() {
+    return store.quarantine().count();
+  }
+
+  /** Whether the last comparison in which this node took part found no majority. */
+  public boolean isComparisonUndecided() {
+    Running now = running;
+    return now != null && now.consistency.isUndecided();
+  }
+
+  /**
+   * Compares the stores of all members; those that differ from the majority begin their repair.
+   * Works on any member. Throws {@code STORE_UNAVAILABLE} if this node is in no cluster yet.
+   */
+  public Comparison compare() {
+    return running().consistency.compare();
+  }
+
+  /** The state of the group, as far as this node knows. */
+  public ClusterStatus status() {
+    Running now = running;
+    return now == null
+        ? new ClusterStatus(settings.group(), nodeId(), state(), 0, null, Long.MAX_VALUE, List.of())
+        : now.parts.watch().status();
+  }
+
+  /**
+   * Waits until a read of the store here is linearizable: it sees every write that any node had
+   * acknowledged or shown before this call. Works on the leader and on followers.
+   *
+   * @return false if that cannot be made sure within a second, as on a node that is cut off, is far
+   *     behind or out of service
+   */
+  public boolean awaitCurrent() throws InterruptedException {
+    ClusterParts parts = parts();
+    boolean mayRead =
+        isLeader()
+            ? state() != MemberState.REPAIRING
+            : !state().isOutOfService() && parts.watch().isCaughtUp();
+    if (!mayRead) {
+      return false;
+    }
+    long deadlineNanos = System.nanoTime() + READ_TIMEOUT.toNanos();
+    try {
+      long index = parts.reads().next().get(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      return index != PeerCall.NONE && store.awaitApplied(index, deadlineNanos);
+    } catch (ExecutionException | TimeoutException e) {
+      log.debug("No leader has confirmed a read index", e);
+      return false;
+    }
+  }
+
+  /**
+   * Makes a node a member, or readmits one that has lost its disk. Waits until the node has a copy
+   * of the store. Throws {@code STORE_UNAVAILABLE} if this node does not lead, or the other one
+   * cannot be reached.
+   */
+  public void add(Member member) {
+    requireLeader();
+    parts().formation().add(member);
+  }
+
+  /** Removes a node from the group. Throws {@code NOT_FOUND}, and as {@link #add} does. */
+  public void remove(String id) {
+    requireLeader();
+    if (!parts().transfer().hearsMajorityWithout(id)) { // it could neither be made nor taken back
+      throw StoreErrors.unavailable(
+          "Most of the nodes that would be left do not answer, so no write could be confirmed any"
+              + " more. Start them first.");
+    }
+    parts().formation().remove(List.of(id));
+  }
+
+  /**
+   * Transfers the lead to the node {@code to}, or to one of the group's choice if it is null.
+   * Throws {@code NOT_FOUND}, and {@code STORE_UNAVAILABLE} if that node cannot lead at the moment,
+   * or as {@link #add} does.
+   */
+  public void transfer(@Nullable String to) {
+    requireLeader();
+    parts().formation().requireFinished();
+    if (to == null) {
+      parts().transfer().toAny();
+    } else {
+      parts().transfer().to(to);
+    }
+  }
+
+  /**
+   * Announces that this node stops, and waits at most {@code timeout} until the others have a
+   * majority without it. Does not wait for a cluster that has no leader, or whose nodes all stop.
+   */
+  public void awaitQuorumOfOthers(Duration timeout) throws InterruptedException {
+    running().guard.await(timeout);
+  }
+
+  /**
+   * Transfers the lead, if this node has it, before it is stopped. Requests that still arrive here
+   * are sent to the new leader.
+   */
+  public void stepAside() {
+    if (!isLeader() || parts().node().members().size() == 1) {
+      return;
+    }
+    try {
+      parts().transfer().toAny();
+    } catch (RuntimeException e) {
+      log.info("No other node could take the lead: {}", e.getMessage());
+    }
+  }
+
+  private void requireLeader() {
+    if (!isLeader()) {
+      throw StoreErrors.unavailable("This node does not lead its group.");
+    }
+  }
+
+  /**
+   * Stops taking part in the group, after another node has taken the lead if this one has it. The
+   * store is closed afterwards.
+   */
+  @Override
+  public void close() {
+    tending.shutdownNow();
+    Running now = running;
+    if (now == null) {
+      return;
+    }
+    now.reconciler.close();
+    now.consistency.close();
+    now.parts.checks().close();
+    stepAside();
+    lifecycle.enter(MemberState.CLOSED);
+    now.monitor.close();
+    now.parts.peers().close();
+    store.end();
+    try {
+      now.parts.node().close();
+    } finally {
+      store.close();
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.varve.cluster;
+
+import io.varve.log.CommitLog;
+import io.varve.log.LogReplication;
+import io.varve.model.StoreErrors;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.Replica;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes a store out of its group before it is opened alone. Used once, by one thread. */
+public final class ForceStandalone {
+  /*
+   * A follower applies an entry only once it knows that most members have it. So the end of its log
+   * may have entries that were acknowledged, and that its store lacks. They are applied first, with
+   * those whose outcome is unknown to the clients.
+   *
+   * The store then forgets its position in the log of the group, so it cannot rejoin with commits
+   * that the others lack. Only after that the log is deleted: a crash in between repeats all of it.
+   */
+  private static final Logger log = LoggerFactory.getLogger(ForceStandalone.class);
+
+  /** The files of a group are in {@code GROUP/current}. */
+  private static final int DEPTH = 3;
+
+  private final Path directory;
+  private final List<LogSegmentPath> segments;
+
+  private RaftConfigurationProto members = RaftConfigurationProto.getDefaultInstance();
+  private TermIndex last = AppliedIndex.START.entry();
+
+  /**
+   * Reads the log of a group.
+   *
+   * @param directory the directory of the log, see {@link ClusterSettings#directory}
+   * @param isForced whether the store may leave a group that has other members
+   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not, and {@code
+   *     STORAGE_IO} if the log cannot be read
+   */
+  public ForceStandalone(Path directory, boolean isForced) {
+    this.directory = directory;
+    try {
+      this.segments =
+          files(LogSegmentPath::matchLogSegment)
+              .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+              .toList();
+      for (Path known : files(file -> file.endsWith("raft-meta.conf") ? file : null).toList()) {
+        try (InputStream entry = Files.newInputStream(known)) {
+          members = LogEntryProto.parseFrom(entry).getConfigurationEntry();
+        }
+      }
+      for (LogSegmentPath segment : segments) {
+        TornWriteRepair.mend(segment, TornWriteRepair.UNKNOWN);
+      }
+      forEachEntry(this::note);
+    } catch (IOException e) {
+      throw cannotRead(e);
+    }
+    if (!isLastMember() && !isForced) {
+      throw StoreErrors.unavailable(
+          "This store belongs to a group, and other nodes may have newer writes. Start it with"
+              + " varve.cluster.enabled=true. If the other nodes are lost, or this store shall"
+              + " leave them, start it with varve.recovery.leave-group=true.");
+    }
+  }
+
+  /**
+   * Whether other nodes may have newer writes, or this node has lost its disk and they have all.
+   */
+  public boolean needsOtherNodes() {
+    return members.getPeersCount() == 0
+        ? !ClusterBootstrap.awaitedNodes(directory).isEmpty()
+        : !isLastMember();
+  }
+
+  private boolean isLastMember() {
+    return members.getPeersCount() <= 1 && members.getOldPeersCount() <= 1;
+  }
+
+  private <T> Stream<T> files(Function<Path, @Nullable T> match) throws IOException {
+    try (Stream<Path> files = Files.walk(directory, DEPTH)) {
+      return files.map(match).filter(Objects::nonNull).toList().stream();
+    }
+  }
+
+  private static RuntimeException cannotRead(IOException e) {
+    return StoreErrors.io("read the log of the group", String.valueOf(e.getMessage()), e);
+  }
+
+  private void forEachEntry(Consumer<LogEntryProto> action) throws IOException {
+    for (LogSegmentPath segment : segments) {
+      TornWriteRepair.read(segment, action);
+    }
+  }
+
+  private void note(LogEntryProto entry) {
+    last = TermIndex.valueOf(entry);
+    if (entry.hasConfigurationEntry()) {
+      members = entry.getConfigurationEntry();
+    }
+  }
+
+  /**
+   * Applies what the log of the group has and the store lacks, and deletes that log. A store that
+   * was restored from a checkpoint is in no group, and stays as it is.
+   *
+   * @param opening opens the store as a member of a group
+   * @param acceptsDataLoss whether a store that awaits a repair may leave
+   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not
+   */
+  public void run(Function<LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
+    Own own = new Own();
+    try (MvccStore store = opening.apply(own)) {
+      Replica replica = store.replica();
+      if (replica.position() != null) {
+        requireTrusted(acceptsDataLoss);
+        forEachEntry(entry -> apply(entry, replica, own.log()));
+        var _ = store.flush();
+        replica.forgetPosition();
+        log.info(
+            "The store has left its group at revision {}. The log of the group ended here with"
+                + " entry {} of term {}",
+            replica.applied(),
+            last.getIndex(),
+            last.getTerm());
+      }
+    } catch (IOException e) {
+      throw cannotRead(e);
+    }
+    SnapshotTransfer.delete(directory);
+  }
+
+  /** A store that differs may have the longest log, and would then seed the next cluster. */
+  private void requireTrusted(boolean acceptsDataLoss) throws IOException {
+    String reason = Quarantine.recordedReason(directory);
+    if (reason == null) {
+      return;
+    }
+    if (!acceptsDataLoss) {
+      throw StoreErrors.unavailable(
+          "This store awaits a repair, so it cannot leave its cluster. "
+              + reason
+              + " Use another node, or restore a checkpoint with varve.restore. To keep this store"
+              + " although its data may be wrong, set varve.recovery.accept-data-loss=true.");
+    }
+    log.warn("This store leaves its cluster without a repair; its data may be wrong. {}", reason);
+  }
+
+  private static void apply(LogEntryProto entry, Replica replica, RaftCommitLog own) {
+    ByteString content = entry.getStateMachineLogEntry().getLogData();
+    if (entry.hasStateMachineLogEntry() && !RaftEntry.isBarrier(content)) {
+      RaftEntry decoded = RaftEntry.decode(content.asReadOnlyByteBuffer());
+      if (decoded.term() == entry.getTerm()) {
+        ReplicatedStore.apply(decoded.records(), replica, own);
+      }
+    }
+  }
+
+  /** The log of the store, which gets the records of the group. */
+  private static final class Own implements LogReplication {
+    private @Nullable RaftCommitLog opened;
+
+    @Override
+    public CommitLog over(CommitLog own) {
+      RaftCommitLog taking = new RaftCommitLog(own, Runnable::run);
+      opened = taking;
+      return taking;
+    }
+
+    RaftCommitLog log() {
+      return Objects.requireNonNull(opened);
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.varve.config;
+
+import io.varve.client.VarveClient;
+import io.varve.mirror.Mirror;
+import io.varve.mirror.MirrorRegistry;
+import io.varve.session.StoreManager;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures the followers of other stores. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(MirrorProperties.class)
+final class MirrorConfiguration {
+  @Bean(destroyMethod = "close")
+  MirrorRegistry followers(
+      MirrorProperties properties, StoreManager sessions, SslBundles bundles, InstantSource clock) {
+    List<Mirror> followers =
+        properties.sync().entrySet().stream()
+            .filter(entry -> entry.getValue().enabled())
+            .map(
+                entry ->
+                    new Mirror(
+                        entry.getValue().toSettings(entry.getKey()),
+                        sessions,
+                        client(entry.getValue(), bundles),
+                        clock))
+            .toList();
+    return new MirrorRegistry(sessions, followers);
+  }
+
+  private static VarveClient client(MirrorProperties.Follower source, SslBundles bundles) {
+    VarveClient.Builder client =
+        VarveClient.builder(
+            source.url().getFirst(), source.url().stream().skip(1).toArray(URI[]::new));
+    Path tokenFile = source.tokenFile();
+    if (tokenFile != null) {
+      client.token(() -> read(tokenFile)); // with each connection, since tokens are renewed
+    }
+    if (source.sslBundle() != null) {
+      client.sslContext(bundles.getBundle(source.sslBundle()).createSslContext());
+    }
+    return client.build();
+  }
+
+  private static String read(Path tokenFile) {
+    try {
+      return Files.readString(tokenFile).strip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Starts the followers after everything else, and stops them first. */
+  @Bean
+  SmartLifecycle followersLifecycle(MirrorRegistry followers) {
+    return new SmartLifecycle() {
+      private volatile boolean isRunning;
+
+      @Override
+      public void start() {
+        followers.start();
+        isRunning = true;
+      }
+
+      @Override
+      public void stop() {
+        followers.close();
+        isRunning = false;
+      }
+
+      @Override
+      public boolean isRunning() {
+        return isRunning;
+      }
+
+      @Override
+      public boolean isPauseable() {
+        return false;
+      }
+    };
+  }
+}

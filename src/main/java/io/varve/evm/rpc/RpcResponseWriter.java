@@ -1,0 +1,116 @@
+package io.varve.evm.rpc;
+
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Data;
+import io.varve.evm.model.Word;
+import io.varve.model.StoreException;
+import java.io.ByteArrayOutputStream;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+
+/** Writes the answers of one request as JSON, within its limit. Used by one thread at a time. */
+final class RpcResponseWriter {
+  /**
+   * Bytes that each answer may have whatever the limit. The hash of a transaction and every error
+   * without revert data fit, so a limit never hides what happened to a write.
+   */
+  static final int GRANTED_BYTES = 2048;
+
+  /** A call trace nests an object and an array for each of 1 026 frames. */
+  private static final int MAX_DEPTH = 2100;
+
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+          .build();
+
+  private final RpcHost host;
+  private final long maxBytes;
+  private long bytes;
+
+  RpcResponseWriter(RpcHost host, long maxBytes) {
+    this.host = host;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Returns the answer with a result. Throws if the limit or the host has no room for it. */
+  byte[] result(JsonNode id, @Nullable Object result) {
+    return encode(id, "result", result);
+  }
+
+  /** Returns the answer with an error, or with the reason why there is no room for that error. */
+  byte[] error(JsonNode id, RpcException error) {
+    try {
+      return encode(id, "error", error.toJson());
+    } catch (RpcException | StoreException e) {
+      return encode(id, "error", RpcException.of(e, false).toJson());
+    }
+  }
+
+  private byte[] encode(JsonNode id, String member, @Nullable Object value) {
+    Buffer buffer = new Buffer();
+    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), buffer)) {
+      json.writeStartObject().writeStringProperty("jsonrpc", "2.0").writeName("id");
+      write(json, id.isNumber() ? id.numberValue() : id.stringValue(null));
+      write(json.writeName(member), value);
+      json.writeEndObject();
+    }
+    return buffer.toByteArray();
+  }
+
+  /** Writes a value. A stream becomes an array, whose items exist only while they are written. */
+  private static void write(JsonGenerator json, @Nullable Object value) {
+    switch (value) {
+      case null -> json.writeNull();
+      case String _, Word _, Address _, Data _ -> json.writeString(value.toString());
+      case Boolean flag -> json.writeBoolean(flag);
+      case Number number -> json.writeNumber(number.toString());
+      case JsonObject members -> writeObject(json, members.values());
+      case Collection<?> items -> writeArray(json, items.iterator());
+      case Stream<?> items -> writeArray(json, items.iterator());
+      default -> throw new IllegalArgumentException("No JSON form for " + value.getClass());
+    }
+  }
+
+  private static void writeObject(JsonGenerator json, Map<String, ?> members) {
+    json.writeStartObject();
+    for (Map.Entry<String, ?> member : members.entrySet()) {
+      write(json.writeName(member.getKey()), member.getValue());
+    }
+    json.writeEndObject();
+  }
+
+  private static void writeArray(JsonGenerator json, Iterator<?> items) {
+    json.writeStartArray();
+    while (items.hasNext()) {
+      write(json, items.next());
+    }
+    json.writeEndArray();
+  }
+
+  /** Collects one answer. A generator passes its bytes on in blocks, never one by one. */
+  private final class Buffer extends ByteArrayOutputStream {
+    @Override
+    public synchronized void write(byte[] block, int offset, int length) {
+      bytes += length;
+      if (size() + length > GRANTED_BYTES) {
+        if (bytes > maxBytes) {
+          throw new RpcException(
+              RpcException.LIMIT_EXCEEDED,
+              "The answer exceeds the limit of " + maxBytes + " bytes. Ask for less at a time.");
+        }
+        host.hold(2L * length); // the buffer, and its copy
+      }
+      super.write(block, offset, length);
+    }
+  }
+}

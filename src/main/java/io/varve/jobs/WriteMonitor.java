@@ -1,0 +1,167 @@
+package io.varve.jobs;
+
+import io.varve.admission.WriteAdmission;
+import io.varve.admission.WriteMonitorStats;
+import io.varve.admission.WriteRules;
+import io.varve.model.Revision;
+import io.varve.model.StorageStats;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.StoreStatus;
+import io.varve.mvcc.MvccStore;
+import io.varve.session.StoreManager;
+import io.varve.session.StoreSession;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the disk and the engine, and decides which writes are let in. Runs often, and costs a few
+ * system calls.
+ */
+public final class WriteMonitor implements Job<WriteMonitorStats> {
+  private static final Logger log = LoggerFactory.getLogger(WriteMonitor.class);
+
+  private final StoreManager sessions;
+  private final WriteAdmission admission;
+  private final WriteRules rules;
+  private final List<Path> directories;
+  private final Consumer<WriteMonitorStats> makeRoom;
+  private final LongSupplier nanoTime;
+  private final ReclaimBackoff pace = new ReclaimBackoff();
+
+  /** Written by one run at a time, read by all. */
+  private volatile WriteMonitorStats stats = WriteMonitorStats.NONE;
+
+  private volatile @Nullable StoreStatus lastStatus;
+
+  private volatile boolean isDamaged;
+
+  /**
+   * A watch.
+   *
+   * @param directories of the store and of its log, which may be on two disks
+   * @param makeRoom is called when an alarm about room begins or changes, and again from time to
+   *     time while it lasts; must return at once
+   */
+  public WriteMonitor(
+      StoreManager sessions,
+      WriteAdmission admission,
+      WriteRules rules,
+      List<Path> directories,
+      Consumer<WriteMonitorStats> makeRoom,
+      LongSupplier nanoTime) {
+    this.sessions = sessions;
+    this.admission = admission;
+    this.rules = rules;
+    this.directories = List.copyOf(directories);
+    this.makeRoom = makeRoom;
+    this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public String name() {
+    return "watch";
+  }
+
+  @Override
+  public WriteMonitorStats runOnce() {
+    WriteRules.Reading reading = read();
+    WriteRules.Verdict before = stats.verdict();
+    WriteRules.Verdict now = rules.judge(before, reading);
+    admission.rule(now.ruling(), rules.roomBytes(reading));
+    stats =
+        new WriteMonitorStats(
+            now, reading, rules.reserveBytes(reading.diskBytes()), rules.maxStoreBytes());
+    boolean isNew = note(before, now, reading);
+    if (now.alarm() == WriteRules.Alarm.DISK || now.alarm() == WriteRules.Alarm.QUOTA) {
+      makeRoom(isNew);
+    }
+    return stats;
+  }
+
+  private WriteRules.Reading read() {
+    StoreSession session = sessions.latest();
+    long free = Long.MAX_VALUE;
+    long total = Long.MAX_VALUE;
+    try {
+      for (Path directory : directories) {
+        FileStore disk = Files.getFileStore(directory);
+        if (disk.getUsableSpace() < free) { // the disk that is full first
+          free = disk.getUsableSpace();
+          total = disk.getTotalSpace();
+        }
+      }
+    } catch (IOException e) {
+      throw StoreErrors.io("ask for the free disk space", e.toString(), e);
+    }
+    long pending = session.store().overlayBytes();
+    try {
+      MvccStore store = sessions.store();
+      StoreStatus status = store.status();
+      StorageStats engine = status.engine();
+      lastStatus = status;
+      isDamaged = store.stopIfDamaged();
+      if (engine.backgroundErrors() > 0) {
+        store.engineFailed();
+      }
+      return new WriteRules.Reading(
+          free,
+          total,
+          pending,
+          engine.totalSstBytes() + status.logBytes() + engine.memtableBytes(),
+          engine.level0Files(),
+          engine.level0RoomBytes(),
+          engine.pendingCompactionBytes());
+    } catch (StoreException _) {
+      // The engine is not open, and no writer needs to be held up: only the disk matters.
+      return new WriteRules.Reading(free, total, pending, stats.reading().storeBytes(), 0, 0, 0);
+    }
+  }
+
+  private void makeRoom(boolean isNew) {
+    StoreStatus status = lastStatus;
+    Revision visible = status == null ? Revision.ZERO : status.revisions().visible();
+    if (isNew) {
+      pace.begin(visible, nanoTime.getAsLong());
+    }
+    if (isNew || pace.isDue(visible, nanoTime.getAsLong())) {
+      makeRoom.accept(stats);
+    }
+  }
+
+  /** Logs a change of the verdict; returns whether there is one. */
+  private static boolean note(
+      WriteRules.Verdict before, WriteRules.Verdict now, WriteRules.Reading reading) {
+    if (before.alarm() == now.alarm() && before.ruling().admitted() == now.ruling().admitted()) {
+      return false;
+    }
+    if (now.alarm() == WriteRules.Alarm.NONE) {
+      log.info("The {} alarm is over: all writes are let in.", before.alarm());
+    } else {
+      log.warn("{} alarm: writes let in: {}. {}", now.alarm(), now.ruling().admitted(), reading);
+    }
+    return true;
+  }
+
+  /** Returns the last known status of the store, or null. Never waits for a disk. */
+  public @Nullable StoreStatus lastStatus() {
+    return lastStatus;
+  }
+
+  /** Whether the store was read-only because of a damaged file when it was last seen open. */
+  public boolean isDamaged() {
+    return isDamaged;
+  }
+
+  public WriteMonitorStats stats() {
+    return stats;
+  }
+}

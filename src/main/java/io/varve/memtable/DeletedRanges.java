@@ -1,0 +1,110 @@
+package io.varve.memtable;
+
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import java.util.Map;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ranges that were deleted in a stretch of the commit order. One thread at a time adds ranges;
+ * any number read without a lock.
+ */
+final class DeletedRanges {
+  /*
+   * The keys are divided into stretches that were deleted at the same revisions. To divide one in
+   * two, its upper part is put first: until the lower one is replaced, a reader finds either part
+   * where it was before.
+   */
+  private final ConcurrentNavigableMap<Key, Stretch> byStart = new ConcurrentSkipListMap<>();
+
+  /** Whether nothing was deleted, in which case reads pay for this check alone. */
+  private volatile boolean isEmpty = true;
+
+  /**
+   * Keys up to {@code end}, exclusive, or up to the last.
+   *
+   * @param newest the tombstones of these deletes, newest first
+   */
+  private record Stretch(@Nullable Key end, VersionNode newest) {
+    boolean reaches(Key key) {
+      return end == null || key.compareTo(end) < 0;
+    }
+  }
+
+  boolean isEmpty() {
+    return isEmpty;
+  }
+
+  /**
+   * Adds a range, which must not be empty; {@code revision} must be above all before it. Returns
+   * the number of stretches that it added or replaced.
+   */
+  int add(KeyRange range, long revision) {
+    int stretches = 0;
+    divideAt(range.first());
+    if (range.end() != null) {
+      divideAt(range.end());
+    }
+    @Nullable Key gap = range.first();
+    for (Map.Entry<Key, Stretch> known : within(range).entrySet()) {
+      if (gap != null && gap.compareTo(known.getKey()) < 0) {
+        byStart.put(gap, new Stretch(known.getKey(), new VersionNode(revision, null, null)));
+        stretches++;
+      }
+      Stretch stretch = known.getValue();
+      byStart.put(
+          known.getKey(),
+          new Stretch(stretch.end, new VersionNode(revision, null, stretch.newest)));
+      stretches++;
+      gap = stretch.end;
+    }
+    if (gap != null && !gap.equals(range.end())) {
+      byStart.put(gap, new Stretch(range.end(), new VersionNode(revision, null, null)));
+      stretches++;
+    }
+    isEmpty = false;
+    return stretches;
+  }
+
+  private ConcurrentNavigableMap<Key, Stretch> within(KeyRange range) {
+    return range.end() == null
+        ? byStart.tailMap(range.first(), true)
+        : byStart.subMap(range.first(), range.end());
+  }
+
+  private void divideAt(Key key) {
+    Map.Entry<Key, Stretch> below = byStart.lowerEntry(key);
+    if (below != null && below.getValue().reaches(key)) {
+      Stretch whole = below.getValue();
+      byStart.put(key, whole);
+      byStart.put(below.getKey(), new Stretch(key, whole.newest));
+    }
+  }
+
+  private @Nullable VersionNode deletesOf(Key key) {
+    Map.Entry<Key, Stretch> floor = isEmpty ? null : byStart.floorEntry(key);
+    return floor != null && floor.getValue().reaches(key) ? floor.getValue().newest : null;
+  }
+
+  /** The last revision at or below {@code snapshot} at which {@code key} was deleted, or 0. */
+  long last(Key key, long snapshot) {
+    VersionNode found = VersionNode.at(deletesOf(key), snapshot);
+    return found == null ? 0 : found.revision;
+  }
+
+  /**
+   * The first revision between {@code above} and {@code below}, both exclusive, at which {@code
+   * key} was deleted, or 0.
+   */
+  long first(Key key, long above, long below) {
+    long first = 0;
+    for (VersionNode node = deletesOf(key);
+        node != null && node.revision > above;
+        node = node.older) {
+      first = node.revision < below ? node.revision : 0;
+    }
+    return first;
+  }
+}

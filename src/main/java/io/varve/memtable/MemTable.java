@@ -1,0 +1,301 @@
+package io.varve.memtable;
+
+import io.varve.log.Commit;
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.Invariant;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The versions of a stretch of the commit order, in the heap: hashed for single keys, sorted on
+ * demand.
+ *
+ * <p>One thread at a time applies commits, under the commit lock; any number reads without a lock.
+ * Commits are applied when they are ordered, before they are visible: readers never see them, since
+ * no snapshot of theirs reaches that far, while conflict checks do.
+ */
+public final class MemTable {
+  /**
+   * Heap that one version takes in addition to the bytes of its key and value: the objects of key,
+   * value, write and node, the hash table's entry, and its share of the commit.
+   */
+  public static final int OVERHEAD_BYTES = 200;
+
+  /** Bytes that a deleted range takes in a log record in addition to its bounds. */
+  private static final int LOG_OVERHEAD_BYTES = 24;
+
+  /** Heap that a deleted range takes for each stretch of keys that others divide it into. */
+  private static final int STRETCH_BYTES = 100;
+
+  private static final int DEFAULT_CAPACITY = 16;
+  private static final VersionNode[] NONE = {};
+
+  private final KeyHashTable table;
+  private final KeyOrder order;
+  private final DeletedRanges deletedRanges = new DeletedRanges();
+  private final AppendList<LogRecord> records = new AppendList<>();
+
+  /** The versions of a prepared generation, in the order they were allocated; else none. */
+  private VersionNode[] unstamped = NONE;
+
+  private volatile long lastRevision;
+  private volatile long bytes;
+  private volatile long versions;
+
+  MemTable() {
+    this(DEFAULT_CAPACITY);
+  }
+
+  /** Creates a generation for {@code expectedKeys} keys; it grows with more. */
+  MemTable(int expectedKeys) {
+    this.table = new KeyHashTable(expectedKeys);
+    this.order = new KeyOrder(table.entries());
+  }
+
+  /**
+   * Creates a generation for a single commit that has no revision yet. Each key may occur once. No
+   * other thread may see it before {@link #stamp}.
+   */
+  static MemTable prepare(List<Write> writes) {
+    MemTable prepared = new MemTable(writes.size());
+    prepared.unstamped = prepared.add(writes, 0);
+    return prepared;
+  }
+
+  /** Gives the versions of a prepared generation their revision. */
+  void stamp(Commit commit) {
+    Invariant.check(isEmpty(), "a generation is stamped once");
+    for (VersionNode node : unstamped) {
+      node.revision = commit.revision();
+    }
+    unstamped = NONE;
+    lastRevision = commit.revision();
+    addOutcomes(commit);
+    records.append(commit);
+  }
+
+  /**
+   * Adds a record, whose revision must be above all before it. Must be called under the commit
+   * lock.
+   */
+  void apply(LogRecord logged) {
+    Invariant.check(
+        logged.revision() > lastRevision,
+        "revisions must rise in an overlay",
+        lastRevision,
+        logged.revision());
+    // First of all: a check without the lock must not take a generation for an old one.
+    lastRevision = logged.revision();
+    addDeletedRanges(logged);
+    add(logged.writes(), logged.revision());
+    addOutcomes(logged);
+    records.append(logged);
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
+  private void addDeletedRanges(LogRecord logged) {
+    long added = 0;
+    for (KeyRange range : logged.deletedRanges()) {
+      added += (long) STRETCH_BYTES * deletedRanges.add(range, logged.revision());
+      added += estimateBytes(range);
+    }
+    bytes += added;
+  }
+
+  /** Bytes of a deleted range in a log record, estimated. */
+  public static long estimateBytes(KeyRange range) {
+    long bytes = LOG_OVERHEAD_BYTES;
+    bytes += range.start() == null ? 0 : range.start().length();
+    bytes += range.end() == null ? 0 : range.end().length();
+    return bytes;
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
+  private void addOutcomes(LogRecord logged) {
+    long added = 0;
+    for (IdempotencyRecord outcome : logged.outcomes()) {
+      added += outcome.estimateBytes();
+    }
+    bytes += added;
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
+  private VersionNode[] add(List<Write> writes, long revision) {
+    VersionNode[] nodes = new VersionNode[writes.size()];
+    long added = 0;
+    for (int i = 0; i < writes.size(); i++) {
+      Write write = writes.get(i);
+      nodes[i] = add(write, revision);
+      added += estimateBytes(write);
+    }
+    bytes += added;
+    versions += writes.size();
+    return nodes;
+  }
+
+  private VersionNode add(Write write, long revision) {
+    MemTableEntry entry = table.find(write.key());
+    if (entry != null) {
+      VersionNode newer = new VersionNode(revision, write.value(), entry.newest());
+      entry.add(newer);
+      return newer;
+    }
+    VersionNode first = new VersionNode(revision, write.value(), null);
+    table.insert(new MemTableEntry(write.key(), first));
+    return first;
+  }
+
+  /** Heap bytes that a write takes in an overlay, estimated. */
+  static long estimateBytes(Write write) {
+    return (long) write.bytes() + OVERHEAD_BYTES;
+  }
+
+  /** The ranges that were deleted here, visible or not. */
+  DeletedRanges deletedRanges() {
+    return deletedRanges;
+  }
+
+  /** The newest version of {@code key} here, visible or not, or null. Ignores deleted ranges. */
+  public @Nullable VersionNode newest(Key key) {
+    MemTableEntry entry = table.find(key);
+    return entry == null ? null : entry.newest();
+  }
+
+  /** The entries here as sorted runs; each key is in one of them. */
+  List<MemTableEntry[]> runs() {
+    return order.runs();
+  }
+
+  /** All entries here, sorted. */
+  MemTableEntry[] sorted() {
+    return order.sorted();
+  }
+
+  /** The records here in commit order: commits, and changes of something other than keys. */
+  public AppendList<LogRecord> records() {
+    return records;
+  }
+
+  public void forEachRecord(Consumer<LogRecord> action) {
+    for (int i = 0; i < records.size(); i++) {
+      action.accept(records.get(i));
+    }
+  }
+
+  /**
+   * The newest write above {@code snapshot} to a key of {@code range}, as its commit and key, or
+   * null. Costs the commits above the snapshot, whatever the range.
+   */
+  @Nullable RangeWrite newestIn(KeyRange range, long snapshot) {
+    for (int i = records.size() - 1; i >= 0; i--) {
+      LogRecord logged = records.get(i);
+      if (logged.revision() <= snapshot) {
+        return null;
+      }
+      for (KeyRange deleted : logged.deletedRanges()) {
+        if (range.overlaps(deleted)) {
+          return new RangeWrite(range.intersection(deleted).first(), logged.revision(), false);
+        }
+      }
+      List<Write> writes = logged.writes();
+      for (int w = 0; w < writes.size(); w++) {
+        if (range.contains(writes.get(w).key())) {
+          return new RangeWrite(writes.get(w).key(), logged.revision(), true);
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Whether a key of {@code range} was put above {@code snapshot}; costs as {@link #newestIn}. */
+  boolean hasPut(KeyRange range, long snapshot) {
+    for (int i = records.size() - 1; i >= 0; i--) {
+      LogRecord logged = records.get(i);
+      if (logged.revision() <= snapshot) {
+        return false;
+      }
+      List<Write> writes = logged.writes();
+      for (int w = 0; w < writes.size(); w++) {
+        if (writes.get(w).value() != null && range.contains(writes.get(w).key())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** The record of exactly {@code revision}, or null. */
+  @Nullable LogRecord find(long revision) {
+    int index = lastAtOrBelow(revision, LogRecord::revision);
+    return index >= 0 && records.get(index).revision() == revision ? records.get(index) : null;
+  }
+
+  /** The last record made at or before {@code timeMs}, or null. */
+  public @Nullable LogRecord lastRecordAt(long timeMs) {
+    int index = lastAtOrBelow(timeMs, LogRecord::timeMs);
+    return index < 0 ? null : records.get(index);
+  }
+
+  /**
+   * Passes the records above {@code revision} to {@code take} in order, until it returns false.
+   * Returns whether it took all.
+   */
+  boolean forEachAfter(long revision, Predicate<LogRecord> take) {
+    int size = records.size();
+    for (int i = lastAtOrBelow(revision, LogRecord::revision) + 1; i < size; i++) {
+      if (!take.test(records.get(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The index of the last record whose {@code number} is at or below a limit, or -1. */
+  private int lastAtOrBelow(long limit, ToLongFunction<LogRecord> number) {
+    int low = 0;
+    int high = records.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (number.applyAsLong(records.get(middle)) <= limit) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low - 1;
+  }
+
+  boolean isEmpty() {
+    return records.size() == 0;
+  }
+
+  /** Whether there are records here, and none above {@code snapshot}. */
+  boolean endsAtOrBelow(long snapshot) {
+    return !isEmpty() && lastRevision <= snapshot;
+  }
+
+  /** The highest revision here; 0 if empty. */
+  public long lastRevision() {
+    return lastRevision;
+  }
+
+  /** Estimated heap bytes. */
+  long bytes() {
+    return bytes;
+  }
+
+  public long versions() {
+    return versions;
+  }
+
+  public int keyCount() {
+    return table.entries().size();
+  }
+}

@@ -1,0 +1,153 @@
+package io.varve.memtable;
+
+import io.varve.model.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The overlay generations at one moment. Immutable; the generations in it go on growing.
+ *
+ * <p>A reader takes a view <em>before</em> it looks into the flushed versions: a generation leaves
+ * the view only after its versions can be read there, so that nothing is missed in between.
+ *
+ * @param unflushed generations that readers need, newest first; the first takes new commits
+ * @param retired flushed generations, newest first, which only conflict checks still need
+ * @param all both, newest first
+ */
+public record MemTableView(List<MemTable> unflushed, List<MemTable> retired, List<MemTable> all) {
+  MemTableView(List<MemTable> unflushed, List<MemTable> retired) {
+    this(unflushed, retired, Stream.concat(unflushed.stream(), retired.stream()).toList());
+  }
+
+  static MemTableView empty() {
+    return new MemTableView(List.of(new MemTable()), List.of());
+  }
+
+  /** The generation that takes new commits. */
+  MemTable active() {
+    return unflushed.getFirst();
+  }
+
+  /** The oldest generation that waits to be flushed, or null. */
+  public @Nullable MemTable oldestFrozen() {
+    return unflushed.size() > 1 ? unflushed.getLast() : null;
+  }
+
+  /** The generations that wait to be flushed, oldest first. */
+  public List<MemTable> frozen() {
+    return unflushed.subList(1, unflushed.size()).reversed();
+  }
+
+  /**
+   * Returns a view with a generation that holds the newest commit, behind an active one that is
+   * empty.
+   */
+  MemTableView insert(MemTable newest) {
+    List<MemTable> generations = new ArrayList<>(unflushed);
+    if (!active().isEmpty()) {
+      generations.addFirst(new MemTable());
+    }
+    generations.add(1, newest);
+    return new MemTableView(List.copyOf(generations), retired);
+  }
+
+  MemTableView freeze() {
+    List<MemTable> generations = new ArrayList<>(unflushed.size() + 1);
+    // What comes is likely to be as much as what came.
+    generations.add(new MemTable(active().keyCount()));
+    generations.addAll(unflushed);
+    return new MemTableView(List.copyOf(generations), retired);
+  }
+
+  /**
+   * Returns a view without the oldest frozen generation; {@code nowRetired} replaces the retired
+   * ones.
+   */
+  MemTableView dropOldestFrozen(List<MemTable> nowRetired) {
+    return new MemTableView(
+        List.copyOf(unflushed.subList(0, unflushed.size() - 1)), List.copyOf(nowRetired));
+  }
+
+  /**
+   * The newest version of {@code key} at or below {@code snapshot} that is not flushed, or null.
+   */
+  public @Nullable VersionNode find(Key key, long snapshot) {
+    for (int i = 0; i < unflushed.size(); i++) {
+      VersionNode found = VersionNode.at(unflushed.get(i).newest(key), snapshot);
+      long deleted = unflushed.get(i).deletedRanges().last(key, snapshot);
+      if (deleted > (found == null ? 0 : found.revision)) {
+        return new VersionNode(deleted, null, null);
+      }
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  /** Whether ranges were deleted that are not flushed. */
+  public boolean hasDeletedRanges() {
+    for (int i = 0; i < unflushed.size(); i++) {
+      if (!unflushed.get(i).deletedRanges().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * The first revision between {@code above} and {@code below}, both exclusive, at which {@code
+   * key} was deleted with a range, or 0. For a live version at {@code above}, that is its end.
+   */
+  public long firstRangeDelete(Key key, long above, long below) {
+    for (int i = unflushed.size() - 1; i >= 0; i--) {
+      long first = unflushed.get(i).deletedRanges().first(key, above, below);
+      if (first != 0) {
+        return first;
+      }
+    }
+    return 0;
+  }
+
+  /** Whether there is an unflushed version of {@code key}, at any revision. */
+  public boolean hasVersion(Key key) {
+    for (int i = 0; i < unflushed.size(); i++) {
+      if (unflushed.get(i).newest(key) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether a flush may still write a version of {@code key}, its own or that of a deleted range.
+   */
+  public boolean mayChange(Key key) {
+    for (int i = 0; i < unflushed.size(); i++) {
+      if (unflushed.get(i).deletedRanges().last(key, Long.MAX_VALUE) != 0) {
+        return true;
+      }
+    }
+    return hasVersion(key);
+  }
+
+  /** Commit time of the oldest commit that is not flushed, in ms since 1970; 0 if there is none. */
+  public long oldestCommitMs() {
+    for (int i = unflushed.size() - 1; i >= 0; i--) {
+      if (!unflushed.get(i).isEmpty()) {
+        return unflushed.get(i).records().get(0).timeMs();
+      }
+    }
+    return 0;
+  }
+
+  public long bytes() {
+    long bytes = 0;
+    for (MemTable generation : unflushed) {
+      bytes += generation.bytes();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,264 @@
+package io.varve.memtable;
+
+import io.varve.log.Commit;
+import io.varve.log.LogRecord;
+import io.varve.model.Invariant;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The MVCC memtable: every version that is not flushed, and, for conflict checks, those that were
+ * flushed lately.
+ */
+public final class MemTables {
+  /*
+   * A generation goes through three states. Active: it takes commits. Frozen: a flush writes it
+   * out; readers still need it. Retired: it is flushed, and a transaction that began before its
+   * last commit is still open, so conflict checks need it. A generation that is dropped altogether
+   * raises the conflict floor: a transaction below the floor cannot be checked any more and is told
+   * to run again. That also covers a transaction that took its snapshot just before the drop and
+   * registered just after it.
+   */
+  /** The most unflushed generations: a read may have to search the table of each. */
+  private static final int MAX_GENERATIONS = 24;
+
+  private final ReentrantLock commitLock;
+
+  /** How often, and up to which revision, the overlay was frozen. Guarded by the commit lock. */
+  private long freezes;
+
+  private long frozenUpTo;
+
+  /** Replaced under the commit lock; read without it. */
+  private volatile MemTableView view = MemTableView.empty();
+
+  /** Transactions below this snapshot cannot be checked. Only rises; written under the lock. */
+  private volatile long conflictFloor;
+
+  /** Retired generations are dropped, oldest first, above this many estimated heap bytes. */
+  private final long maxRetiredBytes;
+
+  public MemTables(ReentrantLock commitLock, long maxRetiredBytes) {
+    this.commitLock = commitLock;
+    this.maxRetiredBytes = maxRetiredBytes;
+  }
+
+  public MemTableView view() {
+    return view;
+  }
+
+  public long conflictFloor() {
+    return conflictFloor;
+  }
+
+  /** Adds a record. Must be called under the commit lock. */
+  public void apply(LogRecord logged) {
+    Invariant.check(commitLock.isHeldByCurrentThread(), "commits are applied in turn");
+    view.active().apply(logged);
+  }
+
+  /** Adds a generation that was prepared for this commit. Must be called under the commit lock. */
+  public void insert(MemTable prepared, Commit commit) {
+    Invariant.check(commitLock.isHeldByCurrentThread(), "commits are applied in turn");
+    Invariant.check(
+        commit.revision() > newestRevision(),
+        "revisions must rise in an overlay",
+        newestRevision(),
+        commit.revision());
+    prepared.stamp(commit);
+    view = view.insert(prepared);
+  }
+
+  private long newestRevision() {
+    for (MemTable generation : view.unflushed()) {
+      if (!generation.isEmpty()) {
+        return generation.lastRevision();
+      }
+    }
+    return 0;
+  }
+
+  /** Whether one more generation is acceptable for the speed of reads. */
+  public boolean mayInsert() {
+    return view.unflushed().size() < MAX_GENERATIONS;
+  }
+
+  /** How often the overlay was frozen. Guarded by the commit lock. */
+  public long freezes() {
+    return freezes;
+  }
+
+  /** Whether the records since the last freeze have reached a flush threshold. */
+  public boolean needsFlush(MemTableLimits limits) {
+    long bytes = 0;
+    long commits = 0;
+    for (MemTable generation : view.unflushed()) {
+      if (generation.endsAtOrBelow(frozenUpTo)) {
+        break;
+      }
+      bytes += generation.bytes();
+      commits += generation.records().size();
+    }
+    return bytes >= limits.flushBytes() || commits >= limits.flushCommits();
+  }
+
+  /** Sets the conflict floor of a store that was just opened: no older transaction exists. */
+  public void startAt(long revision) {
+    conflictFloor = revision;
+  }
+
+  /** Freezes the active generation, unless it is empty, and returns the oldest frozen one. */
+  public @Nullable MemTable freeze() {
+    commitLock.lock();
+    try {
+      freezes++;
+      frozenUpTo = newestRevision();
+      if (!view.active().isEmpty()) {
+        view = view.freeze();
+      }
+      return view.oldestFrozen();
+    } finally {
+      commitLock.unlock();
+    }
+  }
+
+  /**
+   * Removes a flushed generation from the view of readers. {@code oldestSnapshot} is the oldest
+   * that is still open.
+   */
+  public void drop(MemTable flushed, long oldestSnapshot) {
+    commitLock.lock();
+    try {
+      Invariant.check(view.oldestFrozen() == flushed, "generations are flushed oldest first");
+      List<MemTable> candidates = new ArrayList<>(view.retired().size() + 1);
+      candidates.add(flushed);
+      candidates.addAll(view.retired());
+      view = view.dropOldestFrozen(stillNeeded(candidates, oldestSnapshot));
+    } finally {
+      commitLock.unlock();
+    }
+  }
+
+  /** Drops retired generations that no open transaction needs. Called now and then. */
+  public void trim(long oldestSnapshot) {
+    commitLock.lock();
+    try {
+      if (!view.retired().isEmpty()) {
+        view = new MemTableView(view.unflushed(), stillNeeded(view.retired(), oldestSnapshot));
+      }
+    } finally {
+      commitLock.unlock();
+    }
+  }
+
+  private List<MemTable> stillNeeded(List<MemTable> newestFirst, long oldestSnapshot) {
+    List<MemTable> needed = new ArrayList<>(newestFirst.size());
+    long bytes = 0;
+    for (MemTable generation : newestFirst) {
+      bytes += generation.bytes();
+      if (generation.lastRevision() <= oldestSnapshot || bytes > maxRetiredBytes) {
+        conflictFloor = Math.max(conflictFloor, generation.lastRevision());
+        break;
+      }
+      needed.add(generation);
+    }
+    return List.copyOf(needed);
+  }
+
+  /** The revision of the newest write to {@code key} above {@code snapshot}, or 0. */
+  public long newestAbove(Key key, long snapshot) {
+    List<MemTable> newestFirst = view.all();
+    for (int i = 0; i < newestFirst.size(); i++) {
+      MemTable generation = newestFirst.get(i);
+      if (generation.endsAtOrBelow(snapshot)) {
+        return 0;
+      }
+      VersionNode node = generation.newest(key);
+      long deleted = generation.deletedRanges().last(key, Long.MAX_VALUE);
+      long newest = node == null ? deleted : Math.max(node.revision, deleted);
+      if (newest != 0) {
+        return newest > snapshot ? newest : 0;
+      }
+    }
+    return 0;
+  }
+
+  /** The newest write above {@code snapshot} to a key of {@code range}, or null. */
+  public @Nullable RangeWrite newestIn(KeyRange range, long snapshot) {
+    for (MemTable generation : view.all()) {
+      if (generation.endsAtOrBelow(snapshot)) {
+        return null;
+      }
+      RangeWrite hit = generation.newestIn(range, snapshot);
+      if (hit != null) {
+        return hit;
+      }
+    }
+    return null;
+  }
+
+  /** The newest commit that {@link #mayHavePut} is sure to check, or 0. */
+  public long lastCommit() {
+    for (MemTable generation : view.unflushed()) {
+      int size = generation.records().size();
+      if (size > 0) {
+        return generation.records().get(size - 1).revision();
+      }
+    }
+    return 0;
+  }
+
+  /**
+   * Whether a key of {@code range} was put above {@code snapshot}, visible or not yet. Also true if
+   * that is no longer known.
+   */
+  public boolean mayHavePut(KeyRange range, long snapshot) {
+    MemTableView now = view; // before the floor, which rises first
+    if (snapshot < conflictFloor) {
+      return true;
+    }
+    for (MemTable generation : now.all()) {
+      if (generation.endsAtOrBelow(snapshot)) {
+        return false;
+      }
+      if (generation.hasPut(range, snapshot)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The commit of exactly {@code revision} if it is not flushed or was flushed lately, or null. */
+  public @Nullable Commit commit(long revision) {
+    return find(revision) instanceof Commit commit ? commit : null;
+  }
+
+  /** The record of exactly {@code revision} if it is not flushed or was flushed lately, or null. */
+  public @Nullable LogRecord find(long revision) {
+    for (MemTable generation : view.all()) {
+      LogRecord found = generation.find(revision);
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Passes the records above {@code revision} that are still here to {@code take}, oldest first,
+   * until it returns false. Older ones may be gone: {@link LogRecord#previous} of the first one
+   * shows that.
+   */
+  public void forEachAfter(long revision, Predicate<LogRecord> take) {
+    for (MemTable generation : view.all().reversed()) {
+      if (generation.lastRevision() > revision && !generation.forEachAfter(revision, take)) {
+        return;
+      }
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.varve.memtable;
+
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.KeyRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of a commit that has no place in the order yet. A large number of writes gets an
+ * overlay generation of its own. It is filled here and only handed over under the commit lock, so
+ * that a bulk load does not delay other commits.
+ *
+ * @param changes the changes, in which keys may lack their revision
+ * @param outcomes the outcomes that are kept with them
+ * @param generation the generation of a large commit, or null
+ */
+public record PreparedWrites(
+    WriteSet changes, List<IdempotencyRecord> outcomes, @Nullable MemTable generation) {
+  /**
+   * Prepares the changes of a commit. {@code large} writes or more, without deleted ranges and
+   * appended keys, get a generation of their own.
+   */
+  public static PreparedWrites of(WriteSet changes, List<IdempotencyRecord> outcomes, int large) {
+    boolean isLarge =
+        changes.writes().size() >= large
+            && changes.appended().isEmpty()
+            && changes.deletedRanges().isEmpty();
+    return new PreparedWrites(
+        changes, List.copyOf(outcomes), isLarge ? MemTable.prepare(changes.writes()) : null);
+  }
+
+  public List<Write> writes() {
+    return changes.writes();
+  }
+
+  public List<KeyRange> deletedRanges() {
+    return changes.deletedRanges();
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * The MVCC memtable: the versions that are not flushed, in the heap. {@link
+ * io.varve.memtable.MemTables} is the entry point. Knows nothing of where and how versions are
+ * flushed.
+ */
+@NullMarked
+package io.varve.memtable;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,102 @@
+package io.varve.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.varve.jobs.FlushJob;
+import io.varve.jobs.PruneJob;
+import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.PruneResult;
+import io.varve.session.checkpoint.CheckpointManifest;
+import io.varve.session.checkpoint.CheckpointService;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * Meters of what flushes have written and prunes have removed, of the checkpoints that exist, and
+ * of those found damaged.
+ */
+public final class MaintenanceMeters implements MeterBinder {
+  private static final String BYTES = "bytes";
+  private static final double MS_PER_SECOND = 1000;
+
+  private final FlushJob flush;
+  private final PruneJob prune;
+  private final CheckpointService checkpoints;
+  private final PeriodicReadings readings;
+
+  public MaintenanceMeters(
+      FlushJob flush, PruneJob prune, CheckpointService checkpoints, PeriodicReadings readings) {
+    this.flush = flush;
+    this.prune = prune;
+    this.checkpoints = checkpoints;
+    this.readings = readings;
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    bindJobs(registry);
+    bindCheckpoints(registry);
+  }
+
+  private void bindJobs(MeterRegistry registry) {
+    flushed("varve.flush", FlushResult::bytes, "Keys and values written")
+        .baseUnit(BYTES)
+        .register(registry);
+    flushed("varve.flush.keys", FlushResult::keys, "Distinct keys of each flush, added up")
+        .register(registry);
+    flushed("varve.flush.versions", FlushResult::versions, "Versions written").register(registry);
+    flushed("varve.flush.commits", FlushResult::commits, "Commits written").register(registry);
+    flushed("varve.flush.collapsed", FlushResult::collapsed, "Versions that were no longer needed")
+        .register(registry);
+    pruned("varve.prune", PruneResult::bytes, "Keys and values removed")
+        .baseUnit(BYTES)
+        .register(registry);
+    pruned("varve.prune.keys", PruneResult::keys, "Keys looked at").register(registry);
+    pruned("varve.prune.versions", PruneResult::versions, "Versions removed, tombstones included")
+        .register(registry);
+  }
+
+  private FunctionCounter.Builder<FlushJob> flushed(
+      String name, ToLongFunction<FlushResult> value, String description) {
+    return FunctionCounter.builder(name, flush, job -> value.applyAsLong(job.stats().work()))
+        .description(description + ", by flushes since the start");
+  }
+
+  private FunctionCounter.Builder<PruneJob> pruned(
+      String name, ToLongFunction<PruneResult> value, String description) {
+    return FunctionCounter.builder(name, prune, job -> value.applyAsLong(job.stats().work()))
+        .description(description + ", by prunes since the start");
+  }
+
+  private void bindCheckpoints(MeterRegistry registry) {
+    Gauge.builder("varve.checkpoints", readings, PeriodicReadings::checkpointCount)
+        .description("Checkpoints there are, damaged ones included")
+        .register(registry);
+    newest("varve.checkpoint", CheckpointManifest::bytes)
+        .baseUnit(BYTES)
+        .description("Size of the newest checkpoint; 0 if there is none")
+        .register(registry);
+    newest(
+            "varve.checkpoint.last.success.timestamp",
+            made -> made.createdAt().toEpochMilli() / MS_PER_SECOND)
+        .baseUnit("seconds")
+        .description("When the newest checkpoint was begun; 0 if there is none")
+        .register(registry);
+    FunctionCounter.builder(
+            "varve.checkpoint.verify.failures", checkpoints, CheckpointService::verifyFailures)
+        .description("Checkpoints that were verified and found damaged")
+        .register(registry);
+  }
+
+  private Gauge.Builder<?> newest(String name, ToDoubleFunction<CheckpointManifest> value) {
+    return Gauge.builder(
+        name,
+        readings,
+        source -> {
+          CheckpointManifest newest = source.newestCheckpoint();
+          return newest == null ? 0 : value.applyAsDouble(newest);
+        });
+  }
+}

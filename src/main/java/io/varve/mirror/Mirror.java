@@ -1,0 +1,540 @@
+package io.varve.mirror;
+
+import io.varve.client.Problem;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveValue;
+import io.varve.client.WatchEvent;
+import io.varve.client.WatchStream;
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.MirrorErrors;
+import io.varve.model.MirrorPosition;
+import io.varve.model.Revision;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.model.StoreState;
+import io.varve.model.Value;
+import io.varve.session.StoreManager;
+import io.varve.session.StoreSession;
+import io.varve.txn.Mirrors;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a range of this store equal to a range of another one. Thread-safe. */
+public final class Mirror implements AutoCloseable {
+  /*
+   * Each commit of the source becomes one commit here, which also holds the position of the
+   * follower. So it is applied exactly once, whatever crashes when, and readers see transactions
+   * whole. It is ordered only if the position is still that of the previous commit, so two
+   * followers of one name cannot both apply it.
+   *
+   * If the source has trimmed its log past that position, the range is compared with a snapshot and
+   * the differences are written. Until that is done, the position says that the range is not whole.
+   * A source with another history may have lost its data, of which this range is then the only
+   * copy. So that comparison waits until an operator asks for it.
+   *
+   * The position belongs to one session of this store: a restore or a reopening may take it back.
+   * Each event of the source, among them the progress of a quiet range, checks for that.
+   */
+  private static final Logger log = LoggerFactory.getLogger(Mirror.class);
+
+  private static final Duration RETRY = Duration.ofSeconds(2);
+
+  /**
+   * How often the source reports its progress. One that is silent for three times as long counts as
+   * gone.
+   */
+  private static final Duration PROGRESS = Duration.ofSeconds(3);
+
+  /** The silence after which a progress report is overdue. */
+  private static final long OVERDUE_MS = PROGRESS.plusSeconds(1).toMillis();
+
+  /** How often the position of a quiet range is updated, so that the source's log still has it. */
+  private static final long NOTE_MS = 60_000;
+
+  /** Commits that may wait for the disk at a time. */
+  private static final int MAX_PENDING = 1_000;
+
+  /**
+   * How many copies in a row the source's log may be trimmed behind, before the follower is
+   * blocked.
+   */
+  private static final int MAX_OVERTAKEN = 3;
+
+  /** Commits are not refused for their size: the source has them already. */
+  private static final long MAX_COMMIT_BYTES = 1L << 30;
+
+  /** Errors that only an operator can resolve, whichever side reports them. */
+  private static final Set<String> BLOCKING =
+      Set.of(
+          ErrorCode.RANGE_IS_MIRRORED.name(),
+          ErrorCode.RANGE_IS_RESERVED.name(),
+          ErrorCode.REVISION_PRUNED.name(),
+          ErrorCode.REVISION_LOST.name(),
+          ErrorCode.KEY_TOO_LARGE.name(),
+          ErrorCode.VALUE_TOO_LARGE.name(),
+          ErrorCode.TRANSACTION_TOO_LARGE.name(),
+          Problem.COMMIT_TOO_LARGE);
+
+  /** The errors of a source whose history does not contain the position. */
+  private static final Set<String> OTHER_HISTORY =
+      Set.of(ErrorCode.REVISION_LOST.name(), ErrorCode.REVISION_IN_FUTURE.name());
+
+  private static final String STORE_REPLACED = "This store was reopened or restored.";
+
+  private final MirrorSettings settings;
+  private final StoreManager sessions;
+  private final VarveClient source;
+  private final InstantSource clock;
+  private final Thread thread;
+
+  private volatile MirrorState state = MirrorState.CONNECTING;
+  private volatile String reason = "It has not begun yet.";
+  private volatile boolean isPaused;
+  private volatile boolean isClosed;
+  private volatile @Nullable WatchStream stream;
+
+  /** The session of this store that {@link #state} describes. */
+  private volatile StoreSession used;
+
+  /** How often an operator has asked for a copy of the range. */
+  private final AtomicInteger copiesAsked = new AtomicInteger();
+
+  /** How many of those are complete or dropped. Used by the thread of the follower. */
+  private int copiesDone;
+
+  /** The request for a copy that has met its source. Used by the thread of the follower. */
+  private int copiesBegun;
+
+  /** The source that this request has met: the consent does not extend to its successor. */
+  private @Nullable StoreId acceptedSource;
+
+  /** When the range was up to date last, and how far it was behind then. */
+  private volatile long currentMs;
+
+  private volatile long lagMs;
+  private final AtomicLong commits = new AtomicLong();
+  private final AtomicLong changes = new AtomicLong();
+  private final AtomicLong copies = new AtomicLong();
+
+  /** Follows {@code source}, which is closed with this, once it is started. */
+  public Mirror(
+      MirrorSettings settings, StoreManager sessions, VarveClient source, InstantSource clock) {
+    this.settings = settings;
+    this.sessions = sessions;
+    this.used = sessions.latest();
+    this.source = source;
+    this.clock = clock;
+    this.currentMs = clock.millis();
+    this.thread =
+        Thread.ofPlatform().name("varve-sync-" + settings.name()).daemon().unstarted(this::run);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  public MirrorSettings settings() {
+    return settings;
+  }
+
+  private void run() {
+    while (!isClosed) {
+      if (isReplaced()) {
+        reason = STORE_REPLACED;
+        state = MirrorState.CONNECTING;
+        used = sessions.latest();
+      }
+      int asked = copiesAsked.get();
+      if (sessions.state() == StoreState.FOLLOWING) {
+        dropResync(asked, "this node no longer leads");
+        reason = "This node does not lead its cluster; the leader applies the commits.";
+        state = MirrorState.CONNECTING;
+        currentMs = clock.millis(); // the leader reports the lag
+        LockSupport.parkNanos(this, RETRY.toNanos());
+      } else if (isPaused || state == MirrorState.BLOCKED) {
+        LockSupport.parkNanos(this, RETRY.toNanos());
+      } else {
+        follow(copiesAsked.get());
+      }
+    }
+  }
+
+  /** Follows the source until the stream or the session of this store ends. */
+  private void follow(int asked) {
+    try {
+      new Session(sessions.current(), asked).follow();
+    } catch (VarveException e) {
+      if (copiesBegun != asked) {
+        dropResync(asked, "its source does not answer");
+      }
+      if (OTHER_HISTORY.contains(e.code())) {
+        rest(MirrorErrors.sourceReplaced(settings.name()));
+      } else {
+        rest(e.code(), e.problem().detail());
+      }
+    } catch (StoreException e) {
+      rest(e);
+    } catch (RuntimeException | Error e) { // such as a lack of memory, which may pass
+      log.error("The follower {} has failed, and tries again", settings.name(), e);
+      rest("", "It has failed: the log of the service says why.");
+    }
+  }
+
+  /** A resync accepts the source that answers now, not whichever store comes next. */
+  private void dropResync(int asked, String why) {
+    if (copiesDone != asked) {
+      copiesDone = asked;
+      log.warn("The resync of {} is dropped, since {}. Call it again.", settings.name(), why);
+    }
+  }
+
+  private void rest(StoreException e) {
+    rest(e.code().name(), e.detail());
+  }
+
+  private void rest(String code, String why) {
+    if (isClosed || isPaused) {
+      return;
+    }
+    reason = why;
+    if (BLOCKING.contains(code)) {
+      log.warn("The follower {} is blocked: {}", settings.name(), why);
+      state = MirrorState.BLOCKED;
+    } else {
+      state = MirrorState.CONNECTING;
+      LockSupport.parkNanos(this, RETRY.toNanos());
+    }
+  }
+
+  /** One session of the store, and one stream. Used by the thread of the follower. */
+  private final class Session {
+    private final StoreSession store;
+    private final Mirrors mirrors;
+    private final StoreId self;
+    private final int asked;
+    private final Deque<Supplier<Revision>> pending = new ArrayDeque<>();
+
+    /** The stores that the range comes through, the source last. */
+    private List<StoreId> through = List.of();
+
+    private int overtaken;
+    private boolean hasJustCopied;
+    private @Nullable MirrorPosition at;
+    private @Nullable RangeCopy copy;
+    private long notedMs = clock.millis();
+
+    Session(StoreSession store, int asked) {
+      this.asked = asked;
+      this.store = store;
+      this.mirrors = store.transactions().mirrors();
+      this.self = mirrors.lineageId();
+    }
+
+    void follow() {
+      if (settings.overwrite() && asked == copiesDone) {
+        mirrors.requireNotDetached(settings.range());
+      }
+      mirrors.attach(settings.range(), settings.overwrite());
+      at = mirrors.position(settings.name());
+      var watch =
+          source
+              .watch(Scan.prefix(VarveKey.of(settings.prefix().array())))
+              .snapshot()
+              .maxCommitBytes(MAX_COMMIT_BYTES)
+              .progress(PROGRESS)
+              .follower(self.text());
+      if (at != null && at.whole() && asked == copiesDone) {
+        watch.after(at.storeId() + "-" + at.revision());
+      }
+      try (WatchStream events = watch.open()) {
+        stream = events;
+        while (!isClosed && !isPaused && asked == copiesAsked.get() && events.hasNext()) {
+          if (isReplaced()) {
+            return;
+          }
+          WatchEvent event = events.next();
+          through = events.origins().stream().map(StoreId::new).toList();
+          apply(event);
+        }
+      } finally {
+        stream = null;
+      }
+      while (!pending.isEmpty()) {
+        var _ = pending.remove().get();
+      }
+    }
+
+    private void apply(WatchEvent event) {
+      switch (event) {
+        case WatchEvent.Commit commit -> apply(commit);
+        case WatchEvent.Progress progress -> note(progress);
+        case WatchEvent.SnapshotStart _ -> beginCopy();
+        case WatchEvent.SnapshotEntry(var entry) ->
+            copyOf(entry.storeId()).entry(here(entry.key()), value(entry.value()));
+        case WatchEvent.SnapshotEnd end -> endCopy(end);
+      }
+    }
+
+    /** Begins a copy. If the one before was cut short, what it has not committed is dropped. */
+    private void beginCopy() {
+      overtaken = hasJustCopied ? overtaken + 1 : 0;
+      hasJustCopied = false;
+      if (overtaken == MAX_OVERTAKEN) {
+        throw MirrorErrors.overtaken(settings.name());
+      }
+      reason = "The range is compared with its source.";
+      state = MirrorState.COPYING;
+      copies.incrementAndGet();
+      copy = null;
+    }
+
+    private RangeCopy copyOf(String storeId) {
+      if (copy == null) {
+        requireConsent(new StoreId(storeId));
+        var part = new MirrorPosition(new StoreId(storeId), 0, 0, false, through);
+        copy =
+            new RangeCopy(
+                store.transactions(),
+                settings.into(),
+                writes -> commit(part, WriteSet.of(writes), null));
+      }
+      return copy;
+    }
+
+    /** Throws if the range has keys of another source, unless an operator has asked for a copy. */
+    private void requireConsent(StoreId from) {
+      if (copiesBegun != asked) {
+        copiesBegun = asked;
+        acceptedSource = from;
+      }
+      boolean isAccepted = asked != copiesDone && from.equals(acceptedSource);
+      if (at != null && !at.storeId().equals(from) && !isAccepted) {
+        throw MirrorErrors.sourceReplaced(settings.name());
+      }
+    }
+
+    private void endCopy(WatchEvent.SnapshotEnd end) {
+      List<Write> writes = copyOf(end.storeId()).end();
+      copy = null;
+      StoreId from = new StoreId(end.storeId());
+      commit(new MirrorPosition(from, end.revision(), 0, true, through), WriteSet.of(writes), null);
+      copiesDone = asked;
+      hasJustCopied = true;
+      isCurrent(0);
+    }
+
+    private void apply(WatchEvent.Commit commit) {
+      hasJustCopied = false;
+      List<StoreId> origins = new ArrayList<>(commit.origins().stream().map(StoreId::new).toList());
+      origins.add(through.getLast());
+      if (origins.contains(self)) {
+        throw MirrorErrors.circle();
+      }
+      List<Write> writes = new ArrayList<>(commit.changes().size());
+      for (WatchEvent.Change change : commit.changes()) {
+        writes.add(new Write(here(change.key()), change.value().map(Mirror::value).orElse(null)));
+      }
+      commit.renewals().stream()
+          .map(renewal -> mirrors.renewal(here(renewal.key()), expiryMs(renewal.expiresAt())))
+          .filter(Objects::nonNull)
+          .forEach(writes::add);
+      long timeMs = commit.time().toEpochMilli();
+      commit(
+          new MirrorPosition(
+              new StoreId(commit.storeId()), commit.revision(), timeMs, true, origins),
+          new WriteSet(
+              commit.deletedRanges().stream().map(Mirror.this::here).toList(), writes, Set.of()),
+          commit.label());
+      commits.incrementAndGet();
+      changes.addAndGet(writes.size());
+      isCurrent(Math.max(0, clock.millis() - timeMs));
+    }
+
+    private void note(WatchEvent.Progress progress) {
+      hasJustCopied = false;
+      isCurrent(0);
+      long now = clock.millis();
+      if (at != null && progress.revision() > at.revision() && now - notedMs > NOTE_MS) {
+        notedMs = now;
+        StoreId from = new StoreId(progress.storeId());
+        commit(
+            new MirrorPosition(from, progress.revision(), 0, true, through), WriteSet.NONE, null);
+      }
+    }
+
+    private void commit(MirrorPosition next, WriteSet changes, @Nullable String label) {
+      if (pending.size() >= MAX_PENDING) {
+        var _ = pending.remove().get();
+      }
+      pending.add(mirrors.begin(settings.name(), at, next, changes, label));
+      at = next;
+    }
+  }
+
+  private void isCurrent(long behindMs) {
+    lagMs = behindMs;
+    currentMs = clock.millis();
+    reason = "";
+    state = MirrorState.FOLLOWING;
+  }
+
+  /** The key under which a key of the source is kept. */
+  private Key here(VarveKey there) {
+    byte[] from = there.bytes();
+    int cut = settings.prefix().length();
+    byte[] into = settings.into().array();
+    byte[] key = new byte[into.length + from.length - cut];
+    System.arraycopy(into, 0, key, 0, into.length);
+    System.arraycopy(from, cut, key, into.length, from.length - cut);
+    return Key.wrap(key);
+  }
+
+  /** The range under which keys of the source are kept; all of them are in the followed range. */
+  private KeyRange here(WatchEvent.DeletedRange there) {
+    KeyRange all = KeyRange.prefix(settings.into());
+    return new KeyRange(
+        there.start() == null ? all.start() : here(there.start()),
+        there.end() == null || !isFollowed(there.end()) ? all.end() : here(there.end()));
+  }
+
+  private boolean isFollowed(VarveKey there) {
+    return Key.wrap(there.bytes()).startsWith(settings.prefix());
+  }
+
+  /** Converts a value, with all its attributes. */
+  private static Value value(VarveValue from) {
+    return Value.wrap(from.bytes(), from.declaredContentType().orElse(null))
+        .expiringAt(expiryMs(from.expiresAt().orElse(null)));
+  }
+
+  private static long expiryMs(@Nullable Instant expiresAt) {
+    return expiresAt == null ? Value.NEVER : expiresAt.toEpochMilli();
+  }
+
+  public MirrorState state() {
+    if (isPaused) {
+      return MirrorState.PAUSED;
+    }
+    return brokenFor() == null && !isReplaced() ? state : MirrorState.CONNECTING;
+  }
+
+  private boolean isReplaced() {
+    return !used.equals(sessions.latest());
+  }
+
+  /** Why the stream, which tries again by itself, has no connection; null if it has one. */
+  private @Nullable VarveException brokenFor() {
+    WatchStream events = stream;
+    return events == null ? null : events.failure();
+  }
+
+  private String reason() {
+    VarveException broken = brokenFor();
+    if (isPaused) {
+      return "It was paused by an operator.";
+    }
+    if (broken != null) {
+      return broken.problem().detail();
+    }
+    return isReplaced() ? STORE_REPLACED : reason;
+  }
+
+  /**
+   * How far the range is behind its source, in milliseconds. If it does not follow at the moment,
+   * or a progress report is overdue, this is the time since it was last up to date.
+   */
+  public long lagMs() {
+    long silentMs = Math.max(0, clock.millis() - currentMs);
+    if (state() != MirrorState.FOLLOWING) {
+      return silentMs;
+    }
+    return silentMs > OVERDUE_MS ? Math.max(lagMs, silentMs) : lagMs;
+  }
+
+  /** Commits of the source that were applied since the start. */
+  public long commits() {
+    return commits.get();
+  }
+
+  /** Keys that these have changed. */
+  public long changes() {
+    return changes.get();
+  }
+
+  /** Returns the current status; may read the disk. */
+  public MirrorStatus status() {
+    MirrorState now = state();
+    return new MirrorStatus(
+        settings,
+        now,
+        reason(),
+        sessions.latest().transactions().mirrors().position(settings.name()),
+        lagMs(),
+        commits(),
+        changes(),
+        copies.get());
+  }
+
+  /** Stops following until {@link #resume}, or until the next start. */
+  public void pause() {
+    isPaused = true;
+    interruptStream();
+  }
+
+  /** Continues from the current position, also after the follower was blocked. */
+  public void resume() {
+    reason = "It connects.";
+    state = MirrorState.CONNECTING;
+    isPaused = false;
+    LockSupport.unpark(thread);
+  }
+
+  /** Compares the whole range with its source, even a replaced one, and writes what differs. */
+  public void copyAnew() {
+    copiesAsked.incrementAndGet();
+    interruptStream();
+    resume();
+  }
+
+  private void interruptStream() {
+    WatchStream events = stream;
+    if (events != null) {
+      events.close();
+    }
+    LockSupport.unpark(thread);
+  }
+
+  /** Stops; what was applied stays, and the next start goes on there. */
+  @Override
+  public void close() {
+    isClosed = true;
+    interruptStream();
+    source.close();
+    try {
+      thread.join(RETRY);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

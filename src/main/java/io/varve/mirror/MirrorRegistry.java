@@ -1,0 +1,90 @@
+package io.varve.mirror;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.MirroredRange;
+import io.varve.model.StoreErrors;
+import io.varve.session.StoreManager;
+import io.varve.txn.Mirrors;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The followers of this store, by name. Thread-safe. */
+public final class MirrorRegistry implements AutoCloseable {
+  private final StoreManager sessions;
+  private final Map<String, Mirror> byName = new TreeMap<>();
+
+  /** Creates the collection; {@link #start} starts the followers. */
+  public MirrorRegistry(StoreManager sessions, Collection<Mirror> all) {
+    this.sessions = sessions;
+    all.forEach(follower -> byName.put(follower.settings().name(), follower));
+  }
+
+  public void start() {
+    byName.values().forEach(Mirror::start);
+  }
+
+  /** All followers that are enabled, in the order of their names. */
+  public Collection<Mirror> all() {
+    return Collections.unmodifiableCollection(byName.values());
+  }
+
+  /** The ranges whose followers are not enabled in the settings. */
+  public List<MirroredRange> disabled() {
+    return sessions.latest().transactions().mirrors().ranges().stream()
+        .filter(range -> !byName.containsKey(range.follower()))
+        .toList();
+  }
+
+  /** Returns the status of each follower, disabled ones last. May read the disk. */
+  public List<MirrorStatus> status() {
+    List<MirrorStatus> all = new ArrayList<>(byName.values().stream().map(Mirror::status).toList());
+    Mirrors mirrors = sessions.latest().transactions().mirrors();
+    for (MirroredRange range : disabled()) {
+      var settings =
+          new MirrorSettings(range.follower(), null, range.source(), range.prefix(), false);
+      String reason = "It is not enabled in the settings. Detach it to write to the range.";
+      all.add(
+          new MirrorStatus(
+              settings,
+              MirrorState.DISABLED,
+              reason,
+              mirrors.position(range.follower()),
+              null,
+              0,
+              0,
+              0));
+    }
+    return all;
+  }
+
+  /** The follower of this name. Throws NOT_FOUND. */
+  public Mirror find(String name) {
+    Mirror found = byName.get(name);
+    if (found == null) {
+      throw StoreErrors.of(ErrorCode.NOT_FOUND, "There is no follower of this name.");
+    }
+    return found;
+  }
+
+  /**
+   * Releases the range of a follower: its keys stay and can be written again. The follower, if the
+   * settings still have it, is paused. Throws NOT_FOUND.
+   */
+  public void detach(String name) {
+    var mirrors = sessions.transactions().mirrors();
+    boolean isDisabled = disabled().stream().anyMatch(range -> range.follower().equals(name));
+    if (!isDisabled) {
+      find(name).pause();
+    }
+    mirrors.detach(name);
+  }
+
+  @Override
+  public void close() {
+    byName.values().forEach(Mirror::close);
+  }
+}

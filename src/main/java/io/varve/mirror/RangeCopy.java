@@ -1,0 +1,91 @@
+package io.varve.mirror;
+
+import io.varve.log.Write;
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
+import io.varve.model.Value;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.StoreTransactionManager;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a range equal to a list of entries in the order of their keys, by writing only the
+ * differences. If these are few, they are written in one commit, so that readers never see a part
+ * of them. Used by one thread, which is the only one that writes to the range.
+ */
+final class RangeCopy {
+  private static final int MAX_WRITES = 50_000;
+  private static final long MAX_BYTES = 8 << 20;
+  private static final int PAGE_ENTRIES = 1_000;
+
+  private final StoreTransactionManager store;
+
+  /** Commits a part when there is more to come. */
+  private final Consumer<List<Write>> commit;
+
+  private final Deque<Entry> here = new ArrayDeque<>();
+  private @Nullable KeyRange rest;
+  private List<Write> writes = new ArrayList<>();
+  private long bytes;
+
+  RangeCopy(StoreTransactionManager store, Key prefix, Consumer<List<Write>> commit) {
+    this.store = store;
+    this.rest = KeyRange.prefix(prefix);
+    this.commit = commit;
+  }
+
+  /** Takes the next entry that the range must have. */
+  void entry(Key key, Value value) {
+    Entry next = peek();
+    while (next != null && next.key().compareTo(key) < 0) {
+      here.remove();
+      add(new Write(next.key(), null));
+      next = peek();
+    }
+    boolean isThere = next != null && next.key().equals(key);
+    if (isThere) {
+      here.remove();
+    }
+    if (next == null || !isThere || !next.value().equals(value)) {
+      add(new Write(key, value));
+    }
+  }
+
+  /** Ends the list of entries, and returns the writes that are left to commit. */
+  List<Write> end() {
+    for (Entry next = peek(); next != null; next = peek()) {
+      here.remove();
+      add(new Write(next.key(), null));
+    }
+    return writes;
+  }
+
+  private void add(Write write) {
+    writes.add(write);
+    bytes += write.bytes();
+    if (writes.size() >= MAX_WRITES || bytes >= MAX_BYTES) {
+      commit.accept(writes);
+      writes = new ArrayList<>();
+      bytes = 0;
+    }
+  }
+
+  private @Nullable Entry peek() {
+    while (here.isEmpty() && rest != null) {
+      KeyRange from = rest;
+      ScanOptions options = new ScanOptions(PAGE_ENTRIES, MAX_BYTES, false, false);
+      ScanPage page = store.read(ReadPoint.STORED, view -> view.scan(from, options));
+      here.addAll(page.entries());
+      rest = page.rest();
+    }
+    return here.peek();
+  }
+}

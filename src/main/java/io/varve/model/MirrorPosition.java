@@ -1,0 +1,82 @@
+package io.varve.model;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The position of a follower in the history of its source store. It is kept as an outcome of the
+ * commit that advances the follower, so a crash preserves both or neither.
+ *
+ * <pre>
+ * store id, 8 bytes | revision, 8 | time in ms since 1970, 8 | flags, 1: 01 whole | origins, 8 each
+ * </pre>
+ *
+ * @param storeId the source store
+ * @param revision the source revision up to which all changes are applied; 0 during the first copy
+ * @param timeMs when the source committed that revision, in milliseconds since 1970; 0 if not known
+ * @param whole whether the range has exactly the state of that revision; false while it is being
+ *     copied
+ * @param origins the stores that the data passed through before, to detect circles
+ */
+public record MirrorPosition(
+    StoreId storeId, long revision, long timeMs, boolean whole, List<StoreId> origins) {
+  /** The first half of the ids of positions; other outcomes have a part of a hash there. */
+  private static final long ID_PREFIX = 0x5641_5256_5359_4E43L;
+
+  /** How long positions are kept. */
+  public static final Duration FOR_EVER = Duration.ofMillis(Long.MAX_VALUE);
+
+  private static final int HEAD_BYTES = 3 * Long.BYTES + 1;
+
+  public MirrorPosition {
+    origins = List.copyOf(origins);
+  }
+
+  /** The id under which the position of the follower {@code name} is kept. */
+  public static IdempotencyId idOf(String name) {
+    CRC32C first = new CRC32C();
+    CRC32C second = new CRC32C();
+    first.update(name.getBytes(StandardCharsets.UTF_8));
+    second.update(name.getBytes(StandardCharsets.UTF_16BE));
+    return new IdempotencyId(ID_PREFIX, first.getValue() << Integer.SIZE | second.getValue());
+  }
+
+  /** Encodes this position as the outcome record of the follower {@code name}. */
+  public IdempotencyRecord toOutcome(String name) {
+    ByteBuffer content =
+        ByteBuffer.allocate(HEAD_BYTES + Long.BYTES * origins.size())
+            .putLong(storeId.bits())
+            .putLong(revision)
+            .putLong(timeMs)
+            .put((byte) (whole ? 1 : 0));
+    origins.forEach(origin -> content.putLong(origin.bits()));
+    return IdempotencyRecord.of(idOf(name), FOR_EVER, content.array());
+  }
+
+  /** Returns the record that clears the position of the follower {@code name}. */
+  public static IdempotencyRecord none(String name) {
+    return IdempotencyRecord.of(idOf(name), FOR_EVER, new byte[0]);
+  }
+
+  /** Decodes the position in an outcome, or returns null if it holds none. */
+  public static @Nullable MirrorPosition of(IdempotencyRecord outcome) {
+    ByteBuffer content = ByteBuffer.wrap(outcome.content());
+    if (outcome.id().high() != ID_PREFIX || content.remaining() < HEAD_BYTES) {
+      return null;
+    }
+    StoreId storeId = StoreId.of(content.getLong());
+    long revision = content.getLong();
+    long timeMs = content.getLong();
+    boolean whole = content.get() == 1;
+    List<StoreId> origins = new ArrayList<>();
+    while (content.remaining() >= Long.BYTES) {
+      origins.add(StoreId.of(content.getLong()));
+    }
+    return new MirrorPosition(storeId, revision, timeMs, whole, origins);
+  }
+}

@@ -1,0 +1,21 @@
+package io.varve.mvcc;
+
+import java.time.Instant;
+import java.time.InstantSource;
+
+/**
+ * A clock that shows the time of the newest commit. Stores of a group that have the same commits
+ * agree on it, whatever their own clocks say. Written under the commit lock, read by all.
+ */
+final class CommitClock implements InstantSource {
+  private volatile long timeMs;
+
+  void reached(long commitTimeMs) {
+    timeMs = commitTimeMs;
+  }
+
+  @Override
+  public Instant instant() {
+    return Instant.ofEpochMilli(timeMs);
+  }
+}

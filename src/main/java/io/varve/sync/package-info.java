@@ -1,5 +1,0 @@
-/** Followers: ranges of this store that are kept equal to ranges of other stores. */
-@NullMarked
-package io.varve.sync;
-
-import org.jspecify.annotations.NullMarked;

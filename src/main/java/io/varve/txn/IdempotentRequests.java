@@ -1,0 +1,103 @@
+package io.varve.txn;
+
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.IdempotencyId;
+import io.varve.model.Revision;
+import io.varve.model.TransactionErrors;
+import io.varve.mvcc.MvccStore;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes requests idempotent: each runs once, however often it is sent. Thread-safe.
+ *
+ * <p>Of several requests with one name, one at a time holds the claim. It either finds the outcome
+ * of an earlier one, or runs and keeps its own outcome with the commit.
+ */
+public final class IdempotentRequests {
+  /** The retry delay for a duplicate of a running request. */
+  private static final long RETRY_MS = 1_000;
+
+  private final MvccStore store;
+  private final Duration commitTimeout;
+  private final Set<IdempotencyId> running = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Uses the outcomes of {@code store}.
+   *
+   * @param commitTimeout how long to wait for the commit of an earlier request
+   */
+  public IdempotentRequests(MvccStore store, Duration commitTimeout) {
+    this.store = store;
+    this.commitTimeout = commitTimeout;
+  }
+
+  /**
+   * Claims a name. The claim must be closed. Throws {@code IDEMPOTENCY_IN_PROGRESS} while another
+   * request with that name runs. Throws {@code STORE_UNAVAILABLE} if no more outcomes can be kept,
+   * or if the outcome of an earlier request is unknown.
+   */
+  public Claim claim(IdempotencyId id) {
+    if (!running.add(id)) {
+      throw TransactionErrors.idempotencyInProgress(RETRY_MS);
+    }
+    try {
+      return new Claim(id, findVisible(id));
+    } catch (RuntimeException | Error e) {
+      running.remove(id);
+      throw e;
+    }
+  }
+
+  private @Nullable CommittedIdempotencyRecord findVisible(IdempotencyId id) {
+    CommittedIdempotencyRecord found = store.outcomes().find(id);
+    if (found == null) {
+      store.outcomes().requireRoom();
+    } else {
+      awaitVisible(store, found, commitTimeout);
+    }
+    return found;
+  }
+
+  /**
+   * Waits until {@code outcome} may be reported: it is found once its commit is ordered, which may
+   * not be visible yet. Throws with {@code outcome: unknown}.
+   */
+  static void awaitVisible(MvccStore store, CommittedIdempotencyRecord outcome, Duration limit) {
+    Revision commit = new Revision(outcome.revision());
+    if (!Committer.interruptibly(() -> store.awaitVisible(commit, limit))) {
+      throw TransactionErrors.unknownOutcome(null);
+    }
+  }
+
+  /** The right to run a request, unless it has run already. */
+  public final class Claim implements AutoCloseable {
+    private final IdempotencyId id;
+    private final @Nullable CommittedIdempotencyRecord kept;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private Claim(IdempotencyId id, @Nullable CommittedIdempotencyRecord kept) {
+      this.id = id;
+      this.kept = kept;
+    }
+
+    /** The outcome of an earlier request with this name, or null if there was none. */
+    public @Nullable CommittedIdempotencyRecord kept() {
+      return kept;
+    }
+
+    /**
+     * Releases the name for the next request. Idempotent: a later claim of the name is not
+     * affected.
+     */
+    @Override
+    public void close() {
+      if (closed.compareAndSet(false, true)) {
+        running.remove(id);
+      }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.varve.txn;
+
+import io.varve.log.WriteSet;
+import io.varve.model.ChangePage;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.mvcc.Snapshot;
+import java.util.function.Supplier;
+
+/**
+ * A serializable transaction of the part of Varve that owns a range, such as a block of a chain.
+ *
+ * <p>It counts as having read the whole range. So its reads need no tracking, and several threads
+ * may read at once. It may write reserved keys, and its owner bounds its size. It must be closed.
+ */
+public final class OwnedRangeTransaction implements AutoCloseable {
+  private final StoreTransactionManager transactions;
+  private final Committer committer;
+  private final Snapshot snapshot;
+  private final KeyRange range;
+
+  OwnedRangeTransaction(
+      StoreTransactionManager transactions,
+      Committer committer,
+      Snapshot snapshot,
+      KeyRange range) {
+    this.transactions = transactions;
+    this.committer = committer;
+    this.snapshot = snapshot;
+    this.range = range;
+  }
+
+  /** Returns the state that the update begins with, which may not be visible yet. Thread-safe. */
+  public ReadView view() {
+    return new SnapshotReadView(snapshot, transactions.limits());
+  }
+
+  /**
+   * Returns the first changes of {@code part} after {@code since}, as {@link Snapshot#changes}
+   * does.
+   */
+  public ChangePage changes(KeyRange part, Revision since, ScanOptions options) {
+    return snapshot.changes(part, since, options);
+  }
+
+  /**
+   * Orders {@code writes}, which lie in the range. The next update sees them at once, so both can
+   * share a sync. Throws TRANSACTION_CONFLICT if the range has changed meanwhile, and what {@link
+   * Transaction#commit} throws.
+   *
+   * @return a wait that ends when the writes, and all that was read, are visible; it throws
+   *     STORE_UNAVAILABLE if their outcome is unknown
+   */
+  public Runnable commit(WriteSet writes, String label) {
+    Revision read = snapshot.revision();
+    if (writes.isEmpty()) {
+      return () -> transactions.awaitVisible(read);
+    }
+    Supplier<Revision> visible = committer.beginUpdate(range, read.value(), writes, label);
+    return () -> {
+      var _ = visible.get();
+    };
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+  }
+}

@@ -1,0 +1,92 @@
+package io.varve.txn;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.Revision;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.Snapshot;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps revisions readable for a while after a read, so that paginated reads see one consistent
+ * state. Thread-safe.
+ *
+ * <p>All readers of a revision share one lease. Above the bound the oldest lease ends early; its
+ * revision can still be read until prune passes it.
+ */
+public final class PageSnapshots implements AutoCloseable {
+  private final MvccStore store;
+  private final long leaseNanos;
+  private final int maxLeases;
+  private final LongSupplier nanoTime;
+
+  /** Ordered by deadline, since each lease lasts equally long from its last renewal. */
+  @GuardedBy("this")
+  private final Map<Revision, Lease> leases = new LinkedHashMap<>();
+
+  private record Lease(Snapshot snapshot, long sinceNanos, long deadlineNanos) {}
+
+  /**
+   * Creates leases on revisions of {@code store}: each lasts {@code lease}, {@code maxLeases} at
+   * most.
+   */
+  public PageSnapshots(MvccStore store, Duration lease, int maxLeases, LongSupplier nanoTime) {
+    this.store = store;
+    this.leaseNanos = lease.toNanos();
+    this.maxLeases = maxLeases;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Keeps {@code revision} readable for the duration of a lease from now on. Throws as a read of it
+   * does if it cannot be read now.
+   */
+  public synchronized void renew(Revision revision) {
+    Lease old = leases.remove(revision);
+    Snapshot snapshot = old == null ? store.snapshotAt(revision) : old.snapshot();
+    long now = nanoTime.getAsLong();
+    long since = old == null ? now : old.sinceNanos();
+    leases.put(revision, new Lease(snapshot, since, now + leaseNanos));
+    Iterator<Lease> oldestFirst = leases.values().iterator();
+    while (leases.size() > maxLeases) {
+      oldestFirst.next().snapshot().close();
+      oldestFirst.remove();
+    }
+  }
+
+  /** Ends expired leases and returns how many. */
+  public synchronized int expireOverdue() {
+    int ended = 0;
+    long now = nanoTime.getAsLong();
+    Iterator<Lease> oldestFirst = leases.values().iterator();
+    while (oldestFirst.hasNext()) {
+      Lease lease = oldestFirst.next();
+      if (now - lease.deadlineNanos() < 0) {
+        break;
+      }
+      lease.snapshot().close();
+      oldestFirst.remove();
+      ended++;
+    }
+    return ended;
+  }
+
+  /** Age of the oldest lease, renewals included; 0 if there is none. */
+  public synchronized long oldestAgeNanos() {
+    long now = nanoTime.getAsLong();
+    return leases.values().stream().mapToLong(lease -> now - lease.sinceNanos()).max().orElse(0);
+  }
+
+  public synchronized int size() {
+    return leases.size();
+  }
+
+  @Override
+  public synchronized void close() {
+    leases.values().forEach(lease -> lease.snapshot().close());
+    leases.clear();
+  }
+}

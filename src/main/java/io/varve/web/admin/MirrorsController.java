@@ -1,0 +1,177 @@
+package io.varve.web.admin;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.mirror.MirrorRegistry;
+import io.varve.mirror.MirrorState;
+import io.varve.mirror.MirrorStatus;
+import io.varve.model.ErrorCode;
+import io.varve.model.MirrorPosition;
+import io.varve.web.gate.Requires;
+import io.varve.web.http.Bytes;
+import io.varve.web.openapi.Errors;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Lists and controls followers: ranges that follow other stores. */
+@RestController
+@Requires(Requires.By.ADMINISTER)
+@Tag(name = "Admin")
+final class MirrorsController {
+  private static final String PATH = "/v1/admin/sync";
+
+  private final MirrorRegistry followers;
+
+  MirrorsController(MirrorRegistry followers) {
+    this.followers = followers;
+  }
+
+  @Operation(summary = "List the followers")
+  @ApiResponse(
+      responseCode = "200",
+      description =
+          "Followers that run come first, then those that keep a range but are not in the"
+              + " settings.")
+  @Requires(Requires.By.OPERATE)
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  AllFollowers listFollowers() {
+    return new AllFollowers(followers.status().stream().map(FollowerJson::of).toList());
+  }
+
+  @Operation(
+      summary = "Pause a follower",
+      description = "The follower pauses until it is resumed or the service restarts.")
+  @FollowerName
+  @Requires(Requires.By.OPERATE)
+  @PostMapping(path = PATH + "/{name}/pause")
+  @ResponseStatus(HttpStatus.NO_CONTENT)
+  void pauseFollower(@PathVariable String name) {
+    followers.find(name).pause();
+  }
+
+  @Operation(
+      summary = "Resume a follower",
+      description = "Also continues a blocked follower, once the cause is fixed.")
+  @FollowerName
+  @Requires(Requires.By.OPERATE)
+  @PostMapping(path = PATH + "/{name}/resume")
+  @ResponseStatus(HttpStatus.NO_CONTENT)
+  void resumeFollower(@PathVariable String name) {
+    followers.find(name).resume();
+  }
+
+  @Operation(
+      summary = "Compare the range of a follower with its source",
+      description =
+          "Writes what differs, and then continues from there. This also accepts a source that was"
+              + " restored or replaced: keys that it does not have are deleted.")
+  @FollowerName
+  @Requires(Requires.By.OPERATE)
+  @PostMapping(path = PATH + "/{name}/resync")
+  @ResponseStatus(HttpStatus.NO_CONTENT)
+  void resyncFollower(@PathVariable String name) {
+    followers.find(name).copyAnew();
+  }
+
+  @Operation(
+      summary = "Detach a follower from its range",
+      description =
+          "The keys stay and can be written again, and the position of the follower is deleted."
+              + " Remove the follower from the settings; otherwise it starts from the beginning at"
+              + " the next start of the service.")
+  @FollowerName
+  @PostMapping(path = PATH + "/{name}/detach")
+  @ResponseStatus(HttpStatus.NO_CONTENT)
+  void detachFollower(@PathVariable String name) {
+    followers.detach(name);
+  }
+
+  @Schema(name = "Followers", description = "The followers of this store.")
+  record AllFollowers(
+      @Schema(description = "The followers, in the order of their names.")
+          List<FollowerJson> followers) {}
+
+  @Schema(
+      name = "Follower",
+      description =
+          "A follower: it keeps a range of this store equal to a range of another store, its"
+              + " source.")
+  record FollowerJson(
+      @Schema(description = "The name of the follower, as in the settings.", example = "settings")
+          String name,
+      @Schema(
+              description = "The address of the source; omitted if the settings do not contain it.",
+              example = "https://varve-a:8080")
+          @Nullable String url,
+      @Schema(description = "The prefix of the keys in the source.", example = "settings/")
+          Bytes prefix,
+      @Schema(description = "The prefix of the keys in this store.", example = "settings/")
+          Bytes into,
+      @Schema(description = "The state of the follower.", example = "FOLLOWING") MirrorState state,
+      @Schema(
+              description = "Why the follower does not follow; omitted while it does.",
+              example = "It was paused by an operator.")
+          @Nullable String reason,
+      @Schema(
+              description = "The id of the source's store; omitted before the first copy.",
+              example = "3f2a9c01d4e5b678")
+          @Nullable String storeId,
+      @Schema(
+              description = "The newest revision of the source that is applied here.",
+              example = "913")
+          @Nullable Long revision,
+      @Schema(
+              description =
+                  "The delay of the newest commit or, if the range is not up to date, the time"
+                      + " since it was; omitted for a disabled follower.",
+              example = "PT0.012S")
+          @Nullable Duration lag,
+      @Schema(description = "The number of commits applied since the start.", example = "1024")
+          long commits,
+      @Schema(description = "The number of keys that these commits changed.", example = "1600")
+          long changes,
+      @Schema(description = "How many times the range was compared since the start.", example = "1")
+          long copies) {
+    static FollowerJson of(MirrorStatus status) {
+      MirrorPosition position = status.position();
+      return new FollowerJson(
+          status.settings().name(),
+          status.settings().source(),
+          Bytes.of(status.settings().prefix()),
+          Bytes.of(status.settings().into()),
+          status.state(),
+          status.reason().isEmpty() ? null : status.reason(),
+          position == null ? null : position.storeId().text(),
+          position == null ? null : position.revision(),
+          status.lagMs() == null ? null : Duration.ofMillis(status.lagMs()),
+          status.commits(),
+          status.changes(),
+          status.copies());
+    }
+  }
+
+  /** Documents a call about one follower. */
+  @Parameter(
+      name = "name",
+      in = ParameterIn.PATH,
+      required = true,
+      description = "The name of the follower.",
+      example = "settings")
+  @ApiResponse(responseCode = "204", description = "The call took effect.")
+  @Errors(ErrorCode.NOT_FOUND)
+  @java.lang.annotation.Target(java.lang.annotation.ElementType.METHOD)
+  @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)
+  private @interface FollowerName {}
+}

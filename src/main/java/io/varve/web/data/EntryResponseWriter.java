@@ -1,0 +1,133 @@
+package io.varve.web.data;
+
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreId;
+import io.varve.session.StoreManager;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.ReadView;
+import io.varve.web.gate.RevisionHeaders;
+import io.varve.web.gate.SecurityHeaders;
+import io.varve.web.http.EntityTags;
+import io.varve.web.http.Expires;
+import io.varve.web.http.JsonOutput;
+import io.varve.web.http.NdjsonOutput;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.Representation;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.function.Function;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Answers the read of a key: as the bytes that are stored, or as JSON. */
+@Component
+public final class EntryResponseWriter {
+  private static final int NOT_MODIFIED = 304;
+
+  private final StoreManager sessions;
+  private final Bulkheads admission;
+  private final RevisionHeaders headers;
+  private final WorkPools pools;
+  private final ObjectWriter writer;
+
+  EntryResponseWriter(
+      StoreManager sessions,
+      Bulkheads admission,
+      RevisionHeaders headers,
+      WorkPools pools,
+      JsonMapper json) {
+    this.sessions = sessions;
+    this.admission = admission;
+    this.headers = headers;
+    this.pools = pools;
+    this.writer = NdjsonOutput.writer(json);
+  }
+
+  /**
+   * Reads the entry of {@code key} in the state that {@code query} names. Throws KEY_NOT_FOUND or,
+   * if the query has {@code whole}, RANGE_NOT_WHOLE while a follower copies the key.
+   */
+  Entry read(HttpServletResponse response, Key key, QueryParameters query) {
+    ReadPoint point = query.readPoint();
+    boolean whole = query.flag("whole");
+    Function<ReadView, Entry> read =
+        view -> {
+          query.requireAtLeast(view.readRevision());
+          if (whole) {
+            KeyRange range = KeyRange.single(key);
+            sessions.transactions().mirrors().requireWhole(range, view.readRevision());
+          }
+          return read(response, view, key);
+        };
+    return admission.read(() -> sessions.transactions().read(point, read));
+  }
+
+  /** Reads the entry of {@code key} in {@code view}. Throws KEY_NOT_FOUND. */
+  public Entry read(HttpServletResponse response, ReadView view, Key key) {
+    headers.set(response, view.readRevision());
+    Entry found = view.get(key);
+    if (found == null) {
+      throw StoreErrors.keyNotFound(key, view.readRevision());
+    }
+    return found;
+  }
+
+  /**
+   * Writes an entry in the form that {@code wish} chooses. For a path that has only one form, the
+   * wish is {@code Representation.ENTRY.wish(request)}.
+   */
+  public void write(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      Entry entry,
+      Representation.Negotiation wish)
+      throws IOException {
+    StoreId storeId = sessions.storeId();
+    Representation form = wish.choose(entry.value().contentType());
+    boolean notModified = Preconditions.of(request).isNotModified(storeId, entry, form);
+    if (!notModified) {
+      ByteBudget.of(request).add(entry.value().length());
+    }
+    if (!entry.revision().equals(Revision.ZERO)) { // a write that is not committed has no tag
+      response.setHeader(HttpHeaders.ETAG, EntityTags.of(storeId, entry.revision(), form));
+      response.setHeader(HttpHeaders.CACHE_CONTROL, SecurityHeaders.KEPT_IF_IT_HOLDS);
+    }
+    response.addHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
+    Instant expiresAt = Expires.shown(entry.value());
+    if (expiresAt != null) {
+      response.setHeader(Expires.HEADER, expiresAt.toString());
+    }
+    if (notModified) {
+      response.setStatus(NOT_MODIFIED);
+      return;
+    }
+    if (form == Representation.ENTRY) {
+      ByteBudget.Share share = ByteBudget.of(request);
+      JsonOutput body =
+          pools.workIf(
+              entry.value().length() > WorkPools.LARGE_BYTES,
+              () -> JsonOutput.of(share, out -> writer.writeValue(out, EntryJson.of(entry))));
+      response.setContentType(wish.entryType());
+      body.sendAsBody(response);
+    } else {
+      // Stored values are untrusted: a browser must not run them as content of this service.
+      response.setHeader(SecurityHeaders.CONTENT_SECURITY_POLICY, SecurityHeaders.STORED_VALUE);
+      String stored = entry.value().contentType();
+      response.setContentType(stored == null ? MediaType.APPLICATION_OCTET_STREAM_VALUE : stored);
+      response.setContentLength(entry.value().length());
+      response.getOutputStream().write(entry.value().array());
+    }
+  }
+}

@@ -1,0 +1,187 @@
+package io.varve.web.data;
+
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.StoreErrors;
+import io.varve.model.TransactionErrors;
+import io.varve.web.gate.RequestFingerprint;
+import io.varve.web.http.JsonOutput;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to a write, as it is stored with the commit for repetitions of the same request.
+ * Integers are big-endian.
+ *
+ * <pre>
+ * | format, 1 byte: 01 | status, 2 | 1 if it has an ETag, else 0; 1 | revision, 8 |
+ * | fingerprint of the request, 32 | body, each 00 standing for the revision |
+ * </pre>
+ *
+ * @param status the HTTP status
+ * @param tagged whether the answer names the revision as the ETag of an entry
+ * @param readRevision the revision that was read, where nothing was written; 0 for that of the
+ *     commit
+ * @param fingerprint the fingerprint of the request, {@link RequestFingerprint#BYTES} long
+ * @param template the body, see {@link PendingRevision}
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared as a whole
+public record StoredResponse(
+    int status, boolean tagged, long readRevision, byte[] fingerprint, byte[] template) {
+  /** Bytes of a body that is kept for as long as its idempotency key. */
+  public static final int MAX_BODY_BYTES = 64 << 10;
+
+  /** How long a larger body is kept: long enough for retries, too short to fill the table. */
+  static final Duration LARGE_KEEP = Duration.ofMinutes(10);
+
+  /** A body is in the heap as a template, as a record, and twice while it is filled. */
+  static final int COPIES = 4;
+
+  /** A longer body is not kept, since its copies would take more than half of the heap. */
+  private static final long MAX_LARGE_BYTES =
+      Math.min(Runtime.getRuntime().maxMemory() / 2 / COPIES, Integer.MAX_VALUE / 2);
+
+  /** The status of the record that stands for a large response. No write responds with it. */
+  private static final int GONE = 410;
+
+  private static final byte FORMAT = 1;
+  private static final int HEAD_BYTES = 1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
+
+  /**
+   * Returns the bytes of {@code body}, or null if it is too long to be kept. For a large one,
+   * {@code reserve} first receives its length, and may throw.
+   */
+  static byte @Nullable [] template(JsonOutput.Content body, LongConsumer reserve) {
+    try {
+      var small = new BoundedBuffer();
+      body.writeTo(small);
+      if (small.length <= MAX_BODY_BYTES) {
+        return small.toByteArray();
+      }
+      if (small.length > MAX_LARGE_BYTES) {
+        return null;
+      }
+      reserve.accept(small.length);
+      var large = new ByteArrayOutputStream(Math.toIntExact(small.length));
+      body.writeTo(large);
+      return large.toByteArray();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Only counts the bytes beyond the limit. */
+  private static final class BoundedBuffer extends ByteArrayOutputStream {
+    private long length;
+
+    @Override
+    public synchronized void write(int one) {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public synchronized void write(byte[] bytes, int offset, int size) {
+      length += size;
+      if (length <= MAX_BODY_BYTES) {
+        super.write(bytes, offset, size);
+      }
+    }
+  }
+
+  /**
+   * Returns the records that keep this response under {@code id}. A large one is in a second
+   * record, which ends sooner; the first still keeps the request from running again.
+   */
+  List<IdempotencyRecord> toRecords(IdempotencyId id, Duration keep) {
+    if (!isLarge()) {
+      return List.of(IdempotencyRecord.of(id, keep, encode()));
+    }
+    Duration shorter = keep.compareTo(LARGE_KEEP) < 0 ? keep : LARGE_KEEP;
+    return List.of(
+        IdempotencyRecord.of(id, keep, gone(readRevision, fingerprint).encode()),
+        IdempotencyRecord.of(largeId(id), shorter, encode()));
+  }
+
+  /** Returns what only keeps a request from running again. */
+  static StoredResponse gone(long readRevision, byte[] fingerprint) {
+    return new StoredResponse(GONE, false, readRevision, fingerprint, new byte[] {'{', '}'});
+  }
+
+  boolean isGone() {
+    return status == GONE;
+  }
+
+  boolean isLarge() {
+    return template.length > MAX_BODY_BYTES;
+  }
+
+  private static IdempotencyId largeId(IdempotencyId id) {
+    return IdempotencyId.of("varve", "response " + id.high() + ' ' + id.low());
+  }
+
+  /**
+   * Returns the response that {@code kept} holds or stands for. Throws {@code
+   * IDEMPOTENCY_KEY_REUSED} if it is that of another request, and {@code RESPONSE_EXPIRED}.
+   */
+  static StoredResponse replay(
+      CommittedIdempotencyRecord kept,
+      RequestFingerprint request,
+      Function<IdempotencyId, @Nullable CommittedIdempotencyRecord> outcomes) {
+    StoredResponse stored = decode(kept);
+    if (!stored.isOf(request)) {
+      throw TransactionErrors.idempotencyKeyReused();
+    }
+    if (!stored.isGone()) {
+      return stored;
+    }
+    CommittedIdempotencyRecord large = outcomes.apply(largeId(kept.record().id()));
+    if (large == null) {
+      throw TransactionErrors.responseExpired(stored.revision(kept.revision()));
+    }
+    return decode(large);
+  }
+
+  byte[] encode() {
+    return ByteBuffer.allocate(HEAD_BYTES + template.length)
+        .put(FORMAT)
+        .putShort((short) status)
+        .put((byte) (tagged ? 1 : 0))
+        .putLong(readRevision)
+        .put(fingerprint)
+        .put(template)
+        .array();
+  }
+
+  /** The answer in an outcome. Throws {@code STORAGE_CORRUPTED} if there is none. */
+  static StoredResponse decode(CommittedIdempotencyRecord outcome) {
+    ByteBuffer content = ByteBuffer.wrap(outcome.record().content());
+    if (content.remaining() < HEAD_BYTES || content.get() != FORMAT) {
+      throw StoreErrors.corrupted("the answer to a request cannot be read.", null);
+    }
+    int status = content.getShort();
+    boolean tagged = content.get() == 1;
+    long readRevision = content.getLong();
+    byte[] fingerprint = new byte[RequestFingerprint.BYTES];
+    content.get(fingerprint);
+    byte[] template = new byte[content.remaining()];
+    content.get(template);
+    return new StoredResponse(status, tagged, readRevision, fingerprint, template);
+  }
+
+  boolean isOf(RequestFingerprint request) {
+    return request.matches(fingerprint);
+  }
+
+  /** The revision that the answer is about; {@code commit} is that of the commit it came with. */
+  long revision(long commit) {
+    return readRevision == 0 ? commit : readRevision;
+  }
+}

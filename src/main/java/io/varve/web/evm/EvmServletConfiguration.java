@@ -1,0 +1,29 @@
+package io.varve.web.evm;
+
+import io.varve.evm.ChainSettings;
+import io.varve.web.gate.ProblemAdvice;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.web.servlet.ServletRegistrationBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.web.context.support.HttpRequestHandlerServlet;
+
+/** Configures the servlet that answers JSON-RPC beside Spring MVC. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnBooleanProperty("varve.evm.enabled")
+final class EvmServletConfiguration {
+
+  @Bean(EvmHandler.NAME)
+  EvmHandler evmHandler(ChainSettings chain, EvmController controller, ProblemAdvice problems) {
+    return new EvmHandler(chain.name(), controller, problems);
+  }
+
+  @Bean
+  ServletRegistrationBean<HttpRequestHandlerServlet> evmServlet(ChainSettings chain) {
+    var servlet =
+        new ServletRegistrationBean<>(
+            new HttpRequestHandlerServlet(), EvmController.PATH + "/" + chain.name());
+    servlet.setName(EvmHandler.NAME);
+    return servlet;
+  }
+}

@@ -1,0 +1,75 @@
+package io.varve.web.limits;
+
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits how many calls of each kind run at a time, since virtual threads set no bound.
+ * Thread-safe.
+ *
+ * <p>A permit is held while the store works, not while a body is read or an answer is written. So a
+ * slow client takes nothing from the others but the bytes it holds, see {@link ByteBudget}.
+ */
+public final class Bulkheads {
+  private final ConcurrencyLimit reads;
+  private final ConcurrencyLimit writes;
+  private final ConcurrencyLimit scans;
+  private final ConcurrencyLimit bulkLoads;
+  private final ConcurrencyLimit streams;
+
+  public Bulkheads(ConcurrencySettings settings, LongSupplier nanoTime) {
+    this.reads = limit("reads", settings.reads(), settings, nanoTime);
+    this.writes = limit("writes", settings.writes(), settings, nanoTime);
+    this.scans = limit("scans", settings.scans(), settings, nanoTime);
+    this.bulkLoads = limit("bulk loads", settings.bulkLoads(), settings, nanoTime);
+    this.streams = limit("streamed scans", settings.streams(), settings, nanoTime);
+  }
+
+  private static ConcurrencyLimit limit(
+      String kind, int maxRunning, ConcurrencySettings settings, LongSupplier nanoTime) {
+    return new ConcurrencyLimit(kind, maxRunning, settings.waiting(), settings.maxWait(), nanoTime);
+  }
+
+  /** The limits, by the name of their kind in a metric. */
+  Map<String, ConcurrencyLimit> limits() {
+    return Map.of(
+        "read", reads, "write", writes, "scan", scans, "bulk", bulkLoads, "stream", streams);
+  }
+
+  /** Reads a few keys. Throws {@code TOO_MANY_REQUESTS}, like every call but {@link #bulkStep}. */
+  public <T extends @Nullable Object, E extends Exception> T read(ConcurrencyLimit.Call<T, E> call)
+      throws E {
+    return reads.run(call);
+  }
+
+  /** Runs and commits a transaction. */
+  public <T extends @Nullable Object, E extends Exception> T write(ConcurrencyLimit.Call<T, E> call)
+      throws E {
+    return writes.run(call);
+  }
+
+  /** Reads a page. {@link WorkPools} provides its thread. */
+  public <T extends @Nullable Object, E extends Exception> T scan(ConcurrencyLimit.Call<T, E> call)
+      throws E {
+    return scans.run(call);
+  }
+
+  /** Runs a step of an admitted bulk load, on lines that have been received. */
+  public <T extends @Nullable Object, E extends Exception> T bulkStep(
+      ConcurrencyLimit.Call<T, E> call) throws E {
+    return bulkLoads.runLetIn(call);
+  }
+
+  /** Admits a bulk load. */
+  public <T extends @Nullable Object, E extends Exception> T bulkLoad(
+      ConcurrencyLimit.Call<T, E> call) throws E {
+    return bulkLoads.run(call);
+  }
+
+  /** Writes a stream of entries, which lasts as long as the client reads. */
+  public <T extends @Nullable Object, E extends Exception> T stream(
+      ConcurrencyLimit.Call<T, E> call) throws E {
+    return streams.run(call);
+  }
+}

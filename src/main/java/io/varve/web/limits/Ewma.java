@@ -1,0 +1,27 @@
+package io.varve.web.limits;
+
+import java.util.concurrent.TimeUnit;
+
+/** A mean of durations in which the latest count most. Thread-safe. */
+final class Ewma {
+  /** A new duration counts for one part in this many of the mean. */
+  private static final int SMOOTHING = 16;
+
+  private static final long LONGEST_RETRY_MS = 60_000;
+
+  /** Written without a lock: a lost update changes the mean by next to nothing. */
+  private volatile long nanos;
+
+  void note(long latestNanos) {
+    long mean = nanos;
+    nanos = mean + (latestNanos - mean) / SMOOTHING;
+  }
+
+  /**
+   * Returns when to retry, in milliseconds: after the time that {@code queued} calls take if {@code
+   * running} of them run at a time.
+   */
+  long retryMs(int queued, int running) {
+    return Math.clamp(TimeUnit.NANOSECONDS.toMillis(nanos / running * queued), 1, LONGEST_RETRY_MS);
+  }
+}

@@ -1,0 +1,205 @@
+package io.varve.web.openapi;
+
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
+import io.varve.model.ErrorCode;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Describes what operations take: keys, ranges, conditions and values. */
+public final class ApiParams {
+  private ApiParams() {}
+
+  /** An operation whose path has the id of a transaction. */
+  @Parameter(
+      name = "id",
+      in = ParameterIn.PATH,
+      required = true,
+      description = "The id from the answer of `POST /v1/transactions`.",
+      example = "0b6d1c5e7f20a4d3863f2a9c01d4e5b6")
+  @Errors(ErrorCode.TRANSACTION_NOT_FOUND)
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface TransactionId {}
+
+  /** An operation whose path has the id of a hold. */
+  @Parameter(
+      name = "id",
+      in = ParameterIn.PATH,
+      required = true,
+      description = "The id from the answer of `POST /v1/admin/holds`.",
+      example = "3f2a9c01d4e5b678")
+  @Errors(ErrorCode.HOLD_NOT_FOUND)
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface HoldId {}
+
+  /** An operation whose path has the id of a checkpoint. */
+  @Parameter(
+      name = "id",
+      in = ParameterIn.PATH,
+      required = true,
+      description = "The id from the answer of `POST /v1/admin/checkpoints`.",
+      example = "20261124T104500Z-r913")
+  @Errors(ErrorCode.CHECKPOINT_NOT_FOUND)
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface CheckpointId {}
+
+  /** An operation on a range of keys that is named in the query. */
+  @Parameter(
+      name = "prefix",
+      description =
+          "Only keys that begin with this prefix. Cannot be combined with `start` or `end`.",
+      example = "users/")
+  @Parameter(
+      name = "start",
+      description =
+          "The first key of the range, inclusive. By default, the range begins at the first key.",
+      example = "users/10")
+  @Parameter(
+      name = "end",
+      description = "The end of the range, exclusive. By default, the range ends at the last key.",
+      example = "users/20")
+  @KeyEncoding
+  @Errors(ErrorCode.KEY_TOO_LARGE)
+  @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Range {}
+
+  /** An operation whose query names keys, which may be any bytes. */
+  @Parameter(
+      name = "encoding",
+      description = "The encoding of the keys in this query: `base64url`, or UTF-8 by default.",
+      schema = @Schema(type = "string", allowableValues = "base64url"),
+      example = "base64url")
+  @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface KeyEncoding {}
+
+  /** An operation that reads a range page by page; {@link Range} names the range. */
+  @Parameter(
+      name = "limit",
+      description =
+          "The maximum number of entries on this page; `GET /v1/limits` lists its default and its"
+              + " upper bound.",
+      schema = @Schema(type = "integer", format = "int32", minimum = "1"),
+      example = "100")
+  @Parameter(
+      name = "reverse",
+      description = "Reads from the last key to the first.",
+      schema = @Schema(type = "boolean", defaultValue = "false"),
+      example = "false")
+  @Parameter(
+      name = "keysOnly",
+      description = "Omits values and content types.",
+      schema = @Schema(type = "boolean", defaultValue = "false"),
+      example = "false")
+  @Parameter(
+      name = "pageToken",
+      description =
+          "The `nextPageToken` of the previous page. It keeps all parameters of the scan, so they"
+              + " may be omitted. Only `limit` and `keysOnly` may be changed.")
+  @Errors({ErrorCode.INVALID_PAGE_TOKEN, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Page {}
+
+  /** An operation that can read the past. */
+  @Parameter(
+      name = "revision",
+      description = "Reads the store as of this revision. Cannot be combined with `at`.",
+      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      example = "905")
+  @Parameter(
+      name = "at",
+      description =
+          "Reads the store as of this time (RFC 3339): after the last commit at or before it."
+              + " Cannot be combined with `revision`.",
+      schema = @Schema(type = "string", format = "date-time"),
+      example = "2026-01-01T00:00:00Z")
+  @Parameter(
+      name = "whole",
+      description =
+          "Answers 503 if a follower has not copied the whole range yet. By default, the read"
+              + " returns what has been copied so far.",
+      schema = @Schema(type = "boolean", defaultValue = "false"),
+      example = "true")
+  @Parameter(
+      name = "consistency",
+      description =
+          "For a node of a group. `latest` returns all writes that any node acknowledged before the"
+              + " read. `local` returns the state of this node, and `Varve-Lag` its maximum age.",
+      schema =
+          @Schema(
+              type = "string",
+              allowableValues = {"latest", "local"},
+              defaultValue = "latest"),
+      example = "local")
+  @Parameter(
+      name = "atLeast",
+      description =
+          "For a node of a group. If this node has this revision, it answers the read itself;"
+              + " otherwise the leader does. So a client sees its own writes on every node.",
+      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      example = "905")
+  @Errors({
+    ErrorCode.REVISION_IN_FUTURE,
+    ErrorCode.REVISION_PRUNED,
+    ErrorCode.REVISION_LOST,
+    ErrorCode.RANGE_NOT_WHOLE
+  })
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface ReadPoint {}
+
+  /**
+   * An operation on the key that its path ends with, slashes and all. It heeds the conditional
+   * headers of RFC 9110.
+   */
+  @Parameter(
+      name = "If-Match",
+      in = ParameterIn.HEADER,
+      description =
+          "Applies the request only if the entry has one of these tags; `*` requires that an entry"
+              + " exists. Otherwise the answer is 412 with the current `ETag`.",
+      example = "\"\\\"3f2a9c01d4e5b678-7\\\"\"")
+  @Parameter(
+      name = "If-None-Match",
+      in = ParameterIn.HEADER,
+      description =
+          "Applies the request only if the entry has none of these tags; `*` requires that no entry"
+              + " exists. Otherwise a read gets 304 and a write 412.",
+      example = "*")
+  @Errors({ErrorCode.KEY_NOT_PATH_SAFE, ErrorCode.KEY_TOO_LARGE, ErrorCode.PRECONDITION_FAILED})
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Key {}
+
+  /** An operation whose body is a value, byte for byte. */
+  @RequestBody(
+      description = "The value. It is stored with its content type, which may be any.",
+      required = true,
+      content = {
+        // Generators take the first.
+        @Content(
+            mediaType = "application/octet-stream",
+            schema = @Schema(type = "string", format = "binary")),
+        @Content(mediaType = "*/*", schema = @Schema(type = "string", format = "binary"))
+      })
+  @Parameter(
+      name = "Varve-Expires",
+      in = ParameterIn.HEADER,
+      description =
+          "When the key expires: a duration from now, or a time. By default, it does not expire.",
+      example = "PT30M")
+  @Errors({ErrorCode.REQUEST_TIMEOUT, ErrorCode.UNSUPPORTED_MEDIA_TYPE, ErrorCode.VALUE_TOO_LARGE})
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Value {}
+}

@@ -1,0 +1,41 @@
+package io.varve.web.openapi;
+
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.ErrorCode;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * A write that commits, once however often it is sent. The server runs it again when it conflicts.
+ */
+@Parameter(
+    name = "Idempotency-Key",
+    in = ParameterIn.HEADER,
+    description =
+        "A unique name for this request. If the request is repeated with the same key within 24"
+            + " hours, it is not applied again: it gets the first answer, with"
+            + " `Idempotency-Replayed: true`.",
+    schema = @Schema(type = "string", minLength = 1, maxLength = 128, pattern = "^[\\x21-\\x7E]+$"),
+    example = "order-4711")
+@ResponseHeader("Idempotency-Replayed")
+@Errors({
+  ErrorCode.TRANSACTION_CONFLICT,
+  ErrorCode.TRANSACTION_EXPIRED,
+  ErrorCode.TRANSACTION_TOO_LARGE,
+  ErrorCode.TOO_MANY_TRANSACTIONS,
+  ErrorCode.WRITE_STALL,
+  ErrorCode.DISK_FULL,
+  ErrorCode.RANGE_IS_MIRRORED,
+  ErrorCode.RANGE_IS_RESERVED,
+  ErrorCode.REQUEST_TOO_LARGE,
+  ErrorCode.IDEMPOTENCY_IN_PROGRESS,
+  ErrorCode.IDEMPOTENCY_KEY_REUSED,
+  ErrorCode.RESPONSE_EXPIRED
+})
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+public @interface Idempotent {}

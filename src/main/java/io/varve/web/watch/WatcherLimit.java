@@ -1,0 +1,71 @@
+package io.varve.web.watch;
+
+import io.varve.model.LimitErrors;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/** Bounds how many watchers there are, and how fast they read the log together. Thread-safe. */
+public final class WatcherLimit {
+  private static final long RETRY_MS = 5_000;
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final WatchSettings settings;
+  private final LongSupplier nanoTime;
+  private final AtomicInteger all = new AtomicInteger();
+  private final Map<String, Integer> byCaller = new ConcurrentHashMap<>();
+
+  /** The time by which all reads so far are within the rate of the settings. */
+  private final AtomicLong paidUntil;
+
+  public WatcherLimit(WatchSettings settings, LongSupplier nanoTime) {
+    this.settings = settings;
+    this.nanoTime = nanoTime;
+    this.paidUntil = new AtomicLong(nanoTime.getAsLong());
+  }
+
+  /** The place of one watcher, which is free again once this is closed. */
+  interface Place extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /** Takes a place for a caller. Throws TOO_MANY_REQUESTS. */
+  Place take(String callerId) {
+    if (all.incrementAndGet() > settings.maxWatchers()) {
+      all.decrementAndGet();
+      throw tooMany("There are", settings.maxWatchers());
+    }
+    int own = byCaller.merge(callerId, 1, Integer::sum);
+    Place place =
+        () -> {
+          byCaller.computeIfPresent(callerId, (_, count) -> count == 1 ? null : count - 1);
+          all.decrementAndGet();
+        };
+    if (own > settings.maxWatchersPerCaller()) {
+      place.close();
+      throw tooMany("This caller has", settings.maxWatchersPerCaller());
+    }
+    return place;
+  }
+
+  private static RuntimeException tooMany(String subject, int limit) {
+    return LimitErrors.tooManyRequests(
+        subject + " " + limit + " watchers, which is the limit. Close one or try again later.",
+        limit,
+        RETRY_MS);
+  }
+
+  /**
+   * Notes that {@code bytes} were read from the log. Returns how long to wait before reading more.
+   */
+  long payNanos(long bytes) {
+    long now = nanoTime.getAsLong();
+    long cost = (long) ((double) bytes / settings.catchUpBytes() * SECOND_NANOS);
+    long until = paidUntil.updateAndGet(paid -> Math.max(paid - now, 0) + now + cost);
+    return until - now;
+  }
+}

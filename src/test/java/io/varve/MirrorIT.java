@@ -1,0 +1,314 @@
+package io.varve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.client.BreakingNetwork;
+import io.varve.web.Api;
+import io.varve.web.Api.Answer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** Stores that follow each other, as processes that are killed. */
+@Timeout(300)
+@Tag("system")
+final class MirrorIT {
+  private static final int ACCOUNTS = 8;
+  private static final int FAULTS = 6;
+
+  /** Commits that come through between two faults. */
+  private static final int COMMITS = 50;
+
+  @TempDir Path directory;
+
+  private ServerProcess start(String name, int port, String... settings) throws IOException {
+    String[] all = new String[settings.length + 1];
+    all[0] = "--server.port=" + port;
+    System.arraycopy(settings, 0, all, 1, settings.length);
+    Path own = Files.createDirectories(directory.resolve(name));
+    return ServerProcess.start(own, "server-" + System.nanoTime(), List.of("-Xmx256m"), all);
+  }
+
+  /** Money that moves from account to account: whoever sees half of a transfer sees another sum. */
+  @Test
+  void follower_seesTransactionsWhole_whateverFails() throws IOException, InterruptedException {
+    int port = FreePorts.find(1).getFirst();
+    BreakingNetwork network = new BreakingNetwork(port);
+    String[] following = {
+      "--varve.sync.bank.url=http://127.0.0.1:" + network.port(),
+      "--varve.sync.bank.prefix=accounts/",
+      "--varve.sync.bank.into=mirror/"
+    };
+    Random random = new Random(11);
+    AtomicBoolean isDone = new AtomicBoolean();
+    ServerProcess source = start("source", port);
+    ServerProcess follower = start("follower", 0, following);
+    CompletableFuture<Void> transfers =
+        CompletableFuture.runAsync(() -> transfer(new Api(port), isDone));
+    try {
+      for (int fault = 0; fault < FAULTS; fault++) {
+        awaitCommits(follower.api());
+        switch (random.nextInt(3)) {
+          case 0 -> {
+            source.kill();
+            source = start("source", port);
+          }
+          case 1 -> {
+            follower.kill();
+            follower = start("follower", 0, following);
+          }
+          default -> network.breakAll();
+        }
+      }
+      awaitCommits(follower.api());
+      isDone.set(true);
+      transfers.join();
+      Api there = source.api();
+      Api here = follower.api();
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .untilAsserted(
+              () -> assertThat(entries(here, "mirror/")).isEqualTo(entries(there, "accounts/")));
+      assertThat(entries(here, "mirror/")).hasSize(ACCOUNTS);
+      Answer refused = here.put("/v1/kv/mirror/0", "mine");
+      assertThat(refused.status()).isEqualTo(403);
+      assertThat(refused.json().get("code").asString()).isEqualTo("RANGE_IS_MIRRORED");
+    } finally {
+      isDone.set(true);
+      source.close();
+      follower.close();
+      network.close();
+    }
+  }
+
+  /** Sends transfers, whether the server is there or not. */
+  private static void transfer(Api source, AtomicBoolean isDone) {
+    Random random = new Random(12);
+    while (!isDone.get()) {
+      int from = random.nextInt(ACCOUNTS);
+      int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
+      try {
+        source.post(
+            "/v1/txn",
+            "{\"success\":[{\"add\":{\"key\":\"accounts/"
+                + from
+                + "\",\"delta\":-7}},{\"add\":{\"key\":\"accounts/"
+                + to
+                + "\",\"delta\":7}}]}");
+      } catch (AssertionError e) {
+        if (!(e.getCause() instanceof IOException)) {
+          throw e;
+        }
+        // It was killed. Trying again at once would take the processor from its start.
+        LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+      }
+    }
+  }
+
+  /** Waits until more transfers have come through, and looks at the sum all the while. */
+  private static void awaitCommits(Api follower) {
+    long before = applied(follower);
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(
+            () -> {
+              long sum =
+                  entries(follower, "mirror/").values().stream().mapToLong(Long::parseLong).sum();
+              assertThat(sum).as("money there is").isZero();
+              return applied(follower) - before >= COMMITS;
+            });
+  }
+
+  private static long applied(Api follower) {
+    return status(follower).get("commits").asLong();
+  }
+
+  private static JsonNode status(Api follower) {
+    return follower.get("/v1/admin/sync").json().get("followers").get(0);
+  }
+
+  /** Values by what follows the prefix. */
+  private static Map<String, String> entries(Api api, String prefix) {
+    Map<String, String> entries = new TreeMap<>();
+    for (JsonNode entry : api.get("/v1/entries?prefix=" + prefix).json().get("entries")) {
+      entries.put(
+          entry.get("key").asString().substring(prefix.length()), entry.get("value").asString());
+    }
+    return entries;
+  }
+
+  /** What a follower has applied can be followed in turn. */
+  @Test
+  void followers_canFollowEachOther() throws IOException {
+    int port = FreePorts.find(1).getFirst();
+    try (ServerProcess one = start("one", 0)) {
+      one.api().put("/v1/kv/a/x", "1");
+      try (ServerProcess two =
+              start(
+                  "two",
+                  port,
+                  "--varve.sync.from-one.url=http://127.0.0.1:" + one.port(),
+                  "--varve.sync.from-one.prefix=a/",
+                  "--varve.sync.from-one.into=b/");
+          ServerProcess three =
+              start(
+                  "three",
+                  0,
+                  "--varve.sync.from-two.url=http://127.0.0.1:" + two.port(),
+                  "--varve.sync.from-two.prefix=b/",
+                  "--varve.sync.from-two.into=c/")) {
+        await()
+            .atMost(ServerProcess.PATIENCE)
+            .until(() -> entries(three.api(), "c/").equals(Map.of("x", "1")));
+        one.api()
+            .txn(
+                """
+                {"success":[{"deleteRange":{"start":"a","end":"b"}},
+                 {"put":{"key":"a/y","value":"2"}}]}\
+                """);
+        await()
+            .atMost(ServerProcess.PATIENCE)
+            .until(() -> entries(three.api(), "c/").equals(Map.of("y", "2")));
+      }
+    }
+  }
+
+  /** Keys would come back to the store where they are written, here over another one. */
+  @Test
+  void followers_inACircleAreBlocked() throws IOException, InterruptedException {
+    int first = FreePorts.find(1).getFirst();
+    ServerProcess one = start("one", first);
+    int second = FreePorts.find(1).getFirst();
+    String[] back = {
+      "--varve.sync.back.url=http://127.0.0.1:" + second,
+      "--varve.sync.back.prefix=b/",
+      "--varve.sync.back.into=a/",
+      "--varve.sync.back.overwrite=true"
+    };
+    try (ServerProcess two =
+        start(
+            "two",
+            second,
+            "--varve.sync.there.url=http://127.0.0.1:" + first,
+            "--varve.sync.there.prefix=a/",
+            "--varve.sync.there.into=b/")) {
+      one.api().put("/v1/kv/a/x", "1");
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .until(() -> entries(two.api(), "b/").equals(Map.of("x", "1")));
+      one.kill();
+      awaitState(two.api(), "CONNECTING");
+      one = start("one", first, back);
+      awaitState(one.api(), "BLOCKED");
+      assertThat(status(one.api()).get("reason").asString()).contains("circle");
+      assertThat(one.api().get("/v1/kv/a/x").body()).isEqualTo("1");
+    } finally {
+      one.close();
+    }
+  }
+
+  @Test
+  void follower_restsAndComparesAsItIsTold() throws IOException {
+    try (ServerProcess source = start("source", 0);
+        ServerProcess follower =
+            start(
+                "follower",
+                0,
+                // The first node of the source is down.
+                "--varve.sync.all.url=http://127.0.0.1:1,http://127.0.0.1:" + source.port(),
+                "--varve.sync.all.prefix=a/")) {
+      source.api().put("/v1/kv/a/x", "1");
+      awaitState(follower.api(), "FOLLOWING");
+      tell(follower.api(), "pause");
+      awaitState(follower.api(), "PAUSED");
+      source.api().put("/v1/kv/a/x", "2");
+      tell(follower.api(), "resume");
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .until(() -> entries(follower.api(), "a/").equals(Map.of("x", "2")));
+      long copies = status(follower.api()).get("copies").asLong();
+      tell(follower.api(), "resync");
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .until(() -> status(follower.api()).get("copies").asLong() == copies + 1);
+      awaitState(follower.api(), "FOLLOWING");
+      assertThat(follower.api().get("/v1/kv/a/x?whole=true").status()).isEqualTo(200);
+      assertThat(follower.api().get("/v1/entries?prefix=a/&whole=true").status()).isEqualTo(200);
+      tell(follower.api(), "detach");
+      assertThat(follower.api().put("/v1/kv/a/x", "mine").status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void follower_survivesTheReplacementOfEitherStore() throws IOException, InterruptedException {
+    int port = FreePorts.find(1).getFirst();
+    String url = "--varve.sync.all.url=http://127.0.0.1:" + port;
+    String[] settings = {url, "--varve.sync.all.prefix=a/", "--varve.sync.all.overwrite=true"};
+    ServerProcess source = start("source", port);
+    try (ServerProcess follower = start("follower", 0, settings)) {
+      Api here = follower.api();
+      source.api().put("/v1/kv/a/x", "1", "Content-Type", "application/octet-stream");
+      awaitEqual(source.api(), here);
+      Answer made = here.post("/v1/admin/checkpoints", "");
+      source.api().txn("{\"success\":[{\"touch\":{\"key\":\"a/x\",\"ttl\":\"PT1H\"}}]}");
+      awaitEqual(source.api(), here);
+      String restore = "/v1/admin/checkpoints/" + made.json().get("id").asString() + "/restore";
+      assertThat(here.post(restore, "{\"storeId\":\"" + made.storeId() + "\"}").status())
+          .isEqualTo(200);
+      awaitEqual(source.api(), here);
+
+      source.kill();
+      source = start("empty", port);
+      awaitState(here, "BLOCKED");
+      tell(here, "resume");
+      awaitState(here, "BLOCKED");
+      assertThat(entries(here, "a/")).containsOnlyKeys("x");
+      source.api().put("/v1/kv/a/y", "2");
+      tell(here, "resync");
+      awaitEqual(source.api(), here);
+
+      tell(here, "detach");
+      here.put("/v1/kv/a/mine", "3");
+      tell(here, "resume");
+      awaitState(here, "BLOCKED");
+      assertThat(entries(here, "a/")).containsOnlyKeys("y", "mine");
+    } finally {
+      source.close();
+    }
+  }
+
+  /** Waits until both stores have the same entries, with all their attributes. */
+  private static void awaitEqual(Api source, Api follower) {
+    Function<Api, String> entries =
+        api -> api.get("/v1/entries?prefix=a/").body().replaceAll("\"revision\":\\d+", "");
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(() -> assertThat(entries.apply(follower)).isEqualTo(entries.apply(source)));
+  }
+
+  private static void tell(Api follower, String what) {
+    Answer answer = follower.post("/v1/admin/sync/all/" + what, "");
+    assertThat(answer.status()).as(what).isEqualTo(204);
+  }
+
+  private static void awaitState(Api follower, String state) {
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(() -> status(follower).get("state").asString().equals(state));
+  }
+}

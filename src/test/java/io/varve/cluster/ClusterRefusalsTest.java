@@ -1,0 +1,162 @@
+package io.varve.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.check.CheckCommand;
+import io.varve.cluster.TestCluster.Node;
+import io.varve.model.StoreException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What does not fit a group is kept out of it, is told why, and harms nothing. */
+@Tag("system")
+final class ClusterRefusalsTest {
+  private final LogLines log = new LogLines();
+
+  @TempDir Path temp;
+
+  @AfterEach
+  void listenNoMore() {
+    log.close();
+  }
+
+  @Test
+  void idThatIsTaken_isRefusedAtTheStart() {
+    try (TestCluster group = TestCluster.start(temp, 3)) {
+      Node taken = group.doubleOf(group.nodes().getLast());
+      assertThatThrownBy(taken::start)
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("Another process runs as this node, and answers in its place: n3=")
+          .hasMessageContaining("varve.cluster.node-id");
+      assertThat(group.leader().member().status().members()).hasSize(3);
+    }
+  }
+
+  @Test
+  void idThatIsTakenLater_isGivenUpByTheOneThatNobodyReaches() {
+    try (TestCluster group = TestCluster.start(temp, 3)) {
+      Node real = group.nodes().getLast();
+      real.stop();
+      Node other = group.doubleOf(real);
+      other.start();
+      real.start();
+      await()
+          .atMost(TestCluster.PATIENCE)
+          .until(() -> other.member().state() == MemberState.DUPLICATE);
+      assertThat(log.count("This one is in no group until it is started again")).isEqualTo(1);
+      real.awaitMembers(3);
+      assertThat(real.member().state().isOutOfService()).isFalse();
+    }
+  }
+
+  @Test
+  void nodeThatHasLostItsStoreAndKeptItsLog_doesNotStart() throws IOException {
+    try (TestCluster group = TestCluster.start(temp, 3)) {
+      Node lost = group.nodes().getLast();
+      lost.stop();
+      lost.wipeStore();
+      assertThatThrownBy(lost::start)
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("The store of this node is gone")
+          .hasMessageContaining("add the node to the group again");
+    }
+  }
+
+  @Test
+  void damagedRaftLog_isFoundByACheck_isRefused_andItsRemedyWorks() throws IOException {
+    try (TestCluster group = TestCluster.start(temp, 3)) {
+      Node damaged = group.nodes().getLast();
+      group.leader().put("x", "before");
+      assertThat(damaged.getCurrent("x")).isEqualTo("before");
+      damaged.stop();
+      damaged.tearLog();
+      assertThat(check(damaged)).as("a torn write is no damage").contains("No damage was found.");
+
+      String segment = damaged.damageLog();
+      String remedy = "Remove the node from the cluster, and add it again with an empty disk.";
+      assertThat(check(damaged)).contains("Damaged: raft/", segment, remedy);
+      assertThatThrownBy(damaged::start).hasMessageContainingAll(segment, remedy);
+      damaged.sessions().close();
+
+      group.leader().member().remove(damaged.asMember().id());
+      damaged.wipe();
+      damaged.start();
+      group.leader().member().add(damaged.asMember());
+      damaged.awaitMembers(3);
+      assertThat(damaged.getCurrent("x")).isEqualTo("before");
+      group.leader().put("x", "after");
+      assertThat(damaged.getCurrent("x")).isEqualTo("after");
+    }
+  }
+
+  /** Returns what {@code varve check} prints for a stopped node. */
+  private String check(Node node) {
+    Path home = temp.resolve(node.asMember().id());
+    var out = new ByteArrayOutputStream();
+    var _ =
+        new CheckCommand()
+            .run(
+                home,
+                home.resolve("log"),
+                home.resolve("checkpoints"),
+                new PrintStream(out, true, StandardCharsets.UTF_8));
+    return out.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void listsOfMembersThatDisagree_beginNoGroup() {
+    try (TestCluster group = TestCluster.startInDisagreement(temp)) {
+      log.await("Node n1 has another list of members");
+      log.await("Node n2 has another list of members");
+      for (Node node : group.nodes()) {
+        assertThat(node.member().status().members()).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void wrongClock_doesNotJoin_andDoesNotLead() {
+    try (TestCluster group = TestCluster.start(temp, 3)) {
+      Node leader = group.leader();
+      Node added = group.startAnother();
+      added.setClockAhead(Duration.ofHours(-1));
+      assertThatThrownBy(() -> leader.member().add(added.asMember()))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("clock is 3")
+          .hasMessageContaining("behind the one here");
+      leader.setClockAhead(Duration.ofHours(1));
+      await().atMost(TestCluster.PATIENCE).until(() -> !leader.member().isLeader());
+      assertThat(group.leader()).isNotSameAs(leader);
+      assertThat(log.count("The clock of this node is more than 10 s away")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void oldDiskOfANodeThatWasReplaced_staysOut() {
+    try (TestCluster group = TestCluster.start(temp, 3)) {
+      Node old = group.nodes().getLast();
+      old.stop();
+      Node next = group.replacementOf(old);
+      next.start();
+      group.leader().member().add(next.asMember());
+      next.awaitMembers(3);
+      old.start();
+      log.await("This node is no member of its group any more");
+      assertThat(old.member().isLeader()).isFalse();
+      assertThat(group.leader().member().status().members())
+          .extracting(each -> each.member().address())
+          .contains(next.asMember().address())
+          .doesNotContain(old.asMember().address());
+    }
+  }
+}

@@ -1,0 +1,11 @@
+package io.varve.mvcc;
+
+import io.varve.storage.InMemoryStorageService;
+
+/** Tests for {@link IdempotencyTable} over {@link InMemoryStorageService}. */
+final class IdempotencyTableInMemoryTest extends IdempotencyTableContract {
+  @Override
+  StorageLives newLives() {
+    return new StorageLives.InMemory();
+  }
+}

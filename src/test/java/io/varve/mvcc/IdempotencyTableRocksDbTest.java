@@ -1,0 +1,13 @@
+package io.varve.mvcc;
+
+import io.varve.storage.rocksdb.NoLeaks;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Tests for {@link IdempotencyTable} over RocksDB. */
+@ExtendWith(NoLeaks.class)
+final class IdempotencyTableRocksDbTest extends IdempotencyTableContract {
+  @Override
+  StorageLives newLives() {
+    return new RocksDbLives(directory);
+  }
+}
