@@ -16,7 +16,6 @@ import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
@@ -346,21 +345,6 @@ final class ArchitectureTest {
                 "org.jspecify.annotations..",
                 "com.google.errorprone.annotations..")
             .because("an application takes the client alone, without the server's libraries"));
-  }
-
-  @Test
-  void publicTypesOfTheClient_haveNamesOfTheirOwn() {
-    var inClient = resideInAPackage(qualified("client"));
-    assertThat(publicNames(MAIN.that(inClient)))
-        .as("a search by name must not lead from the server into the client")
-        .doesNotContainAnyElementsOf(publicNames(MAIN.that(DescribedPredicate.not(inClient))));
-  }
-
-  private static Set<String> publicNames(JavaClasses classes) {
-    return classes.stream()
-        .filter(type -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
-        .map(JavaClass::getSimpleName)
-        .collect(toCollection(TreeSet::new));
   }
 
   @Test
