@@ -1,6 +1,6 @@
 package io.varve;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaConstructor.CONSTRUCTOR_NAME;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
   private static final String ROOT = "io.varve";
 
-  /** Which packages of ours a package may use. A package that is not listed breaks the build. */
+  /**
+   * Which layers a layer may use. A layer is a listed package with its sub-packages, except for
+   * those that are listed themselves. A package outside of all layers breaks the build.
+   */
   private static final Map<String, Set<String>> MAY_USE =
       Map.ofEntries(
           Map.entry("model", Set.of()),
@@ -223,7 +226,7 @@ final class ArchitectureTest {
   void everyPackage_isListed() {
     var known = new TreeSet<>(MAY_USE.keySet());
     known.add(CONFIG);
-    assertThat(packagesOf(MAIN))
+    assertThat(packagesOf(MAIN).stream().map(ArchitectureTest::layerOf))
         .as("a new package needs a place in the layers: add it to MAY_USE")
         .isSubsetOf(known);
   }
@@ -234,12 +237,13 @@ final class ArchitectureTest {
         (name, allowed) -> {
           String[] forbidden =
               packagesOf(MAIN).stream()
-                  .filter(other -> !other.equals(name) && !allowed.contains(other))
+                  .filter(
+                      other -> !layerOf(other).equals(name) && !allowed.contains(layerOf(other)))
                   .map(ArchitectureTest::qualified)
                   .toArray(String[]::new);
           check(
               noClasses()
-                  .that(resideInAPackage(qualified(name)))
+                  .that(inLayers(name))
                   .should()
                   .dependOnClassesThat(resideInAnyPackage(forbidden))
                   .because("a reader must be able to stop at any layer"));
@@ -250,10 +254,9 @@ final class ArchitectureTest {
   void nothing_usesTheConfiguration() {
     check(
         noClasses()
-            .that()
-            .resideOutsideOfPackage(qualified(CONFIG))
+            .that(not(inLayers(CONFIG)))
             .should()
-            .dependOnClassesThat(resideInAPackage(qualified(CONFIG)))
+            .dependOnClassesThat(inLayers(CONFIG))
             .because("only wiring knows the configuration; everyone else gets plain arguments"));
   }
 
@@ -283,8 +286,7 @@ final class ArchitectureTest {
   void ratis_isUsedInOnePackage() {
     check(
         noClasses()
-            .that()
-            .resideOutsideOfPackage(qualified("cluster"))
+            .that(not(inLayers("cluster")))
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.ratis..")
@@ -296,27 +298,27 @@ final class ArchitectureTest {
   void core_usesNoFramework() {
     check(
         noClasses()
-            .that()
-            .resideInAnyPackage(
-                qualified("model"),
-                qualified("storage"),
-                qualified("storage.rocksdb"),
-                qualified("log"),
-                qualified("memtable"),
-                qualified("commit"),
-                qualified("mvcc"),
-                qualified("txn"),
-                qualified("feed"),
-                qualified("admission"),
-                qualified("session"),
-                qualified("evm"),
-                qualified("evm.crypto"),
-                qualified("evm.model"),
-                qualified("evm.precompile"),
-                qualified("evm.machine"),
-                qualified("evm.trace"),
-                qualified("evm.trie"),
-                qualified("security.access"))
+            .that(
+                inLayers(
+                    "model",
+                    "storage",
+                    "storage.rocksdb",
+                    "log",
+                    "memtable",
+                    "commit",
+                    "mvcc",
+                    "txn",
+                    "feed",
+                    "admission",
+                    "session",
+                    "evm",
+                    "evm.crypto",
+                    "evm.model",
+                    "evm.precompile",
+                    "evm.machine",
+                    "evm.trace",
+                    "evm.trie",
+                    "security.access"))
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -358,8 +360,7 @@ final class ArchitectureTest {
   void time_isInjected() {
     check(
         noClasses()
-            .that()
-            .resideOutsideOfPackage(qualified(CONFIG))
+            .that(not(inLayers(CONFIG)))
             .should()
             .accessTargetWhere(isPlain(System.class, "currentTimeMillis"))
             .orShould()
@@ -412,6 +413,20 @@ final class ArchitectureTest {
 
   private static void check(ArchRule rule) {
     rule.allowEmptyShould(true).check(MAIN);
+  }
+
+  private static DescribedPredicate<JavaClass> inLayers(String... layers) {
+    return resideInAnyPackage(
+        packagesOf(MAIN).stream()
+            .filter(name -> Set.of(layers).contains(layerOf(name)))
+            .map(ArchitectureTest::qualified)
+            .toArray(String[]::new));
+  }
+
+  /** Returns the nearest listed package at or above {@code name}, or else its top-level package. */
+  private static String layerOf(String name) {
+    int dot = name.lastIndexOf('.');
+    return MAY_USE.containsKey(name) || dot < 0 ? name : layerOf(name.substring(0, dot));
   }
 
   private static String qualified(String name) {
