@@ -4,7 +4,7 @@
 #
 # BUILD_IMAGE has a JDK 25 with jlink, RUNTIME_IMAGE is a Debian or Ubuntu with glibc. docker/base-images makes both
 # where no registry can be reached. Plain instructions only, so that every builder reads it, also one without BuildKit.
-# See docs/deployment.md, and docker/RATIONALE.md for why it is as it is.
+# See docs/operate/deployment.md, and docker/RATIONALE.md for why it is as it is.
 ARG BUILD_IMAGE=eclipse-temurin:25-jdk
 ARG RUNTIME_IMAGE=debian:bookworm-slim
 

@@ -1,4 +1,4 @@
-# Three nodes that hold the same store, to try a group out; see docs/deployment.md.
+# Three nodes that hold the same store, to try a group out; see docs/operate/deployment.md.
 #
 #   ./mvnw -DskipTests package && docker build -t varve .
 #   docker compose -f docker/compose-group.yml up -d

@@ -6,7 +6,7 @@ global:
   evaluation_interval: 15s
 
 rule_files:
-  - ../alerts/varve-alerts.yml
+  - varve-alerts.yml
 
 scrape_configs:
   # The alert VarveDown finds the service by "varve" in this name. Each group of nodes needs a separate job.

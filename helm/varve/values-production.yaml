@@ -42,7 +42,7 @@ resources:
     memory: 4Gi
 
 checkpoints:
-  # Copy them elsewhere: see docs/operations.md, "Backup and restore".
+  # Copy them elsewhere: see docs/operate/operations.md, "Backup and restore".
   interval: 6h
   keep: 8
 

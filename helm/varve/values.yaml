@@ -333,7 +333,7 @@ metrics:
     namespace: ""
     # -- Labels that the Prometheus selects by.
     labels: {}
-    # -- Address of the runbooks, up to the `#`, such as `https://git.example.com/varve/blob/main/docs/runbooks.md`.
+    # -- Address of the runbooks, up to the `#`, such as `https://git.example.com/varve/blob/main/docs/monitoring/runbooks.md`.
     runbookUrl: ""
   dashboard:
     # -- A ConfigMap with the dashboard, for the sidecar of Grafana. As with the rules, one is enough.

@@ -1,7 +1,7 @@
 # The settings of Varve that an operator usually sets. bin/varve reads this file when it starts a server.
 #
 # Each is shown with its default; to change one, remove the "#" before its name. Environment variables and arguments
-# override this file. Relative paths begin in the working directory. docs/operations.md in the sources lists all settings.
+# override this file. Relative paths begin in the working directory. docs/reference/settings.md in the sources lists all settings.
 
 # --- Storage ---
 
@@ -43,5 +43,5 @@
 #server.port: 8080
 
 # "none", "token" or "jwt". "varve new-token NAME --roles=writer" prints a token and the settings to add here.
-# For JSON Web Tokens and TLS, see docs/deployment.md.
+# For JSON Web Tokens and TLS, see docs/operate/deployment.md.
 #varve.security.mode: none

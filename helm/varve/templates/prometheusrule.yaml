@@ -7,7 +7,7 @@ metadata:
 spec:
   {{- $rules := $.Files.Get "files/varve-alerts.yml" }}
   {{- with .runbookUrl }}
-  {{- $rules = $rules | replace "docs/runbooks.md#" (printf "%s#" .) }}
+  {{- $rules = $rules | replace "docs/monitoring/runbooks.md#" (printf "%s#" .) }}
   {{- end }}
   {{- $rules | nindent 2 }}
 {{- end }}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the tables of docs/tuning.md. Arguments choose some of: caches updates large disk. "disk" needs strace.
+# Makes the tables of docs/operate/tuning.md. Arguments choose some of: caches updates large disk. "disk" needs strace.
 set -euo pipefail
 
 jar=${BENCHMARKS_JAR:-$(dirname "$0")/../../../target/benchmarks.jar}

@@ -1,6 +1,6 @@
 # The settings of Spring Boot that Varve changes, and the profiles for durability, logs and contracts.
 #
-# Varve's own settings begin with "varve." and have their defaults in the code; docs/operations.md lists them all.
+# Varve's own settings begin with "varve." and have their defaults in the code; docs/reference/settings.md lists them all.
 # An operator changes a setting by an option (--varve.flush.max-bytes=32MB), an environment variable
 # (VARVE_FLUSH_MAXBYTES=32MB), or an application.yml in the working directory. This file is part of the jar.
 # The settings of Spring Boot that the API depends on are fixed in SpringBootSettings.
@@ -22,7 +22,7 @@ spring:
 
 # --- HTTP server ---
 server:
-  # Loopback only. Another address requires a decision about access: see docs/deployment.md.
+  # Loopback only. Another address requires a decision about access: see docs/operate/deployment.md.
   address: 127.0.0.1
   # Port of the API, the console and, unless management.server.port is set, the Actuator. Both ports have the probes.
   port: 8080
@@ -174,7 +174,7 @@ spring:
 
 varve:
   evm:
-    # Runs contracts: see docs/evm.md.
+    # Runs contracts: see docs/use/evm.md.
     enabled: true
     # JSON-RPC is at /v1/evm/dev.
     chain: dev

@@ -49,7 +49,8 @@ final class DiskFullIT {
             "--varve.reopen.first-pause=50ms",
             "--varve.flush.interval=1s",
             "--varve.prune.interval=1s",
-            // The shares of the disk that small ones have by themselves, see docs/operations.md:
+            // The shares of the disk that small ones have by themselves, see
+            // docs/operate/operations.md:
             // one
             // compaction takes eleven files, and has to fit into the reserve.
             "--varve.flush.max-bytes=512KB",

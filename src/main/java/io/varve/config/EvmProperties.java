@@ -26,7 +26,7 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Settings of the chain of this service.
  *
- * @param enabled whether the service runs a chain of Ethereum contracts, see docs/evm.md
+ * @param enabled whether the service runs a chain of Ethereum contracts, see docs/use/evm.md
  * @param chain name of the chain; its keys are below evm/NAME/, and its endpoint is /v1/evm/NAME
  * @param chainId id that transactions for this chain are signed with (EIP-155)
  * @param fork rules of the machine: shanghai, cancun, prague or osaka

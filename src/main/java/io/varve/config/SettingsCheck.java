@@ -90,7 +90,7 @@ final class SettingsCheck implements EnvironmentPostProcessor {
       } else if (!known.contains(written) && !isPlaceholder(written, all)) {
         throw new FailureAnalyzedException(
             new KnownSettings(allRecords()).describeUnknown(written),
-            "Correct or remove it. All settings are in docs/operations.md.");
+            "Correct or remove it. All settings are in docs/reference/settings.md.");
       }
     }
   }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 /**
- * The examples of {@code docs/java-client.md}, which must stand here word for word, or in a test of
- * what they are about.
+ * The examples of {@code docs/use/java-client.md}, which must stand here word for word, or in a
+ * test of what they are about.
  */
 @VarveServer
 final class ClientExamplesIT {
@@ -166,7 +166,7 @@ final class ClientExamplesIT {
             + Files.readString(tests.resolve("NodesTest.java"))
             + Files.readString(containerTests.resolve("TestClientIT.java"));
     List<String> shown = new ArrayList<>();
-    Matcher blocks = JAVA.matcher(Files.readString(Path.of("docs", "java-client.md")));
+    Matcher blocks = JAVA.matcher(Files.readString(Path.of("docs", "use", "java-client.md")));
     while (blocks.find()) {
       shown.add(blocks.group(1));
     }

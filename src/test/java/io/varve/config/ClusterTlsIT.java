@@ -206,7 +206,7 @@ final class ClusterTlsIT {
     assertThat(answers(0, TestCertificate.client(known, null))).isFalse();
   }
 
-  /** The authority changes while the nodes run, in the order that docs/cluster.md gives. */
+  /** The authority changes while the nodes run, in the order that docs/operate/cluster.md gives. */
   @Test
   void nodes_followTheirCertificates() throws Exception {
     TestCertificate old = TestCertificate.make(temp, "old");

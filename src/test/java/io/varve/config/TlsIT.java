@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** TLS by bundles of PEM files, as docs/deployment.md has it, on both ports. */
+/** TLS by bundles of PEM files, as docs/operate/deployment.md has it, on both ports. */
 final class TlsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String BUNDLE = "--spring.ssl.bundle.pem.server.";

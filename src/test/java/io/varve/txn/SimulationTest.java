@@ -28,7 +28,9 @@ final class SimulationTest {
   private static final int STEPS = 250;
   private static final long ENOUGH_SEEDS = 200;
 
-  /** Seeds that showed a bug, by docs/bugs-found.md; they run whatever the number of seeds. */
+  /**
+   * Seeds that showed a bug, by docs/reports/bugs-found.md; they run whatever the number of seeds.
+   */
   private static final long[] FIXED_SEEDS = {26, 216, 496, 936};
 
   private static final Map<String, AtomicLong> EVENTS = Simulation.newTally();

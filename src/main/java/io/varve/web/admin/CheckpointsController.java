@@ -164,7 +164,7 @@ final class CheckpointsController {
           ErrorCode.FORBIDDEN,
           "A node of a group cannot restore a checkpoint, since the other nodes would keep the old"
               + " store. Restore it on a node without a group, and begin a new group there: see"
-              + " docs/cluster.md.");
+              + " docs/operate/cluster.md.");
     }
     ReplacedStore replaced = ReplacedStore.of(request, body);
     return CheckpointJson.Restored.of(

@@ -62,7 +62,7 @@ final class MethodsTest {
   void document_listsExactlyTheMethods() throws IOException {
     Matcher names =
         Pattern.compile("`((?:eth|net|web3|evm|debug|varve|personal)_\\w+)`")
-            .matcher(Files.readString(Path.of("docs", "evm-rpc.md")));
+            .matcher(Files.readString(Path.of("docs", "use", "evm-rpc.md")));
     assertThat(names.results().map(name -> name.group(1)))
         .hasSameElementsAs(endpoint.server.methodNames());
   }

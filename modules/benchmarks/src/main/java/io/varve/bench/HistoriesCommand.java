@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Records transactions through the HTTP API in the history format of Jepsen, while faults"
-          + " happen, and checks their order and their revisions. See docs/correctness.md."
+          + " happen, and checks their order and their revisions. See"
+          + " docs/internals/correctness.md."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {

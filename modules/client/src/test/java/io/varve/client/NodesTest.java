@@ -77,7 +77,7 @@ final class NodesTest {
     assertThat(n1.asked()).containsExactly("PUT /v1/kv/first");
   }
 
-  /** The example of {@code docs/java-client.md}. */
+  /** The example of {@code docs/use/java-client.md}. */
   @Test
   void severalAddresses_areOneGroup() {
     URI first = n1.uri();

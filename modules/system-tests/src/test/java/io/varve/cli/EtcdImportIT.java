@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brings the keys of a real etcd over, in both ways that docs/migrate-from-etcd.md has. */
+/** Brings the keys of a real etcd over, in both ways that docs/use/migrate-from-etcd.md has. */
 @Timeout(120)
 final class EtcdImportIT {
   private static final int KEYS = 300;
@@ -155,7 +155,7 @@ final class EtcdImportIT {
         .isBetween(Instant.now().plusSeconds(800), Instant.now().plusSeconds(1000));
   }
 
-  /** As docs/migrate-from-etcd.md says. */
+  /** As docs/use/migrate-from-etcd.md says. */
   @Test
   void export_isImported() throws IOException {
     assertThat(type("etcdctl get --prefix '' -w json > etcd.json; echo $?")).isEqualTo("0\n");

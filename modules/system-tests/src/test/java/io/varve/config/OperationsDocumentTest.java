@@ -16,12 +16,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The table of settings in {@code docs/operations.md} has every setting, with the default and the
- * meaning that the configuration metadata tells, and says of each when to change it. With {@code
- * -Dvarve.documents.write=true} the table is written again; what it says of when stays.
+ * The table of settings in {@code docs/reference/settings.md} has every setting, with the default
+ * and the meaning that the configuration metadata tells, and says of each when to change it. With
+ * {@code -Dvarve.documents.write=true} the table is written again; what it says of when stays.
  */
 final class OperationsDocumentTest {
-  private static final Path DOCUMENT = Path.of("docs", "operations.md");
+  private static final Path DOCUMENT = Path.of("docs", "reference", "settings.md");
   private static final Path METADATA =
       Path.of("target", "classes", "META-INF", "spring-configuration-metadata.json");
   private static final String BEGIN = "<!-- settings -->\n";

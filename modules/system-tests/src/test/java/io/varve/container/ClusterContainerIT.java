@@ -91,7 +91,7 @@ final class ClusterContainerIT {
     }
   }
 
-  /** As {@code docs/cluster.md} has it: one node after the other. */
+  /** As {@code docs/operate/cluster.md} has it: one node after the other. */
   private void upgrade(PersistentWriters writers) {
     String next = VarveImage.ofNextVersion();
     for (String id : group.ids()) {

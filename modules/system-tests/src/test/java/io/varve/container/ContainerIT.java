@@ -38,7 +38,7 @@ final class ContainerIT {
   private static final long MAX_COMPRESSED_BYTES = 250_000_000;
   private static final String TOKEN = "0f5e3c7a9b1d2e4f6a8c";
   private static final String SMOKE_TEST = "smoke-test http://127.0.0.1:8080 2>&1";
-  private static final Path ALERTS = Path.of("docs", "alerts", "varve-alerts.yml");
+  private static final Path ALERTS = Path.of("docs", "monitoring", "varve-alerts.yml");
 
   private final DataVolume volume = DataVolume.create();
 

@@ -22,8 +22,8 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
  * Every alert says what it means and where help is, and has cases in which it fires and does not.
  */
 final class AlertRulesTest {
-  private static final Path ALERTS = Path.of("docs", "alerts");
-  private static final Path RUNBOOKS = Path.of("docs", "runbooks.md");
+  private static final Path ALERTS = Path.of("docs", "monitoring");
+  private static final Path RUNBOOKS = Path.of("docs", "monitoring", "runbooks.md");
   private static final Path GUIDE = Path.of("docs", "GRAFANA-DASHBOARD.md");
 
   private static List<Rule> rules = List.of();
@@ -94,7 +94,8 @@ final class AlertRulesTest {
         .allSatisfy(
             rule -> {
               assertThat(rule.annotation("runbook_url"))
-                  .isEqualTo("docs/runbooks.md#" + rule.alert().toLowerCase(Locale.ROOT));
+                  .isEqualTo(
+                      "docs/monitoring/runbooks.md#" + rule.alert().toLowerCase(Locale.ROOT));
               assertThat(headings).contains(rule.alert());
             });
     assertThat(headings).as("runbooks without an alert").isSubsetOf(names());

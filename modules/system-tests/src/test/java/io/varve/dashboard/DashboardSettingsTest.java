@@ -26,8 +26,8 @@ final class DashboardSettingsTest {
       strings = {
         "grafana-dashboard.json",
         "docs/GRAFANA-DASHBOARD.md",
-        "docs/runbooks.md",
-        "docs/alerts/varve-alerts.yml"
+        "docs/monitoring/runbooks.md",
+        "docs/monitoring/varve-alerts.yml"
       })
   void everySetting_exists(String document) throws IOException {
     List<String> settings =

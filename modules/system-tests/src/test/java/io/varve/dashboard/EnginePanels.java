@@ -129,7 +129,8 @@ final class EnginePanels {
           .query("reserve {{instance}}", "max by (instance) (varve_disk_reserve_bytes{$here})")
           .query("store {{instance}}", "max by (instance) (varve_db_bytes{$here})")
           .query("quota {{instance}}", "max by (instance) (varve_quota_bytes{$here} > 0)")
-          .whenBad("Make room before free meets the reserve: docs/operations.md, full disk."),
+          .whenBad(
+              "Make room before free meets the reserve: docs/operate/operations.md, full disk."),
       lines("Free disk, forecast", BYTES)
           .wide()
           .shows("Free room now, and in four hours if the last four hours go on.")

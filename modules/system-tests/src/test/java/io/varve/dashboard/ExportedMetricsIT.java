@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ExportedMetricsIT {
   private static final Path DASHBOARD = Path.of("grafana-dashboard.json");
-  private static final Path DOCUMENT = Path.of("docs", "metrics.md");
+  private static final Path DOCUMENT = Path.of("docs", "reference", "metrics.md");
   private static final String TABLE =
       "| Metric | Type | Labels | What it is |\n|---|---|---|---|\n";
   private static final String SECRET = "nobody-may-read-this";
@@ -131,7 +131,7 @@ final class ExportedMetricsIT {
       Files.writeString(DOCUMENT, expected);
     } else {
       assertThat(document)
-          .as("write docs/metrics.md again with -Dvarve.documents.write=true")
+          .as("write docs/reference/metrics.md again with -Dvarve.documents.write=true")
           .isEqualTo(expected);
     }
   }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PrometheusIT {
   private static final Path DASHBOARD = Path.of("grafana-dashboard.json");
-  private static final Path ALERTS = Path.of("docs", "alerts", "varve-alerts.yml");
+  private static final Path ALERTS = Path.of("docs", "monitoring", "varve-alerts.yml");
   private static final Path PICTURES = Path.of("docs", "monitoring");
   private static final boolean WRITE = Boolean.getBoolean("varve.documents.write");
 

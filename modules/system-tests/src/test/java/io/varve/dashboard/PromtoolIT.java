@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** What Prometheus's own tool says of rules, their tests, the configuration, and every query. */
 final class PromtoolIT {
-  private static final Path ALERTS = Path.of("docs", "alerts");
+  private static final Path ALERTS = Path.of("docs", "monitoring");
   private static final int PATIENCE_SECONDS = 60;
 
   @TempDir private Path temp;

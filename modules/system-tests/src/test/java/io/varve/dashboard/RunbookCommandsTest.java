@@ -20,9 +20,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The commands of the runbooks fit every installation, the API and the exported metrics. */
 final class RunbookCommandsTest {
-  private static final Path RUNBOOKS = Path.of("docs", "runbooks.md");
+  private static final Path RUNBOOKS = Path.of("docs", "monitoring", "runbooks.md");
   private static final Path API = Path.of("docs", "openapi.json");
-  private static final Path METRICS = Path.of("docs", "metrics.md");
+  private static final Path METRICS = Path.of("docs", "reference", "metrics.md");
 
   /** Such as {@code call -X POST $VARVE/v1/admin/flush}. */
   private static final Pattern COMMAND =

@@ -15,11 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The table in {@code docs/dependencies.md} is what the list of materials says that is shipped, and
- * each of it may be. With {@code -Dvarve.documents.write=true} the table is written again.
+ * The table in {@code docs/reference/dependencies.md} is what the list of materials says that is
+ * shipped, and each of it may be. With {@code -Dvarve.documents.write=true} the table is written
+ * again.
  */
 final class DependenciesDocumentTest {
-  private static final Path DOCUMENT = Path.of("docs", "dependencies.md");
+  private static final Path DOCUMENT = Path.of("docs", "reference", "dependencies.md");
   private static final Path SBOM = Path.of("target", "classes").resolve(Sbom.PATH);
   private static final String BEGIN = "<!-- libraries -->\n";
   private static final String END = "<!-- end of libraries -->\n";

@@ -17,13 +17,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 final class ChartFilesTest {
   private static final String EVERYTHING = "ci/everything-values.yaml";
-  private static final Path ALERTS = Path.of("docs", "alerts", "varve-alerts.yml");
+  private static final Path ALERTS = Path.of("docs", "monitoring", "varve-alerts.yml");
   private static final Path DASHBOARD = Path.of("grafana-dashboard.json");
 
   @ParameterizedTest
   @CsvSource({
     "grafana-dashboard.json, files/grafana-dashboard.json",
-    "docs/alerts/varve-alerts.yml, files/varve-alerts.yml"
+    "docs/monitoring/varve-alerts.yml, files/varve-alerts.yml"
   })
   void copy_isTheOriginal(Path original, String copy) throws IOException {
     Path inChart = Chart.DIRECTORY.resolve(copy);
@@ -46,9 +46,9 @@ final class ChartFilesTest {
 
   @Test
   void prometheusRule_withAnAddressOfRunbooks_pointsThere() throws IOException {
-    String url = "https://git.example.com/varve/blob/main/docs/runbooks.md";
+    String url = "https://git.example.com/varve/blob/main/docs/monitoring/runbooks.md";
     Rendered rendered = Chart.render(EVERYTHING, Map.of("metrics.prometheusRule.runbookUrl", url));
-    String expected = Files.readString(ALERTS).replace("docs/runbooks.md#", url + "#");
+    String expected = Files.readString(ALERTS).replace("docs/monitoring/runbooks.md#", url + "#");
     assertThat(rendered.only("PrometheusRule").at("spec").value())
         .isEqualTo(Node.parseOne(expected).value());
   }

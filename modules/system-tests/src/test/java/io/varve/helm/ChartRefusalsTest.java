@@ -65,7 +65,7 @@ final class ChartRefusalsTest {
           service.port                            | 70000                | /service/port
           ingress.hosts[0].host                   | No_Host              | /ingress/hosts/0/host
           metrics.serviceMonitor.interval         | often                | /metrics/serviceMonitor/interval
-          metrics.prometheusRule.runbookUrl       | docs/runbooks.md     | /metrics/prometheusRule
+          metrics.prometheusRule.runbookUrl       | docs/monitoring/runbooks.md     | /metrics/prometheusRule
           networkPolicy.clients[0].pods           | all                  | pods
           startupProbe.path                       | /                    | path
           livenessProbe.periodSeconds             | 0                    | /livenessProbe/periodSeconds

@@ -23,7 +23,7 @@ final class HelmCommandsTest {
   private static final List<Path> DOCUMENTS =
       List.of(
           Path.of("README.md"),
-          Path.of("docs", "deployment.md"),
+          Path.of("docs", "operate", "deployment.md"),
           Chart.DIRECTORY.resolve("README.md"));
 
   /** A command goes on in the next line where it ends in a backslash. */

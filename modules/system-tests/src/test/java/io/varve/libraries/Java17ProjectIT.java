@@ -29,7 +29,7 @@ import org.springframework.boot.SpringBootVersion;
 
 /**
  * Builds a separate Maven project on a JDK 17, with the dependencies that {@code
- * docs/java-client.md} shows, and runs its programs against a server.
+ * docs/use/java-client.md} shows, and runs its programs against a server.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class Java17ProjectIT {
@@ -177,7 +177,7 @@ final class Java17ProjectIT {
   }
 
   private void copyProject() throws IOException {
-    String guide = Files.readString(Path.of("docs/java-client.md"));
+    String guide = Files.readString(Path.of("docs/use/java-client.md"));
     try (Stream<Path> files = Files.walk(SOURCES)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         String text =

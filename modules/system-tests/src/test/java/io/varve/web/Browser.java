@@ -209,12 +209,15 @@ final class Browser implements AutoCloseable {
         .toList();
   }
 
-  /** Saves a picture of the page for {@code docs/console.md}, if documents are being written. */
+  /**
+   * Saves a picture of the page for {@code docs/use/console.md}, if documents are being written.
+   */
   void depict(String name) throws IOException {
     if (Boolean.getBoolean("varve.documents.write")) {
       run("scrollTo(0, 0)");
       Files.write(
-          Path.of("docs", "console", name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
+          Path.of("docs", "use", "console", name + ".png"),
+          driver.getScreenshotAs(OutputType.BYTES));
     }
   }
 

@@ -11,13 +11,13 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * The examples of {@code docs/cli.md} do what the document says. With {@code
+ * The examples of {@code docs/use/cli.md} do what the document says. With {@code
  * -Dvarve.documents.write=true} the document is rewritten with what they print.
  */
 @VarveServer
 @TestPropertySource(properties = "spring.application.name=varve-cli-document") // its own store
 final class CliDocumentIT {
-  private static final Path DOCUMENT = Path.of("docs", "cli.md");
+  private static final Path DOCUMENT = Path.of("docs", "use", "cli.md");
 
   @LocalServerPort private int port;
 

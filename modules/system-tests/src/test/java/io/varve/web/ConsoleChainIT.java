@@ -32,7 +32,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /**
  * People look at a chain in a real browser. With {@code -Dvarve.documents.write=true} its picture
- * in {@code docs/console.md} is made anew.
+ * in {@code docs/use/console.md} is made anew.
  */
 @VarveServer
 @DirtiesContext

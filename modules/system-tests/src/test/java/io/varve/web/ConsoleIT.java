@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * People look at a store in a real browser. With {@code -Dvarve.documents.write=true} the pictures
- * of {@code docs/console.md} are made anew.
+ * of {@code docs/use/console.md} are made anew.
  */
 @VarveServer
 @DirtiesContext // one test replaces the store

@@ -5,7 +5,7 @@ import java.util.Set;
 /**
  * An observation that a strictly serializable store cannot produce.
  *
- * @param name its kind, as listed in docs/correctness.md
+ * @param name its kind, as listed in docs/internals/correctness.md
  * @param evidence the transactions and values; {@code T7} is the one invoked at {@code :index 7}
  */
 record Anomaly(String name, String evidence) {

@@ -1,8 +1,8 @@
-# Alert rules of Varve, for Prometheus 2.42 and newer. docs/runbooks.md explains each alert and what to do about it.
+# Alert rules of Varve, for Prometheus 2.42 and newer. docs/monitoring/runbooks.md explains each alert and what to do about it.
 #
 # runbook_url is relative to this repository. If your tools need absolute URLs, replace the base, which is the same in
 # every rule:
-#   sed 's|docs/runbooks.md#|https://git.example.com/varve/blob/main/docs/runbooks.md#|' varve-alerts.yml
+#   sed 's|docs/monitoring/runbooks.md#|https://git.example.com/varve/blob/main/docs/monitoring/runbooks.md#|' varve-alerts.yml
 #
 # VarveDown finds the service by the name of its scrape job, which must contain "varve". Rules about metrics that every
 # Java service exports use varve_build_info to select Varve.
@@ -28,7 +28,7 @@ groups:
         annotations:
           summary: Varve does not answer on {{ $labels.instance }}.
           description: Prometheus has not been able to scrape {{ $labels.instance }} for three minutes.
-          runbook_url: docs/runbooks.md#varvedown
+          runbook_url: docs/monitoring/runbooks.md#varvedown
 
       - alert: VarveEngineNotOpen
         expr: max by (namespace, instance) (varve_engine_state{state=~"open|following"}) == 0
@@ -38,7 +38,7 @@ groups:
         annotations:
           summary: The store on {{ $labels.instance }} is not open.
           description: The store is read-only, reopening, being restored or closed. Writes get 503.
-          runbook_url: docs/runbooks.md#varveenginenotopen
+          runbook_url: docs/monitoring/runbooks.md#varveenginenotopen
 
       - alert: VarveBackgroundError
         expr: max by (namespace, instance) (max_over_time(varve_rocksdb_background_errors[10m])) > 0
@@ -48,7 +48,7 @@ groups:
         annotations:
           summary: RocksDB reports a background error on {{ $labels.instance }}.
           description: A flush or a compaction failed. The engine accepts no writes until the store has been reopened.
-          runbook_url: docs/runbooks.md#varvebackgrounderror
+          runbook_url: docs/monitoring/runbooks.md#varvebackgrounderror
 
       - alert: VarveBackgroundError
         expr: sum by (namespace, instance) (increase(varve_engine_reopenings_total[15m])) > 0
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: The store on {{ $labels.instance }} was reopened.
           description: The engine or the disk failed within the last fifteen minutes, so the store was closed and opened again.
-          runbook_url: docs/runbooks.md#varvebackgrounderror
+          runbook_url: docs/monitoring/runbooks.md#varvebackgrounderror
 
       - alert: VarveStoreDamaged
         expr: max by (namespace, instance) (varve_store_damaged) == 1
@@ -68,7 +68,7 @@ groups:
         annotations:
           summary: A file of the store on {{ $labels.instance }} is damaged.
           description: The store stays read-only until it is restored. GET /v1/status names the file.
-          runbook_url: docs/runbooks.md#varvestoredamaged
+          runbook_url: docs/monitoring/runbooks.md#varvestoredamaged
 
       - alert: VarveStoreDamaged
         expr: max by (namespace, instance) (varve_scrub_failed_files) > 0
@@ -78,7 +78,7 @@ groups:
         annotations:
           summary: The scrub has found damaged or unreadable files on {{ $labels.instance }}.
           description: The log of the service names them. The disk may be failing.
-          runbook_url: docs/runbooks.md#varvestoredamaged
+          runbook_url: docs/monitoring/runbooks.md#varvestoredamaged
 
       - alert: VarveWritesRefused
         expr: max by (namespace, instance, type) (varve_alarm{type=~"disk|quota"}) == 1
@@ -88,7 +88,7 @@ groups:
         annotations:
           summary: Writes on {{ $labels.instance }} are refused because space has run out.
           description: The alarm "{{ $labels.type }}" is raised. Writes get 507; reads continue.
-          runbook_url: docs/runbooks.md#varvewritesrefused
+          runbook_url: docs/monitoring/runbooks.md#varvewritesrefused
 
       - alert: VarveWritesStuck
         expr: max by (namespace, instance) (varve_writes_stuck) == 1
@@ -98,7 +98,7 @@ groups:
         annotations:
           summary: A write to the log hangs on {{ $labels.instance }}.
           description: The disk has not completed a write for a minute. Commits wait, and then get 503 with an unknown outcome.
-          runbook_url: docs/runbooks.md#varvewritesstuck
+          runbook_url: docs/monitoring/runbooks.md#varvewritesstuck
 
       - alert: VarveRestarted
         expr: >-
@@ -110,7 +110,7 @@ groups:
         annotations:
           summary: Varve on {{ $labels.instance }} was restarted.
           description: The process was restarted within the last fifteen minutes. This ended its open transactions.
-          runbook_url: docs/runbooks.md#varverestarted
+          runbook_url: docs/monitoring/runbooks.md#varverestarted
 
   - name: varve-latency
     rules:
@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: Syncs of the log are slow on {{ $labels.instance }}.
           description: One sync in a hundred takes {{ $value | humanizeDuration }} or more. A healthy disk needs milliseconds.
-          runbook_url: docs/runbooks.md#varvewalsyncslow
+          runbook_url: docs/monitoring/runbooks.md#varvewalsyncslow
 
       - alert: VarveWalSyncSlow
         expr: >-
@@ -136,7 +136,7 @@ groups:
         annotations:
           summary: Syncs of the log are very slow on {{ $labels.instance }}.
           description: One sync in a hundred takes {{ $value | humanizeDuration }} or more. Writes wait just as long.
-          runbook_url: docs/runbooks.md#varvewalsyncslow
+          runbook_url: docs/monitoring/runbooks.md#varvewalsyncslow
 
       - alert: VarveCommitSlow
         expr: >-
@@ -148,7 +148,7 @@ groups:
         annotations:
           summary: Commits are slow on {{ $labels.instance }}.
           description: One commit in a hundred spends {{ $value | humanizeDuration }} or more in a single phase of writing.
-          runbook_url: docs/runbooks.md#varvecommitslow
+          runbook_url: docs/monitoring/runbooks.md#varvecommitslow
 
       # Fires only after more time than the window covers: the first commits of a new process are slow, and may be the
       # only ones in the window.
@@ -162,7 +162,7 @@ groups:
         annotations:
           summary: Commits are very slow on {{ $labels.instance }}.
           description: One commit in a hundred spends {{ $value | humanizeDuration }} or more in a single phase of writing.
-          runbook_url: docs/runbooks.md#varvecommitslow
+          runbook_url: docs/monitoring/runbooks.md#varvecommitslow
 
       - alert: VarveLockWait
         expr: >-
@@ -174,7 +174,7 @@ groups:
         annotations:
           summary: Commits wait for their turn on {{ $labels.instance }}.
           description: One commit in a hundred waits {{ $value | humanizeDuration }} or more before it is written.
-          runbook_url: docs/runbooks.md#varvelockwait
+          runbook_url: docs/monitoring/runbooks.md#varvelockwait
 
       # Without scans, history and bulk loads, whose duration depends on how much they are asked for.
       - alert: VarveRequestsSlow
@@ -188,7 +188,7 @@ groups:
         annotations:
           summary: Requests are slow on {{ $labels.instance }}.
           description: One short request in a hundred takes {{ $value | humanizeDuration }} or more.
-          runbook_url: docs/runbooks.md#varverequestsslow
+          runbook_url: docs/monitoring/runbooks.md#varverequestsslow
 
   - name: varve-errors
     rules:
@@ -205,7 +205,7 @@ groups:
         annotations:
           summary: Requests fail on {{ $labels.instance }}.
           description: "{{ $value | humanizePercentage }} of the requests are answered with 5xx."
-          runbook_url: docs/runbooks.md#varveerrorratio
+          runbook_url: docs/monitoring/runbooks.md#varveerrorratio
 
       - alert: VarveErrorRatio
         expr: >-
@@ -220,7 +220,7 @@ groups:
         annotations:
           summary: Many requests fail on {{ $labels.instance }}.
           description: "{{ $value | humanizePercentage }} of the requests are answered with 5xx."
-          runbook_url: docs/runbooks.md#varveerrorratio
+          runbook_url: docs/monitoring/runbooks.md#varveerrorratio
 
       # For an objective of 99.9 %: 14.4 times its error rate uses up the budget of a month in two days, 6 times in five.
       # The short window lets the alert end soon after the errors do.
@@ -242,7 +242,7 @@ groups:
         annotations:
           summary: The error budget of {{ $labels.instance }} is running out fast.
           description: "{{ $value | humanizePercentage }} of the requests failed in the last hour; the objective is at most 0.1 %."
-          runbook_url: docs/runbooks.md#varvemultiburnslo
+          runbook_url: docs/monitoring/runbooks.md#varvemultiburnslo
 
       - alert: VarveMultiBurnSlo
         expr: >-
@@ -262,7 +262,7 @@ groups:
         annotations:
           summary: The error budget of {{ $labels.instance }} is running out.
           description: "{{ $value | humanizePercentage }} of the requests failed in the last six hours; the objective is at most 0.1 %."
-          runbook_url: docs/runbooks.md#varvemultiburnslo
+          runbook_url: docs/monitoring/runbooks.md#varvemultiburnslo
 
       # The lower bound of five transactions a second means at least one conflict a second.
       - alert: VarveConflictsHigh
@@ -276,7 +276,7 @@ groups:
         annotations:
           summary: Many transactions conflict on {{ $labels.instance }}.
           description: "{{ $value | humanizePercentage }} of the transactions conflict with another one when they commit."
-          runbook_url: docs/runbooks.md#varveconflictshigh
+          runbook_url: docs/monitoring/runbooks.md#varveconflictshigh
 
   - name: varve-engine
     rules:
@@ -291,7 +291,7 @@ groups:
         annotations:
           summary: Writes are delayed on {{ $labels.instance }}.
           description: Flush or compaction is behind, so each write is delayed.
-          runbook_url: docs/runbooks.md#varvewritestall
+          runbook_url: docs/monitoring/runbooks.md#varvewritestall
 
       - alert: VarveWriteStall
         expr: >-
@@ -303,7 +303,7 @@ groups:
         annotations:
           summary: Writes are refused on {{ $labels.instance }}.
           description: Flush or compaction is so far behind that writes get 503 WRITE_STALL.
-          runbook_url: docs/runbooks.md#varvewritestall
+          runbook_url: docs/monitoring/runbooks.md#varvewritestall
 
       # Three quarters of the defaults at which writes are delayed (varve.stall.level0-slow, compaction-slow).
       - alert: VarveCompactionBehind
@@ -316,7 +316,7 @@ groups:
         annotations:
           summary: Compaction falls behind on {{ $labels.instance }}.
           description: There are more than 48 files at level 0, or more than 12 GiB to compact. Writes will soon be delayed.
-          runbook_url: docs/runbooks.md#varvecompactionbehind
+          runbook_url: docs/monitoring/runbooks.md#varvecompactionbehind
 
       # Files that a compaction has replaced stay until all reads that began before it have returned.
       - alert: VarveReclaimable
@@ -330,7 +330,7 @@ groups:
         annotations:
           summary: More than half of the sorted files on {{ $labels.instance }} are obsolete.
           description: "{{ $value | humanize1024 }}B of files are kept only for a read or a compaction that has not ended."
-          runbook_url: docs/runbooks.md#varvereclaimable
+          runbook_url: docs/monitoring/runbooks.md#varvereclaimable
 
   - name: varve-versions
     rules:
@@ -348,7 +348,7 @@ groups:
         annotations:
           summary: Prune does not succeed on {{ $labels.instance }}.
           description: The last success was {{ $value | humanizeDuration }} ago, and the number of versions grows.
-          runbook_url: docs/runbooks.md#varveprunestuck
+          runbook_url: docs/monitoring/runbooks.md#varveprunestuck
 
       - alert: VarveOldTxn
         expr: max by (namespace, instance) (varve_txn_oldest_age_seconds) > 600
@@ -358,7 +358,7 @@ groups:
         annotations:
           summary: A transaction on {{ $labels.instance }} has been open for a long time.
           description: The oldest one has been open for {{ $value | humanizeDuration }}, and keeps old versions from being pruned.
-          runbook_url: docs/runbooks.md#varveoldtxn
+          runbook_url: docs/monitoring/runbooks.md#varveoldtxn
 
       - alert: VarveOldSnapshot
         expr: max by (namespace, instance) (varve_oldest_snapshot_age_seconds) > 1800
@@ -368,7 +368,7 @@ groups:
         annotations:
           summary: A snapshot on {{ $labels.instance }} has been open for a long time.
           description: The oldest one has been open for {{ $value | humanizeDuration }}, and keeps old versions from being pruned.
-          runbook_url: docs/runbooks.md#varveoldsnapshot
+          runbook_url: docs/monitoring/runbooks.md#varveoldsnapshot
 
       - alert: VarveOldHold
         expr: max by (namespace, instance) (varve_gc_hold_age_seconds{holder="hold"}) > 86400
@@ -378,7 +378,7 @@ groups:
         annotations:
           summary: A revision on {{ $labels.instance }} has been held for more than a day.
           description: The oldest hold is {{ $value | humanizeDuration }} old, and keeps old versions from being pruned.
-          runbook_url: docs/runbooks.md#varveoldhold
+          runbook_url: docs/monitoring/runbooks.md#varveoldhold
 
   - name: varve-capacity
     rules:
@@ -392,7 +392,7 @@ groups:
         annotations:
           summary: The store on {{ $labels.instance }} has nearly used up its quota.
           description: It uses {{ $value | humanize1024 }}B, more than 95 % of varve.disk.max-store-bytes. At that limit writes get 507.
-          runbook_url: docs/runbooks.md#varvequotanearlyfull
+          runbook_url: docs/monitoring/runbooks.md#varvequotanearlyfull
 
       - alert: VarveDiskLow
         expr: max by (namespace, instance) (varve_disk_free_bytes / varve_disk_capacity_bytes) < 0.2
@@ -402,7 +402,7 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is filling up.
           description: "{{ $value | humanizePercentage }} of it is free."
-          runbook_url: docs/runbooks.md#varvedisklow
+          runbook_url: docs/monitoring/runbooks.md#varvedisklow
 
       - alert: VarveDiskLow
         expr: max by (namespace, instance) (varve_disk_free_bytes / varve_disk_capacity_bytes) < 0.1
@@ -412,7 +412,7 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is nearly full.
           description: "{{ $value | humanizePercentage }} of it is free. Below varve.disk.reserve writes get 507."
-          runbook_url: docs/runbooks.md#varvedisklow
+          runbook_url: docs/monitoring/runbooks.md#varvedisklow
 
       # Only if half of the space is already used: the first load of a new store does not predict the next hours.
       - alert: VarveGrowthForecast
@@ -426,7 +426,7 @@ groups:
         annotations:
           summary: The store on {{ $labels.instance }} will soon use up its quota.
           description: At the current rate it will use {{ $value | humanize1024 }}B in four hours, more than varve.disk.max-store-bytes.
-          runbook_url: docs/runbooks.md#varvegrowthforecast
+          runbook_url: docs/monitoring/runbooks.md#varvegrowthforecast
 
       - alert: VarveGrowthForecast
         expr: >-
@@ -438,7 +438,7 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} will soon be full.
           description: At the current rate, free space falls below varve.disk.reserve within four hours. Then writes get 507.
-          runbook_url: docs/runbooks.md#varvegrowthforecast
+          runbook_url: docs/monitoring/runbooks.md#varvegrowthforecast
 
       - alert: VarveMemoryHigh
         expr: >-
@@ -450,7 +450,7 @@ groups:
         annotations:
           summary: Varve on {{ $labels.instance }} uses more memory than its budget.
           description: Its resident memory is {{ $value | humanize1024 }}B, a quarter more than its settings should need.
-          runbook_url: docs/runbooks.md#varvememoryhigh
+          runbook_url: docs/monitoring/runbooks.md#varvememoryhigh
 
       # The budget may be nearly the whole limit of a container, and may be used up, so a lower threshold would mislead.
       - alert: VarveMemoryHigh
@@ -463,7 +463,7 @@ groups:
         annotations:
           summary: Varve on {{ $labels.instance }} has nearly reached its memory limit.
           description: Its resident memory is {{ $value | humanize1024 }}B, more than 95 % of the limit. Above the limit the process is killed.
-          runbook_url: docs/runbooks.md#varvememoryhigh
+          runbook_url: docs/monitoring/runbooks.md#varvememoryhigh
 
       # An average, since a single scrape below the threshold would start the quarter of an hour again.
       - alert: VarveCpuHigh
@@ -474,7 +474,7 @@ groups:
         annotations:
           summary: Varve on {{ $labels.instance }} is short of processor time.
           description: It uses {{ $value | humanizePercentage }} of its processors.
-          runbook_url: docs/runbooks.md#varvecpuhigh
+          runbook_url: docs/monitoring/runbooks.md#varvecpuhigh
 
   - name: varve-jobs
     rules:
@@ -497,7 +497,7 @@ groups:
         annotations:
           summary: The job {{ $labels.job }} fails on {{ $labels.instance }}.
           description: It has failed three times in a row, or has not succeeded for three intervals and a quarter of an hour.
-          runbook_url: docs/runbooks.md#varvejobfailing
+          runbook_url: docs/monitoring/runbooks.md#varvejobfailing
 
       # The time is 0 for a store that never had a checkpoint. If checkpoints are scheduled, VarveJobFailing reports that.
       - alert: VarveCheckpointStale
@@ -514,7 +514,7 @@ groups:
         annotations:
           summary: The last checkpoint on {{ $labels.instance }} is old.
           description: It was made {{ $value | humanizeDuration }} ago, more than twice varve.checkpoint.interval.
-          runbook_url: docs/runbooks.md#varvecheckpointstale
+          runbook_url: docs/monitoring/runbooks.md#varvecheckpointstale
 
       - alert: VarveVerifyFailed
         expr: sum by (namespace, instance) (increase(varve_checkpoint_verify_failures_total[1h])) > 0
@@ -524,7 +524,7 @@ groups:
         annotations:
           summary: A checkpoint on {{ $labels.instance }} is damaged.
           description: Verification found files that are missing or have changed since they were written.
-          runbook_url: docs/runbooks.md#varveverifyfailed
+          runbook_url: docs/monitoring/runbooks.md#varveverifyfailed
 
   - name: varve-security
     rules:
@@ -539,7 +539,7 @@ groups:
         annotations:
           summary: A certificate of {{ $labels.instance }} expires within two weeks.
           description: It has {{ $value | humanizeDuration }} left. After that, clients and other nodes refuse to connect.
-          runbook_url: docs/runbooks.md#varvecertificateexpiring
+          runbook_url: docs/monitoring/runbooks.md#varvecertificateexpiring
 
       - alert: VarveCertificateExpiring
         expr: >-
@@ -551,7 +551,7 @@ groups:
         annotations:
           summary: A certificate of {{ $labels.instance }} expires within three days, or has expired.
           description: It has {{ $value | humanizeDuration }} left. After that, clients and other nodes refuse to connect.
-          runbook_url: docs/runbooks.md#varvecertificateexpiring
+          runbook_url: docs/monitoring/runbooks.md#varvecertificateexpiring
 
       - alert: VarveReloadFailing
         expr: max by (namespace, instance, type) (varve_security_reload_failing) == 1
@@ -561,7 +561,7 @@ groups:
         annotations:
           summary: Varve on {{ $labels.instance }} cannot reload its {{ $labels.type }}.
           description: Changes do not take effect, so a revoked token or key may still be accepted. The log has the reason.
-          runbook_url: docs/runbooks.md#varvereloadfailing
+          runbook_url: docs/monitoring/runbooks.md#varvereloadfailing
 
       - alert: VarveClockOffset
         expr: max by (namespace, instance) (abs(varve_clock_offset_seconds)) > 10
@@ -571,7 +571,7 @@ groups:
         annotations:
           summary: The system clock of {{ $labels.instance }} differs from the clock of its store.
           description: They are {{ $value | humanizeDuration }} apart. Find out which one is right before the next restart, which takes the system clock.
-          runbook_url: docs/runbooks.md#varveclockoffset
+          runbook_url: docs/monitoring/runbooks.md#varveclockoffset
 
   - name: varve-watchers
     rules:
@@ -583,7 +583,7 @@ groups:
         annotations:
           summary: A watcher on {{ $labels.instance }} is far behind.
           description: It is {{ $value | humanizeDuration }} behind. If the log is trimmed before it catches up, its client must start again with a snapshot.
-          runbook_url: docs/runbooks.md#varvewatchlag
+          runbook_url: docs/monitoring/runbooks.md#varvewatchlag
 
       - alert: VarveWatchFailed
         expr: sum by (namespace, instance) (increase(varve_watch_ended_total{reason="error"}[10m])) > 0
@@ -593,7 +593,7 @@ groups:
         annotations:
           summary: Watches on {{ $labels.instance }} end with errors.
           description: Within ten minutes {{ $value | humanize }} streams of /v1/watch have failed.
-          runbook_url: docs/runbooks.md#varvewatchfailed
+          runbook_url: docs/monitoring/runbooks.md#varvewatchfailed
 
   - name: varve-followers
     rules:
@@ -605,7 +605,7 @@ groups:
         annotations:
           summary: A follower on {{ $labels.instance }} is blocked.
           description: A range that mirrors another store is not updated until an operator fixes the problem. GET /v1/admin/sync names it.
-          runbook_url: docs/runbooks.md#varvesyncblocked
+          runbook_url: docs/monitoring/runbooks.md#varvesyncblocked
 
       - alert: VarveSyncLag
         expr: max by (namespace, instance) (varve_sync_lag_seconds) > 300
@@ -615,7 +615,7 @@ groups:
         annotations:
           summary: A follower on {{ $labels.instance }} is far behind.
           description: A range that mirrors another store is {{ $value | humanizeDuration }} behind its source.
-          runbook_url: docs/runbooks.md#varvesynclag
+          runbook_url: docs/monitoring/runbooks.md#varvesynclag
 
   - name: varve-cluster
     rules:
@@ -627,7 +627,7 @@ groups:
         annotations:
           summary: The group {{ $labels.job }} has no leader.
           description: Writes and reads of the latest state get 503 on every node. Reads at a revision continue.
-          runbook_url: docs/runbooks.md#varvenoleader
+          runbook_url: docs/monitoring/runbooks.md#varvenoleader
 
       # A majority is two of three nodes, or three of five. A group of one never has a margin.
       - alert: VarveNoMargin
@@ -642,7 +642,7 @@ groups:
         annotations:
           summary: The group {{ $labels.job }} cannot lose another node.
           description: Only {{ $value }} nodes answer the leader, which is a bare majority. If one more fails, writes stop.
-          runbook_url: docs/runbooks.md#varvenomargin
+          runbook_url: docs/monitoring/runbooks.md#varvenomargin
 
       # While the lead changes, two nodes may report it for a moment.
       - alert: VarveSeveralLeaders
@@ -653,7 +653,7 @@ groups:
         annotations:
           summary: The group {{ $labels.job }} has several leaders.
           description: "{{ $value }} nodes accept writes, so they are in different groups, and their stores diverge."
-          runbook_url: docs/runbooks.md#varveseveralleaders
+          runbook_url: docs/monitoring/runbooks.md#varveseveralleaders
 
       # The default of varve.cluster.max-lag. Without a leader all nodes fall behind, which VarveNoLeader reports.
       - alert: VarveNodeBehind
@@ -666,7 +666,7 @@ groups:
         annotations:
           summary: The node {{ $labels.instance }} is behind its group.
           description: Its newest state is {{ $value | humanizeDuration }} old. It is not ready, and could not take over the lead at once.
-          runbook_url: docs/runbooks.md#varvenodebehind
+          runbook_url: docs/monitoring/runbooks.md#varvenodebehind
 
       # A stall may be over between two scrapes, so the counter is read too.
       - alert: VarveNodeStalled
@@ -679,7 +679,7 @@ groups:
         annotations:
           summary: The node {{ $labels.instance }} could not commit as the leader.
           description: Its disk hangs, or its network drops large packets. Writes waited until another node took over.
-          runbook_url: docs/runbooks.md#varvenodestalled
+          runbook_url: docs/monitoring/runbooks.md#varvenodestalled
 
       # A repair at the start of a process has ended before the first scrape, so its counter never rises.
       - alert: VarveNodeRepair
@@ -694,7 +694,7 @@ groups:
         annotations:
           summary: The store on {{ $labels.instance }} differed from its cluster or was damaged.
           description: The node needs a copy from another node, or has taken one within fifteen minutes. Check its hardware.
-          runbook_url: docs/runbooks.md#varvenoderepair
+          runbook_url: docs/monitoring/runbooks.md#varvenoderepair
 
       - alert: VarveNodesDisagree
         expr: max by (namespace, job) (varve_cluster_comparison_undecided) == 1
@@ -704,7 +704,7 @@ groups:
         annotations:
           summary: The nodes of the cluster {{ $labels.job }} have no majority for one state.
           description: Their stores differ, or too few nodes took part in the last comparison. No node is repaired.
-          runbook_url: docs/runbooks.md#varvenodesdisagree
+          runbook_url: docs/monitoring/runbooks.md#varvenodesdisagree
 
       # In a rolling restart each node may hand over the lead once. A node that is in no group has the term 0.
       - alert: VarveLeaderChanges
@@ -717,4 +717,4 @@ groups:
         annotations:
           summary: The leader of the group {{ $labels.job }} changes often.
           description: There were {{ $value }} elections within fifteen minutes. Writes wait during each of them.
-          runbook_url: docs/runbooks.md#varveleaderchanges
+          runbook_url: docs/monitoring/runbooks.md#varveleaderchanges
