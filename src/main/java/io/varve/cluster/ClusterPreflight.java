@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks whether a single store could begin a cluster with the other nodes of its settings. */
-public final class ClusterPreflight {
+final class ClusterPreflight {
   private static final Logger log = LoggerFactory.getLogger(ClusterPreflight.class);
 
   private ClusterPreflight() {}
@@ -19,7 +19,7 @@ public final class ClusterPreflight {
    * node. That it must also if another node serves a cluster: clients would see two stores. Waits
    * up to 3 s for each node, and changes nothing on any of them.
    */
-  public static @Nullable String obstacle(ClusterSettings settings, InstantSource clock) {
+  static @Nullable String obstacle(ClusterSettings settings, InstantSource clock) {
     PeerClient others = new PeerClient(settings, clock);
     Handshake own = Handshake.outsideOfCluster(settings);
     List<String> obstacles = new ArrayList<>();

@@ -78,7 +78,8 @@ final class ClusterConfiguration {
           null,
           "The HTTP API is encrypted, so the nodes need an SSL bundle to send requests on.");
     }
-    return new ClusterHttpSettings(NodeCertificates.follow(bundles, cluster.sslBundle()).forHttp());
+    return new ClusterHttpSettings(
+        ClusterProperties.certificates(bundles, cluster.sslBundle()).forHttp());
   }
 
   @Bean(name = READINESS_SCHEDULER, defaultCandidate = false)

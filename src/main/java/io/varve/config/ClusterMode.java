@@ -1,8 +1,7 @@
 package io.varve.config;
 
-import io.varve.cluster.ForceStandalone;
 import io.varve.cluster.Member;
-import java.nio.file.Files;
+import io.varve.cluster.StandaloneMode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +13,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Sets {@code varve.cluster.enabled} if {@code varve.cluster.members-file} is set. The process is a
- * node of a cluster if its Raft log has other members, or if the file lists others. A store that
- * has run alone goes on so until {@link ClusterRestart} has found them waiting.
+ * Sets {@code varve.cluster.enabled} if {@code varve.cluster.members-file} is set, as {@link
+ * StandaloneMode} decides.
  */
 final class ClusterMode implements ApplicationContextInitializer<ConfigurableApplicationContext> {
   static final String ENABLED = "varve.cluster.enabled";
@@ -46,18 +44,11 @@ final class ClusterMode implements ApplicationContextInitializer<ConfigurableApp
               + " of scaling the StatefulSet.");
     }
     StoreProperties store = binder.bindOrCreate("varve", StoreProperties.class);
-    boolean isCluster = isCluster(ids.size(), store, cluster.directory(store));
+    boolean isCluster =
+        !StandaloneMode.applies(
+            ids.size(), store.dataDir(), cluster.directory(store), store.recovery().leaveGroup());
     environment
         .getPropertySources()
         .addFirst(new MapPropertySource("cluster-mode", Map.of(ENABLED, isCluster)));
-  }
-
-  private static boolean isCluster(int listed, StoreProperties store, Path raftDirectory) {
-    if (!Files.exists(raftDirectory)) {
-      return listed > 1 && !Files.exists(ClusterRestart.standaloneFile(store));
-    }
-    return listed > 1
-        || (!store.recovery().leaveGroup()
-            && new ForceStandalone(raftDirectory, true).needsOtherNodes());
   }
 }

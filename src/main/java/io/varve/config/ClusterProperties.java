@@ -3,6 +3,7 @@ package io.varve.config;
 import io.varve.cluster.ClusterSettings;
 import io.varve.cluster.Member;
 import io.varve.cluster.MembersFile;
+import io.varve.cluster.NodeCertificates;
 import io.varve.model.Durability;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.validation.annotation.Validated;
 
@@ -101,7 +103,7 @@ public record ClusterProperties(
           maxLag,
           leaderLease,
           compareInterval,
-          certificates == null ? null : certificates.forLog());
+          certificates == null ? null : certificates.forClusterPort());
     } catch (IllegalArgumentException e) {
       throw invalidMembers(all, "In these, " + e.getMessage() + ".");
     }
@@ -109,7 +111,23 @@ public record ClusterProperties(
 
   /** Returns null without an SSL bundle. */
   @Nullable NodeCertificates certificates(SslBundles bundles) {
-    return sslBundle == null ? null : NodeCertificates.follow(bundles, sslBundle);
+    return sslBundle == null ? null : certificates(bundles, sslBundle);
+  }
+
+  /** Reads a bundle, and again whenever it is updated. */
+  static NodeCertificates certificates(SslBundles bundles, String name) {
+    SslBundle bundle = bundles.getBundle(name);
+    var managers = bundle.getManagers();
+    var certificates =
+        new NodeCertificates(
+            bundle.getProtocol(), managers.getKeyManagers()[0], managers.getTrustManagers()[0]);
+    bundles.addBundleUpdateHandler(
+        name,
+        updated -> {
+          var next = updated.getManagers();
+          certificates.rotate(next.getKeyManagers()[0], next.getTrustManagers()[0]);
+        });
+    return certificates;
   }
 
   /** Commas or line breaks separate the members in the file. */

@@ -3,6 +3,7 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.cluster.NodeCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
 
-/** Tests for {@link NodeCertificates}. */
+/** Tests for {@link NodeCertificates} that follow an SSL bundle. */
 final class NodeCertificatesTest {
   private static final String NAME = "nodes";
 
@@ -34,7 +35,7 @@ final class NodeCertificatesTest {
     TestCertificate first = TestCertificate.make(temp, "first");
     TestCertificate second = TestCertificate.make(temp, "second");
     var bundles = new DefaultSslBundleRegistry(NAME, trusting(first));
-    SSLContext client = NodeCertificates.follow(bundles, NAME).forHttp();
+    SSLContext client = ClusterProperties.certificates(bundles, NAME).forHttp();
     try (SSLServerSocket server =
         (SSLServerSocket)
             TestCertificate.client(first, first).getServerSocketFactory().createServerSocket(0)) {

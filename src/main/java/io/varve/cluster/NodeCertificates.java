@@ -1,6 +1,5 @@
-package io.varve.config;
+package io.varve.cluster;
 
-import io.varve.cluster.ClusterSettings;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
@@ -14,18 +13,15 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.ssl.SslBundle;
-import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.ssl.SslManagerBundle;
 
 /**
- * The key of this node and the certificates that it trusts, as an SSL bundle has them now. New
- * connections follow an update of the bundle; open connections stay. Thread-safe.
+ * The key of this node and the certificates that it trusts, which can be rotated. New connections
+ * use the latest ones; open connections stay. Thread-safe.
  */
-final class NodeCertificates {
+public final class NodeCertificates {
   /**
    * How long a client may resume a session. Resuming checks no certificate, so a server could
-   * remain trusted after an update of the bundle.
+   * remain trusted after a rotation.
    */
   private static final int SESSION_SECONDS = 1;
 
@@ -33,46 +29,47 @@ final class NodeCertificates {
   private volatile Managers current;
 
   private record Managers(X509ExtendedKeyManager own, X509ExtendedTrustManager trusted) {
-    static Managers of(SslBundle bundle) {
-      SslManagerBundle managers = bundle.getManagers();
-      return new Managers(
-          (X509ExtendedKeyManager) managers.getKeyManagers()[0],
-          (X509ExtendedTrustManager) managers.getTrustManagers()[0]);
+    Managers(KeyManager own, TrustManager trusted) {
+      this((X509ExtendedKeyManager) own, (X509ExtendedTrustManager) trusted);
     }
   }
 
-  private NodeCertificates(SslBundle bundle) {
-    this.current = Managers.of(bundle);
+  /**
+   * Creates the certificates for a TLS {@code protocol}. Both managers must be extended X.509 ones.
+   */
+  public NodeCertificates(String protocol, KeyManager own, TrustManager trusted) {
+    this.current = new Managers(own, trusted);
     try {
-      this.context = SSLContext.getInstance(bundle.getProtocol());
+      this.context = SSLContext.getInstance(protocol);
       context.init(
           new KeyManager[] {new CurrentKey()}, new TrustManager[] {new CurrentTrust()}, null);
       context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("The SSL bundle of the nodes cannot be used.", e);
+      throw new IllegalStateException(
+          "Cannot set up %s between the nodes. Check the SSL bundle that varve.cluster.ssl-bundle names."
+              .formatted(protocol),
+          e);
     }
   }
 
-  /** Reads a bundle, and again whenever it is updated. */
-  static NodeCertificates follow(SslBundles bundles, String name) {
-    NodeCertificates certificates = new NodeCertificates(bundles.getBundle(name));
-    bundles.addBundleUpdateHandler(name, updated -> certificates.current = Managers.of(updated));
-    return certificates;
+  /** Replaces the key and the trusted certificates. */
+  public void rotate(KeyManager own, TrustManager trusted) {
+    current = new Managers(own, trusted);
   }
 
-  /** Returns the certificates for the port on which the nodes share their log. */
-  ClusterSettings.Tls forLog() {
+  /** Returns the certificates for the cluster port. */
+  public ClusterSettings.Tls forClusterPort() {
     return new ClusterSettings.Tls(new CurrentKey(), new CurrentTrust());
   }
 
   /** Returns the context for requests to the HTTP API of other nodes. */
-  SSLContext forHttp() {
+  public SSLContext forHttp() {
     return context;
   }
 
   /**
-   * The key in the current bundle. A handshake asks for it several times. If the bundle is updated
-   * in between, that handshake may fail, and the next one succeeds.
+   * The current key. A handshake asks for it several times. If it is rotated in between, that
+   * handshake may fail, and the next one succeeds.
    */
   private final class CurrentKey extends X509ExtendedKeyManager {
     @Override

@@ -1,0 +1,117 @@
+package io.varve.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how long a store with a {@link MembersFile} runs standalone. A store that has run
+ * standalone goes on so, also across restarts, until the file lists more nodes and these are
+ * waiting for it. Loads no class of Ratis while there is no Raft log and only one node is listed.
+ */
+public final class StandaloneMode {
+  private static final Logger log = LoggerFactory.getLogger(StandaloneMode.class);
+
+  /** Exists while the store is to start standalone, whatever its members file lists. */
+  private static final String MARKER = "STANDALONE";
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final Path marker;
+  private final MembersFile file;
+  private final Supplier<ClusterSettings> settings;
+  private final InstantSource clock;
+
+  /**
+   * Creates the mode of a store that has started standalone.
+   *
+   * @param settings returns the settings that the store would have as a node; if it cannot be one,
+   *     throws an exception whose message has the reason and the remedy
+   */
+  public StandaloneMode(
+      Path dataDirectory,
+      MembersFile file,
+      Supplier<ClusterSettings> settings,
+      InstantSource clock) {
+    this.marker = dataDirectory.resolve(MARKER);
+    this.file = file;
+    this.settings = settings;
+    this.clock = clock;
+  }
+
+  /**
+   * Returns whether the process starts standalone. It starts as a node of a cluster if its Raft log
+   * has other members, or if the file lists others and the store has not run standalone.
+   *
+   * @param listedNodes the number of nodes in the members file
+   * @param leavesCluster whether the operator has told the store to leave its cluster
+   */
+  public static boolean applies(
+      int listedNodes, Path dataDirectory, Path raftDirectory, boolean leavesCluster) {
+    if (!Files.exists(raftDirectory)) {
+      return listedNodes <= 1 || Files.exists(dataDirectory.resolve(MARKER));
+    }
+    return listedNodes <= 1
+        && (leavesCluster || !new ForceStandalone(raftDirectory, true).needsOtherNodes());
+  }
+
+  /**
+   * Waits until the store should restart as the first node of a cluster, and ends the mode. Returns
+   * false if it cannot be ended, which is logged.
+   */
+  public boolean awaitEnd() throws InterruptedException {
+    writeMarker();
+    awaitOtherNodes();
+    try {
+      Files.deleteIfExists(marker);
+      return true;
+    } catch (IOException e) {
+      log.error(
+          "Cannot delete {}, so this store stays standalone. Delete the file and restart the"
+              + " process to bootstrap the cluster",
+          marker,
+          e);
+      return false;
+    }
+  }
+
+  private void writeMarker() {
+    try {
+      Files.write(marker, new byte[0]);
+    } catch (IOException e) {
+      log.debug("Cannot write {}; a restart will wait for the nodes listed by then", marker, e);
+    }
+  }
+
+  private void awaitOtherNodes() throws InterruptedException {
+    String logged = "";
+    while (true) {
+      Thread.sleep(POLL_INTERVAL);
+      file.reload();
+      if (file.members().size() > 1) {
+        String obstacle = obstacle();
+        if (obstacle == null) {
+          return;
+        }
+        if (!obstacle.equals(logged)) {
+          log.warn("This store cannot begin a cluster yet, and serves alone. {}", obstacle);
+          logged = obstacle;
+        }
+      }
+    }
+  }
+
+  private @Nullable String obstacle() {
+    try {
+      return ClusterPreflight.obstacle(settings.get(), clock);
+    } catch (RuntimeException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}
