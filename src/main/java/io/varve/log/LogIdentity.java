@@ -15,12 +15,4 @@ public record LogIdentity(StoreId storeId, long logId) {
   public String directoryName() {
     return storeId.text() + "-" + HexFormat.of().toHexDigits(logId);
   }
-
-  long storeIdBits() {
-    return HexFormat.fromHexDigitsToLong(storeId.text());
-  }
-
-  boolean matches(SegmentHeader header) {
-    return header.storeId() == storeIdBits() && header.logId() == logId;
-  }
 }

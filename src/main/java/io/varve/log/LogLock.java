@@ -21,7 +21,7 @@ import java.util.Set;
  * closing one could unlock another.
  */
 record LogLock(Path file, FileChannel channel) implements LogDirectory.Claim {
-  @GuardedBy("LogClaim.class")
+  @GuardedBy("LogLock.class")
   private static final Set<Path> CLAIMED = new HashSet<>();
 
   /** The lock file of the store that {@code log} belongs to. */

@@ -2,6 +2,7 @@ package io.varve.log;
 
 import io.varve.model.Revision;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,14 @@ record SegmentHeader(
   private static final long MAGIC = 0x56415256454C4F47L;
   private static final int FORMAT = 1;
   private static final int CRC_POSITION = 12;
+
+  static long storeIdOf(LogIdentity identity) {
+    return HexFormat.fromHexDigitsToLong(identity.storeId().text());
+  }
+
+  boolean belongsTo(LogIdentity identity) {
+    return storeId == storeIdOf(identity) && logId == identity.logId();
+  }
 
   /** The bytes of the header, ready to be written. */
   ByteBuffer encode() {

@@ -72,7 +72,7 @@ final class SegmentLoader {
         header = infer(file, parts);
       }
       boolean isOurs =
-          header != null && identity.matches(header) && SegmentName.of(header).equals(name);
+          header != null && header.belongsTo(identity) && SegmentName.of(header).equals(name);
       return new Candidate(name, parts, isOurs ? header : null, file.size());
     }
   }
@@ -94,7 +94,7 @@ final class SegmentLoader {
       return null; // a group of an earlier use of the file
     }
     return new SegmentHeader(
-        identity.storeIdBits(),
+        SegmentHeader.storeIdOf(identity),
         identity.logId(),
         name.sequence(),
         nonce,

@@ -42,7 +42,7 @@ final class SegmentWriter {
       LogSettings settings,
       SegmentPool pool,
       SegmentChain chain,
-      FirstSegment.Opened first) {
+      ActiveSegmentOpener.ActiveSegment first) {
     this.files = files;
     this.settings = settings;
     this.pool = pool;

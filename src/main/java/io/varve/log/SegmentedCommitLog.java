@@ -131,7 +131,7 @@ public final class SegmentedCommitLog implements CommitLog {
     return writing != null;
   }
 
-  private void writeTo(FirstSegment.Opened first) {
+  private void writeTo(ActiveSegmentOpener.ActiveSegment first) {
     SegmentPool pool = new SegmentPool(files, settings);
     retirement = new SegmentRecycler(settings, pool);
     SegmentWriter writer = new SegmentWriter(files, settings, pool, chain, first);
@@ -281,7 +281,7 @@ public final class SegmentedCommitLog implements CommitLog {
       return SegmentReport.NONE;
     }
     try {
-      SegmentReport report = SegmentReport.of(files, segment);
+      SegmentReport report = SegmentVerifier.verify(files, segment);
       if (!chain.has(segment) || isClosed.get()) {
         return SegmentReport.NONE; // the file was not pinned, so it may have been reused
       }

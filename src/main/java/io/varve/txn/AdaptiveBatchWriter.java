@@ -1,9 +1,11 @@
 package io.varve.txn;
 
 import io.varve.log.Write;
+import io.varve.log.WriteSet;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
+import io.varve.mvcc.MvccStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,6 +66,28 @@ public final class AdaptiveBatchWriter {
     this.nanoTime = nanoTime;
     this.listener = listener;
     this.startedNanos = nanoTime.getAsLong();
+  }
+
+  /**
+   * Creates a writer for one load.
+   *
+   * @param commit orders writes; the supplier it returns waits until they are committed
+   * @param expected the number of entries to come, or 0 if unknown
+   */
+  public static AdaptiveBatchWriter create(
+      MvccStore store,
+      Function<WriteSet, Supplier<Revision>> commit,
+      AdaptiveBatchSettings settings,
+      long expected,
+      TransactionLimits limits,
+      LongSupplier nanoTime,
+      Consumer<AdaptiveBatchChunk> listener) {
+    return new AdaptiveBatchWriter(
+        new BulkChunks(store, commit)::begin,
+        new AdaptiveBatch(settings, expected),
+        limits,
+        nanoTime,
+        listener);
   }
 
   /** Adds a put, and commits the chunk if it is full. */

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Commits the chunks of one load. Deletes of missing keys are left out: they create no version, and
@@ -19,16 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class BulkChunks {
   private final MvccStore store;
-  private final Committer committer;
-  private final @Nullable String label;
+  private final Function<WriteSet, Supplier<Revision>> commit;
 
   /** The previous chunk, which may not be visible yet. All earlier ones are. */
   private List<Write> before = List.of();
 
-  BulkChunks(MvccStore store, Committer committer, @Nullable String label) {
+  /** {@code commit} orders writes; the supplier it returns waits until they are committed. */
+  BulkChunks(MvccStore store, Function<WriteSet, Supplier<Revision>> commit) {
     this.store = store;
-    this.committer = committer;
-    this.label = label;
+    this.commit = commit;
   }
 
   /**
@@ -38,7 +37,7 @@ final class BulkChunks {
   Supplier<Revision> begin(List<Write> chunk) {
     List<Write> changes = changesOf(chunk);
     before = changes;
-    return changes.isEmpty() ? store::visible : committer.beginBlind(WriteSet.of(changes), label);
+    return changes.isEmpty() ? store::visible : commit.apply(WriteSet.of(changes));
   }
 
   private List<Write> changesOf(List<Write> chunk) {

@@ -301,9 +301,11 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   @Override
   public AdaptiveBatchWriter bulkWriter(
       long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener) {
-    return new AdaptiveBatchWriter(
-        new BulkChunks(store, committer, label)::begin,
-        new AdaptiveBatch(settings.batch(), expected),
+    return AdaptiveBatchWriter.create(
+        store,
+        writes -> committer.beginBlind(writes, label),
+        settings.batch(),
+        expected,
         settings.limits(),
         nanoTime,
         listener);
