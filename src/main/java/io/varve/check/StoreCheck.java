@@ -1,10 +1,10 @@
 package io.varve.check;
 
-import io.varve.log.DiskLogDirectory;
-import io.varve.log.LogDirectory;
-import io.varve.log.LogFiles;
 import io.varve.log.LogIdentity;
-import io.varve.log.LogSettings;
+import io.varve.log.file.DiskLogDirectory;
+import io.varve.log.file.LogDirectory;
+import io.varve.log.file.LogFiles;
+import io.varve.log.segment.LogSettings;
 import io.varve.model.ErrorCode;
 import io.varve.model.ScrubTask;
 import io.varve.model.ServerPaths;

@@ -1,6 +1,6 @@
 package io.varve.cluster;
 
-import io.varve.log.Completion;
+import io.varve.log.AppendCallback;
 import io.varve.log.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class Proposal implements Message {
     waiting().forEach(each -> each.failed(cause));
   }
 
-  List<Completion> waiting() {
+  List<AppendCallback> waiting() {
     return waiting.stream().map(RaftCommitLog.Appended::done).toList();
   }
 

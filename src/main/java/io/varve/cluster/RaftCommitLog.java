@@ -1,15 +1,15 @@
 package io.varve.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.log.AppendCallback;
 import io.varve.log.Commit;
 import io.varve.log.CommitLog;
-import io.varve.log.Completion;
 import io.varve.log.LogBounds;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.LogRetention;
-import io.varve.log.RecordsCodec;
 import io.varve.log.SegmentReport;
+import io.varve.log.codec.RecordListCodec;
 import io.varve.model.Invariant;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
@@ -80,7 +80,7 @@ final class RaftCommitLog implements CommitLog {
    * @param bytes their size
    * @param done is notified of the result
    */
-  record Appended(List<? extends LogRecord> group, int bytes, Completion done) {}
+  record Appended(List<? extends LogRecord> group, int bytes, AppendCallback done) {}
 
   /**
    * The right to propose.
@@ -108,8 +108,8 @@ final class RaftCommitLog implements CommitLog {
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, Completion done) {
-    int size = RecordsCodec.size(group);
+  public void append(List<? extends LogRecord> group, AppendCallback done) {
+    int size = RecordListCodec.size(group);
     boolean begins;
     synchronized (this) {
       waiting.add(new Appended(group, size, done));
@@ -183,7 +183,7 @@ final class RaftCommitLog implements CommitLog {
     }
     own.append(
         proposal.entry().records(),
-        new Completion() {
+        new AppendCallback() {
           @Override
           public void done(long durableHere) {
             proposal.done();
@@ -218,7 +218,7 @@ final class RaftCommitLog implements CommitLog {
    * WRITE_STALL} if there is none in time, and {@code STORAGE_IO} if the disk fails.
    */
   void take(List<LogRecord> records) {
-    int size = RecordsCodec.size(records);
+    int size = RecordListCodec.size(records);
     long begun = System.nanoTime();
     while (!own.hasRoom(size)) {
       if (System.nanoTime() - begun > PATIENCE.toNanos()) {
@@ -239,8 +239,8 @@ final class RaftCommitLog implements CommitLog {
 
   /** If the log has failed, notifies all waiting callers, after those before them were notified. */
   private void failRest() {
-    for (List<Completion> next = takeFailed(); !next.isEmpty(); next = takeFailed()) {
-      for (Completion each : next) {
+    for (List<AppendCallback> next = takeFailed(); !next.isEmpty(); next = takeFailed()) {
+      for (AppendCallback each : next) {
         each.failed(failure());
       }
       synchronized (this) {
@@ -253,11 +253,11 @@ final class RaftCommitLog implements CommitLog {
     return Objects.requireNonNull(failure);
   }
 
-  private synchronized List<Completion> takeFailed() {
+  private synchronized List<AppendCallback> takeFailed() {
     if (failure == null || !settling.isEmpty() || isFailing) {
       return List.of();
     }
-    List<Completion> taken = new ArrayList<>();
+    List<AppendCallback> taken = new ArrayList<>();
     if (underWay != null) {
       taken.addAll(underWay.waiting());
     }

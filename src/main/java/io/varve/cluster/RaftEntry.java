@@ -1,7 +1,7 @@
 package io.varve.cluster;
 
 import io.varve.log.LogRecord;
-import io.varve.log.RecordsCodec;
+import io.varve.log.codec.RecordListCodec;
 import io.varve.model.StoreErrors;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -33,9 +33,9 @@ record RaftEntry(long term, List<LogRecord> records) {
   }
 
   ByteBuffer encode() {
-    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + RecordsCodec.size(records));
+    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + RecordListCodec.size(records));
     bytes.put(KIND_RECORDS).putLong(term);
-    RecordsCodec.write(bytes, records);
+    RecordListCodec.write(bytes, records);
     return bytes.flip();
   }
 
@@ -48,6 +48,6 @@ record RaftEntry(long term, List<LogRecord> records) {
           null);
     }
     long term = entry.getLong();
-    return new RaftEntry(term, RecordsCodec.read(entry));
+    return new RaftEntry(term, RecordListCodec.read(entry));
   }
 }

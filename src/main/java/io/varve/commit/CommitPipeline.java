@@ -1,12 +1,12 @@
 package io.varve.commit;
 
+import io.varve.log.AppendCallback;
 import io.varve.log.Commit;
 import io.varve.log.CommitLog;
-import io.varve.log.Completion;
 import io.varve.log.LogRecord;
-import io.varve.log.VersionValueCodec;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableLimits;
 import io.varve.memtable.MemTables;
@@ -290,7 +290,7 @@ public final class CommitPipeline {
    * Settles a commit when the log has it, or has failed. Called for one commit after the other, in
    * order.
    */
-  private final class Logged implements Completion {
+  private final class Logged implements AppendCallback {
     private final CommitTicket ticket;
 
     Logged(CommitTicket ticket) {

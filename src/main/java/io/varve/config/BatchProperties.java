@@ -1,6 +1,6 @@
 package io.varve.config;
 
-import io.varve.txn.AdaptiveBatchSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
 import jakarta.validation.constraints.DecimalMax;
 import jakarta.validation.constraints.DecimalMin;
 import jakarta.validation.constraints.Max;

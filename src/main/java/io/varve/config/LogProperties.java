@@ -1,8 +1,8 @@
 package io.varve.config;
 
-import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogRetention;
-import io.varve.log.LogSettings;
+import io.varve.log.file.DiskLogDirectory;
+import io.varve.log.segment.LogSettings;
 import io.varve.mvcc.StoreLogs;
 import jakarta.validation.constraints.NotNull;
 import java.nio.file.Path;

@@ -26,7 +26,7 @@ import io.varve.security.TokenReload;
 import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.TransactionRates;
+import io.varve.txn.event.TransactionRates;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.BooleanSupplier;

@@ -1,11 +1,11 @@
 package io.varve.config;
 
-import io.varve.txn.AdaptiveBatchSettings;
-import io.varve.txn.Isolation;
-import io.varve.txn.RegistrySettings;
-import io.varve.txn.TransactionLimits;
-import io.varve.txn.TransactionOptions;
 import io.varve.txn.TransactionSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.interactive.RegistrySettings;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionLimits;
+import io.varve.txn.options.TransactionOptions;
 import jakarta.validation.constraints.AssertTrue;
 import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.NotNull;

@@ -7,7 +7,7 @@ import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
 import io.varve.session.StoreManager;
-import io.varve.txn.TransactionLimits;
+import io.varve.txn.options.TransactionLimits;
 import io.varve.web.data.PageTokens;
 import io.varve.web.gate.EdgeSettings;
 import io.varve.web.limits.CallerLimits;

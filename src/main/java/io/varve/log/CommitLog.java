@@ -21,7 +21,7 @@ public interface CommitLog extends AutoCloseable {
    * once, in the order of the calls, before or after this method returns; never throws for a
    * failure of the disk.
    */
-  void append(List<? extends LogRecord> group, Completion done);
+  void append(List<? extends LogRecord> group, AppendCallback done);
 
   /**
    * Adds records as {@link #append} does and waits until the log has them. Returns the newest
@@ -31,7 +31,7 @@ public interface CommitLog extends AutoCloseable {
     CompletableFuture<Long> written = new CompletableFuture<>();
     append(
         group,
-        new Completion() {
+        new AppendCallback() {
           @Override
           public void done(long durableUpTo) {
             written.complete(durableUpTo);
@@ -45,7 +45,7 @@ public interface CommitLog extends AutoCloseable {
     try {
       return written.join();
     } catch (CompletionException e) {
-      throw LogFailures.of("write the log", e);
+      throw LogErrors.of("write the log", e);
     }
   }
 

@@ -60,7 +60,7 @@ public final class DeferredCommitLog implements CommitLog {
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, Completion done) {
+  public void append(List<? extends LogRecord> group, AppendCallback done) {
     Throwable cause = failure;
     if (cause != null) {
       done.failed(cause);

@@ -17,7 +17,7 @@ public record MissingCommitLog(long base, long baseTimeMs) implements CommitLog 
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, Completion done) {
+  public void append(List<? extends LogRecord> group, AppendCallback done) {
     throw notThere();
   }
 

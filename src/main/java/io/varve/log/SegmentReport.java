@@ -9,7 +9,7 @@ import java.util.List;
  * @param damage the damaged parts, in order; empty if the segment is intact
  */
 public record SegmentReport(long bytes, List<Damage> damage) {
-  static final SegmentReport NONE = new SegmentReport(0, List.of());
+  public static final SegmentReport NONE = new SegmentReport(0, List.of());
 
   /** Damage at a byte of the file, which costs the records above one revision up to another. */
   public record Damage(long position, long above, long upTo) {

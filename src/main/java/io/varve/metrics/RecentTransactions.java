@@ -1,8 +1,8 @@
 package io.varve.metrics;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.txn.TransactionOutcome;
-import io.varve.txn.TransactionRates;
+import io.varve.txn.event.TransactionOutcome;
+import io.varve.txn.event.TransactionRates;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.varve.metrics;
 
-import io.varve.txn.CommitPhase;
-import io.varve.txn.TransactionEnd;
+import io.varve.txn.event.CommitPhase;
+import io.varve.txn.event.TransactionEnd;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.varve.metrics;
 
-import io.varve.txn.TransactionOutcome;
+import io.varve.txn.event.TransactionOutcome;
 import java.util.EnumMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.varve.mvcc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.log.VersionValueCodec;
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import java.lang.invoke.MethodHandles;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.varve.log.LogIdentity;
 import io.varve.log.LogReplication;
-import io.varve.log.SegmentedCommitLog;
+import io.varve.log.segment.SegmentedCommitLog;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.storage.ColumnFamily;

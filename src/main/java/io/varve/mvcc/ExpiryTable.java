@@ -2,8 +2,8 @@ package io.varve.mvcc;
 
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
-import io.varve.log.VersionValueCodec;
 import io.varve.log.Write;
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.Expiry;
 import io.varve.model.Key;

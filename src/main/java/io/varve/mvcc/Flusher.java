@@ -2,7 +2,7 @@ package io.varve.mvcc;
 
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
-import io.varve.log.VersionValueCodec;
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.memtable.ImmutableMemTables.KeyVisitor;
 import io.varve.memtable.MemTable;

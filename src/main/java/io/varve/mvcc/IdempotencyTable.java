@@ -1,8 +1,8 @@
 package io.varve.mvcc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.log.IdempotencyRecordCodec;
 import io.varve.log.LogRecord;
+import io.varve.log.codec.IdempotencyRecordCodec;
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;

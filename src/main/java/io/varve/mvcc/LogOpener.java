@@ -5,14 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.varve.log.CommitLog;
 import io.varve.log.DeferredCommitLog;
 import io.varve.log.LogBounds;
-import io.varve.log.LogDirectory;
-import io.varve.log.LogFiles;
 import io.varve.log.LogIdentity;
-import io.varve.log.LogSettings;
-import io.varve.log.LogStart;
-import io.varve.log.LogThreads;
 import io.varve.log.MissingCommitLog;
-import io.varve.log.SegmentedCommitLog;
+import io.varve.log.file.LogDirectory;
+import io.varve.log.file.LogFiles;
+import io.varve.log.segment.FlushState;
+import io.varve.log.segment.LogSettings;
+import io.varve.log.segment.LogThreads;
+import io.varve.log.segment.SegmentedCommitLog;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
@@ -225,7 +225,7 @@ final class LogOpener {
   private SegmentedCommitLog read(StoreMeta.LogRow row, LogThreads threads) throws IOException {
     // A clean stop lowers the ceiling to the last revision. A cluster does not keep the ceiling.
     boolean isAllFlushed = !isOfGroup() && flushed > 0 && meta.ceiling().revision() == flushed;
-    LogStart start = new LogStart(flushed, isAllFlushed);
+    FlushState start = new FlushState(flushed, isAllFlushed);
     SegmentedCommitLog log = SegmentedCommitLog.open(files(row), settings(row, threads), start);
     current = log;
     if (log.passedDamage() != null) {

@@ -1,8 +1,8 @@
 package io.varve.mvcc;
 
 import io.varve.log.CommitLog;
-import io.varve.log.LogDirectory;
-import io.varve.log.LogThreads;
+import io.varve.log.file.LogDirectory;
+import io.varve.log.segment.LogThreads;
 
 /**
  * The log of a store that is being opened.

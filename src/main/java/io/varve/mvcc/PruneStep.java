@@ -1,6 +1,6 @@
 package io.varve.mvcc;
 
-import io.varve.log.VersionValueCodec;
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Revision;

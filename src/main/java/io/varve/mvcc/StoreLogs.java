@@ -1,9 +1,9 @@
 package io.varve.mvcc;
 
-import io.varve.log.DiskLogDirectory;
-import io.varve.log.LogDirectory;
 import io.varve.log.LogReplication;
-import io.varve.log.LogSettings;
+import io.varve.log.file.DiskLogDirectory;
+import io.varve.log.file.LogDirectory;
+import io.varve.log.segment.LogSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.varve.mvcc;
 
-import io.varve.log.Varints;
+import io.varve.log.codec.Varints;
 import io.varve.model.Revision;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

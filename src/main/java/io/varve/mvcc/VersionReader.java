@@ -1,6 +1,6 @@
 package io.varve.mvcc;
 
-import io.varve.log.VersionValueCodec;
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableView;
 import io.varve.memtable.MemTables;

@@ -12,7 +12,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.ReopenState;
 import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
-import io.varve.txn.TransactionRegistry;
+import io.varve.txn.interactive.TransactionRegistry;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;

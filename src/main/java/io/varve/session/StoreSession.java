@@ -7,7 +7,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
-import io.varve.txn.TransactionRegistry;
+import io.varve.txn.interactive.TransactionRegistry;
 
 /**
  * An open store and the services on top of it. When the store is reopened or replaced, a new

@@ -2,6 +2,7 @@ package io.varve.txn;
 
 import io.varve.model.Key;
 import io.varve.model.Revision;
+import io.varve.txn.conflict.Conflict;
 import java.util.List;
 
 /** The outcome of a commit. */

@@ -18,6 +18,12 @@ import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Snapshot;
 import io.varve.txn.Reservations.Reservation;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.conflict.HotKeys;
+import io.varve.txn.event.CommitPhase;
+import io.varve.txn.event.PhaseTimes;
+import io.varve.txn.event.TransactionListener;
+import io.varve.txn.options.TransactionOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -31,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides which transactions may commit, and commits them. Thread-safe. */
 final class Committer implements AutoCloseable {
   /*
-   *   wait until writes are admitted, and for the turn of a large commit (see LargeCommits)
+   *   wait until writes are admitted, and for the turn of a large commit (see LargeCommitLimiter)
    *   check against everything ordered so far          (no lock)
    *   CommitPipeline: lock; check against what came since; order; hand to the log; unlock
    *     if its keys are reserved: unlock, wait, and lock again (see Reservations)
@@ -46,7 +52,7 @@ final class Committer implements AutoCloseable {
   private final WriteAdmission admission;
   private final LongSupplier nanoTime;
   private final TransactionListener listener;
-  private final LargeCommits large;
+  private final LargeCommitLimiter large;
   private final MirroredRanges mirrored;
   private final ReadClock readClock;
   private final Reservations reservations;
@@ -70,8 +76,8 @@ final class Committer implements AutoCloseable {
     this.settings = settings;
     this.admission = admission;
     this.nanoTime = nanoTime;
-    this.listener = new GuardedListener(listener);
-    this.large = new LargeCommits(settings.stallTimeout());
+    this.listener = new FailSafeListener(listener);
+    this.large = new LargeCommitLimiter(settings.stallTimeout());
     this.mirrored = new MirroredRanges(store);
     this.readClock = new ReadClock(store.clock(), settings.commitTimeout());
     this.reservations = new Reservations(readClock, settings.stallTimeout());
@@ -331,7 +337,7 @@ final class Committer implements AutoCloseable {
 
   /** Waits for a turn if the commit is large; returns whether it is. */
   private boolean enterIfLarge(WriteSet writes) {
-    if (!LargeCommits.isLarge(writes)) {
+    if (!LargeCommitLimiter.isLarge(writes)) {
       return false;
     }
     return interruptibly(

@@ -8,6 +8,8 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.conflict.ConflictKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -66,7 +66,8 @@ public final class IdempotentRequests {
    * Waits until {@code outcome} may be reported: it is found once its commit is ordered, which may
    * not be visible yet. Throws with {@code outcome: unknown}.
    */
-  static void awaitVisible(MvccStore store, CommittedIdempotencyRecord outcome, Duration limit) {
+  public static void awaitVisible(
+      MvccStore store, CommittedIdempotencyRecord outcome, Duration limit) {
     Revision commit = new Revision(outcome.revision());
     if (!Committer.interruptibly(() -> store.awaitVisible(commit, limit))) {
       throw TransactionErrors.unknownOutcome(null);

@@ -7,6 +7,7 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.VersionCheck;
+import io.varve.txn.options.TransactionOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

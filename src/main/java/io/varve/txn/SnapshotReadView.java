@@ -8,6 +8,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.mvcc.Snapshot;
+import io.varve.txn.options.TransactionLimits;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts a snapshot to {@link ReadView}. */

@@ -19,6 +19,13 @@ import io.varve.model.Value;
 import io.varve.mvcc.Snapshot;
 import io.varve.mvcc.VersionCheck;
 import io.varve.txn.Reservations.Reservation;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.event.PhaseTimes;
+import io.varve.txn.event.TransactionEnd;
+import io.varve.txn.event.TransactionOutcome;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionLimits;
+import io.varve.txn.options.TransactionOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -268,7 +275,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   /** Commits the transaction, and keeps the outcomes if and only if that succeeds. */
-  CommitResult commit(List<IdempotencyRecord> outcomes) {
+  public CommitResult commit(List<IdempotencyRecord> outcomes) {
     requireActive();
     if (!state.compareAndSet(TransactionState.ACTIVE, TransactionState.COMMITTING)) {
       throw refused();
@@ -356,14 +363,14 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   /** Whether a commit would change anything. The transaction must be active. */
-  boolean hasWrites() {
+  public boolean hasWrites() {
     boolean has = !effectiveWrites().isEmpty();
     requireActive(); // had it expired meanwhile, the snapshot would not hold any more
     return has;
   }
 
   /** Passes {@code action} all keys written so far, as single keys and deleted ranges. */
-  void forEachWritten(Consumer<KeyRange> action) {
+  public void forEachWritten(Consumer<KeyRange> action) {
     buffer.keysWritten().forEach(key -> action.accept(KeyRange.single(key)));
     buffer.pendingKeys().forEach(key -> action.accept(KeyRange.single(key)));
     buffer.deletedKeys().ranges().forEach(action);
@@ -380,12 +387,12 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   /** The keys that its commit is to generate, in their pending form. */
-  List<Key> pendingKeys() {
+  public List<Key> pendingKeys() {
     return buffer.pendingKeys();
   }
 
   /** Estimated heap bytes of its reads and writes. */
-  long heapBytes() {
+  public long heapBytes() {
     return buffer.heapBytes();
   }
 
@@ -393,7 +400,7 @@ public final class Transaction implements WriteView, AutoCloseable {
    * Runs {@code steps} atomically: if it throws, its writes are undone. Its reads still count for
    * conflicts.
    */
-  <T> T atomically(Function<WriteView, T> steps) {
+  public <T> T atomically(Function<WriteView, T> steps) {
     buffer.begin();
     try {
       return steps.apply(this);
@@ -410,7 +417,7 @@ public final class Transaction implements WriteView, AutoCloseable {
    * Creates a savepoint for {@link #rollbackTo} and returns its number, from 1. Throws as {@link
    * #put} does.
    */
-  int savepoint() {
+  public int savepoint() {
     requireWritable();
     buffer.countOperation();
     return buffer.savepoint();
@@ -420,7 +427,7 @@ public final class Transaction implements WriteView, AutoCloseable {
    * Undoes the writes after a savepoint and drops the later savepoints; this one stays. Reads still
    * count for conflicts. Throws NOT_FOUND if there is no such savepoint.
    */
-  void rollbackTo(int savepoint) {
+  public void rollbackTo(int savepoint) {
     requireWritable();
     buffer.rollbackTo(savepoint);
     effective = null;
@@ -438,7 +445,7 @@ public final class Transaction implements WriteView, AutoCloseable {
    * Rolls back and returns true if the transaction is open for longer than its timeout. Any thread
    * may call this.
    */
-  boolean expireIfOverdue() {
+  public boolean expireIfOverdue() {
     return ageNanos() > options.timeout().toNanos()
         && end(TransactionState.ACTIVE, TransactionState.EXPIRED);
   }

@@ -8,6 +8,7 @@ import io.varve.model.KeyRanges;
 import io.varve.model.RevisionKey;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
+import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

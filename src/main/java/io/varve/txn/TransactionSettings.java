@@ -1,5 +1,7 @@
 package io.varve.txn;
 
+import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.options.TransactionLimits;
 import java.time.Duration;
 
 /**

@@ -10,7 +10,7 @@ import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.session.StoreManager;
 import io.varve.txn.ReadPoint;
-import io.varve.txn.TransactionOptions;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -24,7 +24,7 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.KeyExpiry;
 import io.varve.txn.Mirrors;
 import io.varve.txn.ReadPoint;
-import io.varve.txn.TransactionOptions;
+import io.varve.txn.options.TransactionOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -25,7 +25,7 @@ import io.varve.storage.BitRot;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.ReadPoint;
-import io.varve.txn.TransactionOptions;
+import io.varve.txn.options.TransactionOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -1,12 +1,12 @@
 package io.varve.commit;
 
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.log.ControlledLogs;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;

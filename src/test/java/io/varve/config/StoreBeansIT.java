@@ -29,7 +29,7 @@ import io.varve.storage.StorageService;
 import io.varve.txn.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.Transaction;
-import io.varve.txn.TransactionOptions;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.log.CommitLog;
-import io.varve.log.DiskLogDirectory;
-import io.varve.log.HookedLogs;
 import io.varve.log.LogReplication;
 import io.varve.log.Write;
+import io.varve.log.file.DiskLogDirectory;
+import io.varve.log.segment.HookedLogs;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;

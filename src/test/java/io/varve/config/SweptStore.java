@@ -1,7 +1,7 @@
 package io.varve.config;
 
-import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogRetention;
+import io.varve.log.file.DiskLogDirectory;
 import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;

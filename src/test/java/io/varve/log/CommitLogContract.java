@@ -17,17 +17,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What every {@link CommitLog} does. */
-abstract class CommitLogContract {
+public abstract class CommitLogContract {
   private static final LogRetention KEEP_ALL = new LogRetention(Duration.ofDays(1), 1 << 30);
   private static final LogRetention KEEP_LITTLE = new LogRetention(Duration.ofDays(1), 0);
 
   private CommitLog log;
 
   /** An empty log that begins after {@code base}. */
-  abstract CommitLog create(long base);
+  public abstract CommitLog create(long base);
 
   /** Makes every write and sync of the log fail from here on. */
-  abstract void breakDisk();
+  public abstract void breakDisk();
 
   @BeforeEach
   void open() {
@@ -41,7 +41,7 @@ abstract class CommitLogContract {
   }
 
   /** Called when the log is closed. */
-  void stop() {}
+  public void stop() {}
 
   @Test
   void emptyLog() {

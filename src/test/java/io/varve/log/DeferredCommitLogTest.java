@@ -2,6 +2,11 @@ package io.varve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.log.file.BreakableFiles;
+import io.varve.log.file.DiskLogFiles;
+import io.varve.log.segment.LogSettings;
+import io.varve.log.segment.LogThreads;
+import io.varve.log.segment.SegmentedCommitLog;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -29,21 +34,21 @@ final class DeferredCommitLogTest extends CommitLogContract {
   }
 
   @Override
-  CommitLog create(long base) {
+  public CommitLog create(long base) {
     BreakableFiles files = new BreakableFiles(new DiskLogFiles(directory.resolve("log-" + logs++)));
     first = first == null ? files : first;
     return new DeferredCommitLog(SegmentedCommitLog.create(files, settings(), base, 0));
   }
 
   @Override
-  void breakDisk() {
+  public void breakDisk() {
     if (first != null) {
       first.breakAll();
     }
   }
 
   @Override
-  void stop() {
+  public void stop() {
     threads.close();
   }
 

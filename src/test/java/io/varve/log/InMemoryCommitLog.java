@@ -1,5 +1,6 @@
 package io.varve.log;
 
+import io.varve.log.codec.LogRecordCodec;
 import io.varve.model.Invariant;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -48,7 +49,7 @@ public final class InMemoryCommitLog implements CommitLog {
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, Completion done) {
+  public void append(List<? extends LogRecord> group, AppendCallback done) {
     Exception cause;
     synchronized (this) {
       cause = failure;

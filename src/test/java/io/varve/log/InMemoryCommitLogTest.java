@@ -10,13 +10,13 @@ final class InMemoryCommitLogTest extends CommitLogContract {
   private InMemoryCommitLog last = new InMemoryCommitLog(0, false);
 
   @Override
-  CommitLog create(long base) {
+  public CommitLog create(long base) {
     last = new InMemoryCommitLog(base, false);
     return last;
   }
 
   @Override
-  void breakDisk() {
+  public void breakDisk() {
     last.fail(new IOException("The disk has failed."));
   }
 

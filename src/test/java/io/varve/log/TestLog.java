@@ -1,5 +1,7 @@
 package io.varve.log;
 
+import io.varve.log.segment.FlushState;
+import io.varve.log.segment.LogSettings;
 import io.varve.model.Key;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
@@ -13,15 +15,15 @@ import org.jspecify.annotations.NullMarked;
 
 /** Short ways to make logs and records in tests. */
 @NullMarked
-final class TestLog {
+public final class TestLog {
   static final LogIdentity IDENTITY = new LogIdentity(new StoreId("00000000000000ab"), 0xCDL);
-  static final long SEGMENT_BYTES = 16 << 10;
-  static final LogStart NOTHING_FLUSHED = LogStart.NOTHING_FLUSHED;
+  public static final long SEGMENT_BYTES = 16 << 10;
+  public static final FlushState NOTHING_FLUSHED = new FlushState(0, false);
 
   private TestLog() {}
 
   /** Runs everything in the thread of the caller. */
-  static LogSettings settings(boolean syncsGroups, long seed) {
+  public static LogSettings settings(boolean syncsGroups, long seed) {
     Random random = new Random(seed);
     return new LogSettings(
         IDENTITY,
@@ -34,7 +36,7 @@ final class TestLog {
         LogListener.NONE);
   }
 
-  static Commit commit(long revision, long previous, int valueBytes) {
+  public static Commit commit(long revision, long previous, int valueBytes) {
     Value value = Value.wrap(new byte[valueBytes], null);
     return new Commit(
         revision,
@@ -46,7 +48,7 @@ final class TestLog {
   }
 
   /** Commits {@code from} to {@code to}. */
-  static List<LogRecord> commits(long from, long to) {
+  public static List<LogRecord> commits(long from, long to) {
     List<LogRecord> commits = new ArrayList<>();
     for (long revision = from; revision <= to; revision++) {
       commits.add(commit(revision, revision - 1, 100));
@@ -54,7 +56,7 @@ final class TestLog {
     return commits;
   }
 
-  static List<LogRecord> read(CommitLog log, long after) {
+  public static List<LogRecord> read(CommitLog log, long after) {
     List<LogRecord> records = new ArrayList<>();
     try (LogCursor cursor = log.readAfter(after)) {
       for (LogRecord next = cursor.next(); next != null; next = cursor.next()) {
@@ -65,7 +67,7 @@ final class TestLog {
   }
 
   /** Remembers what became of a group. */
-  static final class Outcome implements Completion {
+  public static final class Outcome implements AppendCallback {
     private final CompletableFuture<Long> durable = new CompletableFuture<>();
     private final AtomicInteger calls = new AtomicInteger();
 
@@ -82,15 +84,15 @@ final class TestLog {
     }
 
     /** How often it was called. */
-    int calls() {
+    public int calls() {
       return calls.get();
     }
 
-    boolean hasFailed() {
+    public boolean hasFailed() {
       return durable.isCompletedExceptionally();
     }
 
-    long durable() {
+    public long durable() {
       return durable.join();
     }
 
@@ -100,7 +102,7 @@ final class TestLog {
   }
 
   /** Appends and waits until the log has called back. */
-  static Outcome append(CommitLog log, List<? extends LogRecord> group) {
+  public static Outcome append(CommitLog log, List<? extends LogRecord> group) {
     Outcome outcome = new Outcome();
     log.append(group, outcome);
     outcome.await();

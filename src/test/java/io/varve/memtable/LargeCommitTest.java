@@ -1,7 +1,7 @@
 package io.varve.memtable;
 
-import static io.varve.log.TestCommits.commit;
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.commit;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 

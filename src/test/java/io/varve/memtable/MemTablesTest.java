@@ -1,9 +1,9 @@
 package io.varve.memtable;
 
-import static io.varve.log.TestCommits.commit;
-import static io.varve.log.TestCommits.commitAt;
-import static io.varve.log.TestCommits.delete;
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.commit;
+import static io.varve.log.codec.TestCommits.commitAt;
+import static io.varve.log.codec.TestCommits.delete;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 

@@ -2,10 +2,10 @@ package io.varve.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.txn.CommitPhase;
-import io.varve.txn.SlowTransactions;
-import io.varve.txn.TransactionEnd;
-import io.varve.txn.TransactionOutcome;
+import io.varve.txn.event.CommitPhase;
+import io.varve.txn.event.SlowTransactions;
+import io.varve.txn.event.TransactionEnd;
+import io.varve.txn.event.TransactionOutcome;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;

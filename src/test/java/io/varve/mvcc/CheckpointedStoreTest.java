@@ -1,12 +1,12 @@
 package io.varve.mvcc;
 
-import static io.varve.log.TestCommits.delete;
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.delete;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
+import io.varve.log.file.DiskLogDirectory;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;

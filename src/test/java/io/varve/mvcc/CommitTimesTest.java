@@ -1,10 +1,10 @@
 package io.varve.mvcc;
 
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
+import io.varve.log.file.MemoryLogs;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;

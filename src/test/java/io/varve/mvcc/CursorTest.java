@@ -1,12 +1,12 @@
 package io.varve.mvcc;
 
-import static io.varve.log.TestCommits.delete;
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.delete;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.log.TestCommits;
-import io.varve.log.VersionValueCodec;
 import io.varve.log.Write;
+import io.varve.log.codec.TestCommits;
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableCursor;

@@ -1,13 +1,13 @@
 package io.varve.mvcc;
 
-import static io.varve.log.TestCommits.delete;
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.delete;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
-import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
+import io.varve.log.file.MemoryLogs;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Change;
 import io.varve.model.Durability;

@@ -1,13 +1,13 @@
 package io.varve.mvcc;
 
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.commit.CommitTicket;
-import io.varve.log.ControlledLogs;
 import io.varve.log.LogRetention;
-import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
+import io.varve.log.file.MemoryLogs;
+import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.CommittedIdempotencyRecord;

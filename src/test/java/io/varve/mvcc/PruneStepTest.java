@@ -2,7 +2,7 @@ package io.varve.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.log.VersionValueCodec;
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.storage.ColumnFamily;

@@ -1,7 +1,7 @@
 package io.varve.mvcc;
 
-import static io.varve.log.TestCommits.delete;
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.delete;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;

@@ -1,13 +1,13 @@
 package io.varve.mvcc;
 
-import static io.varve.log.TestCommits.delete;
-import static io.varve.log.TestCommits.put;
+import static io.varve.log.codec.TestCommits.delete;
+import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
-import io.varve.log.TestCommits;
 import io.varve.log.Write;
+import io.varve.log.codec.TestCommits;
 import io.varve.memtable.MemTables;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;

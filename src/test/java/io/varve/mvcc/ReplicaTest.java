@@ -3,8 +3,8 @@ package io.varve.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
-import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
+import io.varve.log.file.MemoryLogs;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;

@@ -4,8 +4,8 @@ import static io.varve.mvcc.StoreCommits.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
+import io.varve.log.file.MemoryLogs;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;

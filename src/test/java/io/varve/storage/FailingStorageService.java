@@ -1,7 +1,7 @@
 package io.varve.storage;
 
-import io.varve.log.HookedLogs;
-import io.varve.log.LogDirectory;
+import io.varve.log.file.LogDirectory;
+import io.varve.log.segment.HookedLogs;
 import io.varve.model.StoreErrors;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;

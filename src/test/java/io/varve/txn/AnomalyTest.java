@@ -9,6 +9,8 @@ import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import io.varve.storage.rocksdb.NoLeaks;
+import io.varve.txn.conflict.ConflictKind;
+import io.varve.txn.options.Isolation;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -11,6 +11,8 @@ import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.mvcc.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,10 +9,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
-import io.varve.log.ControlledLogs;
-import io.varve.log.MemoryLogs;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.log.file.MemoryLogs;
+import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTableLimits;
 import io.varve.memtable.PreparedWrites;
 import io.varve.model.Durability;
@@ -24,6 +24,10 @@ import io.varve.model.StoreState;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.txn.bulk.AdaptiveBatchReport;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.conflict.ConflictKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -831,7 +835,7 @@ final class CommitterTest {
 
   // Large commits.
 
-  private static final String LARGE = "v".repeat((int) LargeCommits.MIN_BYTES);
+  private static final String LARGE = "v".repeat((int) LargeCommitLimiter.MIN_BYTES);
 
   @Test
   void large_waitsForTheOneBeforeAndASmallOneDoesNot() throws Exception {

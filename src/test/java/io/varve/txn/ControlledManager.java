@@ -3,10 +3,10 @@ package io.varve.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.log.ControlledLogs;
-import io.varve.log.DiskLogDirectory;
-import io.varve.log.LogDirectory;
 import io.varve.log.WriteSet;
+import io.varve.log.file.DiskLogDirectory;
+import io.varve.log.file.LogDirectory;
+import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTableLimits;
 import io.varve.memtable.PreparedWrites;
 import io.varve.model.Durability;
@@ -23,6 +23,10 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreLogs;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionLimits;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,21 +39,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transaction manager over a store in the heap, with clocks that stand until a test moves them.
  */
-final class ControlledManager implements AutoCloseable {
-  static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-  static final TransactionOptions SERIALIZABLE = TransactionOptions.DEFAULTS;
-  static final TransactionOptions SNAPSHOT = SERIALIZABLE.with(Isolation.SNAPSHOT);
-  static final TransactionOptions READ_ONLY = SERIALIZABLE.with(Isolation.READ_ONLY);
+public final class ControlledManager implements AutoCloseable {
+  public static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+  public static final TransactionOptions SERIALIZABLE = TransactionOptions.DEFAULTS;
+  public static final TransactionOptions SNAPSHOT = SERIALIZABLE.with(Isolation.SNAPSHOT);
+  public static final TransactionOptions READ_ONLY = SERIALIZABLE.with(Isolation.READ_ONLY);
 
   private static final AtomicLong NEXT_ID = new AtomicLong();
   private static final long SEGMENT_BYTES = 64 << 10;
 
   final ControlledStorage storage;
-  final ControlledLogs log;
-  final MvccStore store;
-  final StoreTransactionManager transactions;
-  final AtomicLong clockMs = new AtomicLong(START.toEpochMilli());
-  final AtomicLong nanoTime = new AtomicLong();
+  public final ControlledLogs log;
+  public final MvccStore store;
+  public final StoreTransactionManager transactions;
+  public final AtomicLong clockMs = new AtomicLong(START.toEpochMilli());
+  public final AtomicLong nanoTime = new AtomicLong();
 
   private ControlledManager(
       InMemoryStorageService.State state,
@@ -70,7 +74,7 @@ final class ControlledManager implements AutoCloseable {
   }
 
   /** What a test may want to be different. */
-  static final class Builder {
+  public static final class Builder {
     private final InMemoryStorageService.State state;
     private LogDirectory logs;
     private MvccSettings settings;
@@ -83,32 +87,32 @@ final class ControlledManager implements AutoCloseable {
       this.settings = MvccSettings.defaults(directory);
     }
 
-    Builder on(LogDirectory changed) {
+    public Builder on(LogDirectory changed) {
       logs = changed;
       return this;
     }
 
-    Builder with(Durability durability) {
+    public Builder with(Durability durability) {
       settings = settings.with(durability);
       return this;
     }
 
-    Builder with(MemTableLimits limits) {
+    public Builder with(MemTableLimits limits) {
       settings = settings.with(limits);
       return this;
     }
 
-    Builder with(IdempotencyLimits limits) {
+    public Builder with(IdempotencyLimits limits) {
       settings = settings.with(limits);
       return this;
     }
 
-    Builder with(TransactionSettings changed) {
+    public Builder with(TransactionSettings changed) {
       transactions = changed;
       return this;
     }
 
-    Builder with(TransactionLimits limits) {
+    public Builder with(TransactionLimits limits) {
       transactions = transactions.with(limits);
       return this;
     }
@@ -136,17 +140,17 @@ final class ControlledManager implements AutoCloseable {
       return this;
     }
 
-    ControlledManager start() {
+    public ControlledManager start() {
       return new ControlledManager(state, logs, settings, transactions, listener);
     }
   }
 
   /** Timeouts that no passing test reaches, and a sync interval that never comes. */
-  static TransactionSettings settings() {
+  public static TransactionSettings settings() {
     return settings(Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofHours(1));
   }
 
-  static TransactionSettings settings(
+  public static TransactionSettings settings(
       Duration stallTimeout, Duration commitTimeout, Duration syncInterval) {
     return new TransactionSettings(
         TransactionLimits.DEFAULTS,
@@ -157,20 +161,20 @@ final class ControlledManager implements AutoCloseable {
         AdaptiveBatchSettings.DEFAULTS);
   }
 
-  static Builder in(Path directory) {
+  public static Builder in(Path directory) {
     return in(directory, new InMemoryStorageService.State());
   }
 
-  static Builder in(Path directory, InMemoryStorageService.State state) {
+  public static Builder in(Path directory, InMemoryStorageService.State state) {
     return new Builder(directory, state);
   }
 
-  Transaction begin(TransactionOptions options) {
+  public Transaction begin(TransactionOptions options) {
     return transactions.begin(options);
   }
 
   /** Commits a put of its own. */
-  Revision put(String key, String value) {
+  public Revision put(String key, String value) {
     return commit(view -> view.put(Key.of(key), Value.of(value)));
   }
 
@@ -191,13 +195,13 @@ final class ControlledManager implements AutoCloseable {
   }
 
   /** The newest visible value of a key, or null. */
-  @Nullable String value(String key) {
+  public @Nullable String value(String key) {
     return transactions
         .read(ReadPoint.LATEST, view -> Optional.ofNullable(get(view, key)))
         .orElse(null);
   }
 
-  static @Nullable String get(ReadView view, String key) {
+  public static @Nullable String get(ReadView view, String key) {
     Entry entry = view.get(Key.of(key));
     return entry == null ? null : entry.value().utf8();
   }

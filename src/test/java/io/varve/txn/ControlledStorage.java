@@ -1,6 +1,6 @@
 package io.varve.txn;
 
-import io.varve.log.ControlledLogs;
+import io.varve.log.segment.ControlledLogs;
 import io.varve.model.StoreErrors;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;

@@ -5,6 +5,7 @@ import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.PruneRequest;
+import io.varve.txn.options.TransactionOptions;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

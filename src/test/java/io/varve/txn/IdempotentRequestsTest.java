@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.log.ControlledLogs;
-import io.varve.log.MemoryLogs;
+import io.varve.log.file.MemoryLogs;
+import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;

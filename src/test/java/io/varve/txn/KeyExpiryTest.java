@@ -20,6 +20,7 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageRow;
+import io.varve.txn.event.TransactionListener;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -16,6 +16,7 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

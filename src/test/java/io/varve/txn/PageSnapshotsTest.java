@@ -15,6 +15,7 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.PruneRequest;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

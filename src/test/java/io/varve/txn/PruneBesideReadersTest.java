@@ -3,8 +3,8 @@ package io.varve.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogRetention;
+import io.varve.log.file.DiskLogDirectory;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
@@ -21,6 +21,8 @@ import io.varve.mvcc.PruneResult;
 import io.varve.mvcc.Snapshot;
 import io.varve.mvcc.StoreLogs;
 import io.varve.storage.rocksdb.NoLeaks;
+import io.varve.txn.options.TransactionOptions;
+import io.varve.txn.simulation.SimulationClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,6 +14,7 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.SortedIngest;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

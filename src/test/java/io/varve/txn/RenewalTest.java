@@ -20,6 +20,8 @@ import io.varve.mvcc.StateDigest;
 import io.varve.mvcc.StoreFormat;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

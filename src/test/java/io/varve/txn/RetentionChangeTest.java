@@ -7,6 +7,7 @@ import io.varve.model.Key;
 import io.varve.model.Retention;
 import io.varve.mvcc.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
+import io.varve.txn.simulation.SimulationClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;

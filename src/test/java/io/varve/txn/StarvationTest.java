@@ -11,6 +11,11 @@ import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.txn.options.TransactionLimits;
+import io.varve.txn.options.TransactionOptions;
+import io.varve.txn.simulation.SimulationClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StarvationTest {
   private static final KeyRange RANGE = KeyRange.prefix(Key.of("r/"));
   private static final Value SMALL = Value.of("v");
-  private static final Value LARGE = Value.wrap(new byte[(int) LargeCommits.MIN_BYTES], null);
+  private static final Value LARGE = Value.wrap(new byte[(int) LargeCommitLimiter.MIN_BYTES], null);
 
   private final SimulationClock clock = new SimulationClock();
   private final List<Thread> rivals = new ArrayList<>();
@@ -175,7 +180,7 @@ final class StarvationTest {
     Key counter = Key.of("counter");
     Consumer<WriteView> increment =
         view -> {
-          long before = DecimalValue.of(view.get(counter));
+          long before = TestManager.number(view.get(counter));
           LockSupport.parkNanos(1); // lets the others in
           view.put(counter, Value.of(Long.toString(before + 1)));
         };
@@ -185,7 +190,7 @@ final class StarvationTest {
     }
 
     assertThat(keysAfterRivals()).isZero();
-    long total = manager.read(ReadPoint.LATEST, view -> DecimalValue.of(view.get(counter)));
+    long total = manager.read(ReadPoint.LATEST, view -> TestManager.number(view.get(counter)));
     assertThat(total).isEqualTo(32 * 50);
   }
 }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Copies, measures and damages the files of a store. */
-final class StoreFiles {
+public final class StoreFiles {
   private static final int COPY_ATTEMPTS = 100;
 
   private StoreFiles() {}
@@ -22,7 +22,7 @@ final class StoreFiles {
    * What a kill of the process at this moment would leave. Copies again as long as the engine's own
    * threads change the set of files meanwhile.
    */
-  static void copyAsKilled(Path from, Path to) {
+  public static void copyAsKilled(Path from, Path to) {
     for (int attempt = 0; attempt < COPY_ATTEMPTS; attempt++) {
       deleteAll(to);
       try {
@@ -62,7 +62,7 @@ final class StoreFiles {
   }
 
   /** All files below {@code directory}, sorted. */
-  static List<Path> files(Path directory) throws IOException {
+  public static List<Path> files(Path directory) throws IOException {
     var files = new ArrayList<Path>();
     if (Files.isDirectory(directory)) {
       try (Stream<Path> entries = Files.list(directory)) {
@@ -79,7 +79,7 @@ final class StoreFiles {
   }
 
   /** The files of {@code directory} whose names end like this, sorted. */
-  static List<Path> endingWith(Path directory, String ending) throws IOException {
+  public static List<Path> endingWith(Path directory, String ending) throws IOException {
     return files(directory).stream().filter(file -> file.toString().endsWith(ending)).toList();
   }
 
@@ -92,7 +92,7 @@ final class StoreFiles {
     return bytes;
   }
 
-  static void deleteAll(Path directory) {
+  public static void deleteAll(Path directory) {
     if (!Files.exists(directory)) {
       return;
     }

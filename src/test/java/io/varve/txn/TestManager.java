@@ -14,6 +14,9 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.PruneRequest;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionOptions;
+import io.varve.txn.simulation.SimulatedStore;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -23,8 +26,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A manager on RocksDB with small limits, and the upkeep that a service would run beside it. */
-final class TestManager implements AutoCloseable {
-  static final StoreId ID = StoreId.of(0x7E57L);
+public final class TestManager implements AutoCloseable {
+  public static final int NOTHING_DUE = KeyExpiry.NOTHING_DUE;
+  public static final StoreId ID = StoreId.of(0x7E57L);
 
   private final MvccStore store;
   private final StoreTransactionManager manager;
@@ -40,7 +44,7 @@ final class TestManager implements AutoCloseable {
   }
 
   /** Settings under which flushes and prunes are many and small. */
-  static MvccSettings smallSettings(Path directory, Durability durability) {
+  public static MvccSettings smallSettings(Path directory, Durability durability) {
     return MvccSettings.defaults(directory)
         .with(durability)
         .with(new MemTableLimits(64 << 10, 2_000, 4 << 20))
@@ -49,7 +53,7 @@ final class TestManager implements AutoCloseable {
   }
 
   /** A store without upkeep. */
-  static TestManager open(Path directory, MvccSettings settings) {
+  public static TestManager open(Path directory, MvccSettings settings) {
     return new TestManager(openStore(directory, settings, Clock.systemUTC()), false);
   }
 
@@ -59,7 +63,7 @@ final class TestManager implements AutoCloseable {
   }
 
   /** A store that is flushed and pruned without a pause. */
-  static TestManager openWithUpkeep(Path directory, MvccSettings settings) {
+  public static TestManager openWithUpkeep(Path directory, MvccSettings settings) {
     return new TestManager(openStore(directory, settings, Clock.systemUTC()), true);
   }
 
@@ -81,19 +85,19 @@ final class TestManager implements AutoCloseable {
     }
   }
 
-  MvccStore store() {
+  public MvccStore store() {
     return store;
   }
 
-  StoreTransactionManager manager() {
+  public StoreTransactionManager manager() {
     return manager;
   }
 
-  Transaction begin(Isolation isolation) {
+  public Transaction begin(Isolation isolation) {
     return manager.begin(TransactionOptions.DEFAULTS.with(isolation).with(Duration.ofMinutes(5)));
   }
 
-  void put(Key key, String value) {
+  public void put(Key key, String value) {
     put(manager, key, value);
   }
 
@@ -107,17 +111,17 @@ final class TestManager implements AutoCloseable {
             });
   }
 
-  @Nullable String get(Key key) {
+  public @Nullable String get(Key key) {
     return manager
         .read(ReadPoint.LATEST, view -> Optional.ofNullable(text(view.get(key))))
         .orElse(null);
   }
 
-  static @Nullable String text(@Nullable Entry entry) {
+  public static @Nullable String text(@Nullable Entry entry) {
     return entry == null ? null : entry.value().utf8();
   }
 
-  static long number(@Nullable Entry entry) {
+  public static long number(@Nullable Entry entry) {
     return Long.parseLong(Objects.requireNonNull(text(entry)));
   }
 
@@ -136,5 +140,10 @@ final class TestManager implements AutoCloseable {
     if (failure != null) {
       throw new AssertionError("upkeep failed", failure);
     }
+  }
+
+  /** Deletes the first expired key. Returns how many keys it deleted, or {@link #NOTHING_DUE}. */
+  public static int expireOneKey(MvccStore store, StoreTransactionManager manager) {
+    return new KeyExpiry(store, manager).expireStep(1);
   }
 }

@@ -7,6 +7,7 @@ import io.varve.log.Write;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
+import io.varve.txn.options.TransactionLimits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;

@@ -14,6 +14,10 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageService;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionLimits;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,13 +41,13 @@ public final class TransactionFixture implements AutoCloseable {
 
   final AtomicLong nanos = new AtomicLong();
   final MvccStore store;
-  final StoreTransactionManager manager;
+  public final StoreTransactionManager manager;
 
   TransactionFixture(Path directory, Durability durability) {
     this(InMemoryStorageService.create(), settings(directory, durability), SETTINGS);
   }
 
-  TransactionFixture(
+  public TransactionFixture(
       StorageService storage, MvccSettings mvccSettings, TransactionSettings settings) {
     store = store(storage, mvccSettings);
     manager = StoreTransactionManager.start(store, settings, nanos::get);
@@ -54,7 +58,7 @@ public final class TransactionFixture implements AutoCloseable {
         storage, settings, new ManualClock(1_700_000_000_000L), StoreId.of(1), MvccListener.NONE);
   }
 
-  static MvccSettings settings(Path directory, Durability durability) {
+  public static MvccSettings settings(Path directory, Durability durability) {
     return new MvccSettings(
         directory,
         durability,

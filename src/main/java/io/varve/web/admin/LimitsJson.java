@@ -2,8 +2,8 @@ package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.HoldLimits;
-import io.varve.txn.RegistrySettings;
-import io.varve.txn.TransactionLimits;
+import io.varve.txn.interactive.RegistrySettings;
+import io.varve.txn.options.TransactionLimits;
 import io.varve.web.data.StoredResponse;
 import io.varve.web.gate.IdempotencyKey;
 import io.varve.web.http.Fields;

@@ -1,7 +1,7 @@
 package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.txn.TransactionRates;
+import io.varve.txn.event.TransactionRates;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
-import io.varve.txn.AdaptiveBatchReport;
+import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.web.gate.AuditTrail;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Problems;

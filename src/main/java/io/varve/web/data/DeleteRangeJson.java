@@ -3,7 +3,7 @@ package io.varve.web.data;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
-import io.varve.txn.Operation;
+import io.varve.txn.ops.Operation;
 import io.varve.web.http.Bytes;
 import io.varve.web.http.QueryParameters;
 import java.util.List;

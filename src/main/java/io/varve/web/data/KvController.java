@@ -10,7 +10,7 @@ import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
-import io.varve.txn.TransactionOptions;
+import io.varve.txn.options.TransactionOptions;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Requires;
 import io.varve.web.http.KeyConverter;

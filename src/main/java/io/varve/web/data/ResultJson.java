@@ -2,7 +2,7 @@ package io.varve.web.data;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.txn.OperationResult;
+import io.varve.txn.ops.OperationResult;
 import io.varve.web.data.TxnRequest.OperationJson;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.varve.web.gate;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.txn.Conflict;
+import io.varve.txn.conflict.Conflict;
 import io.varve.web.http.Bytes;
 import org.jspecify.annotations.Nullable;
 

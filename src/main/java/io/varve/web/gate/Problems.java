@@ -5,7 +5,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.session.StoreManager;
 import io.varve.tracing.RequestTrace;
-import io.varve.txn.Conflict;
+import io.varve.txn.conflict.Conflict;
 import io.varve.web.http.EntityTags;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.http.PercentEncoding;

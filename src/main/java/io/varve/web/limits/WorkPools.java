@@ -2,8 +2,8 @@ package io.varve.web.limits;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.varve.txn.Condition;
-import io.varve.txn.Operation;
+import io.varve.txn.ops.Condition;
+import io.varve.txn.ops.Operation;
 import jakarta.servlet.ServletRequest;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.StoreErrors;
-import io.varve.txn.Isolation;
 import io.varve.txn.ReadPoint;
-import io.varve.txn.TransactionOptions;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionOptions;
 import io.varve.web.http.Fields;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
-import io.varve.txn.HotKeys.Frequent;
+import io.varve.txn.conflict.HotKeys.Frequent;
 import io.varve.web.gate.Caller;
 import io.varve.web.gate.Requires;
 import io.varve.web.http.Bytes;

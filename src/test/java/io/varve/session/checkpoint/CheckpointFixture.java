@@ -2,9 +2,9 @@ package io.varve.session.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.log.DiskLogDirectory;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
+import io.varve.log.file.DiskLogDirectory;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Entry;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
-import io.varve.txn.AdaptiveBatchChunk;
+import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.web.http.NdjsonOutput;
 import java.io.IOException;
 import java.io.UnsupportedEncodingException;

@@ -1,6 +1,6 @@
 package io.varve.bench;
 
-import io.varve.txn.AdaptiveBatchSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;

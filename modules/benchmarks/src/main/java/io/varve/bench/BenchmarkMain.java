@@ -4,7 +4,7 @@ import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.http.HttpLoad;
 import io.varve.bench.soak.SoakCommand;
 import io.varve.bench.watch.WatchLoad;
-import io.varve.log.LogWritingBenchmark;
+import io.varve.log.segment.LogWritingBenchmark;
 import java.util.Arrays;
 import picocli.CommandLine;
 

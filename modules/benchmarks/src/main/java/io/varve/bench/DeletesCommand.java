@@ -8,7 +8,7 @@ import io.varve.model.Value;
 import io.varve.txn.BenchmarkStore;
 import io.varve.txn.KeyExpiry;
 import io.varve.txn.ReadPoint;
-import io.varve.txn.TransactionOptions;
+import io.varve.txn.options.TransactionOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -7,7 +7,7 @@ import io.varve.metrics.RecentTransactions;
 import io.varve.metrics.SlowTransactionLog;
 import io.varve.metrics.TransactionMeters;
 import io.varve.mvcc.MvccListener;
-import io.varve.txn.TransactionListener;
+import io.varve.txn.event.TransactionListener;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -2,6 +2,7 @@ package io.varve.txn;
 
 import io.varve.model.Durability;
 import io.varve.model.KeyRange;
+import io.varve.txn.options.TransactionLimits;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,0 +1,226 @@
+package io.varve.log.codec;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.varve.log.LogRecord;
+import io.varve.model.Revision;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes of a group: the records that were written in one go. Integers are big-endian.
+ *
+ * <pre>
+ * | mark, 8 bytes | CRC32C, 4 | bytes of the records, 4 | synced, 8 | records, 4 | kind, 4
+ * | each record: length, 4 | revision, 8 | record of LogRecordCodec |
+ * zeros up to a multiple of 8 bytes, where the next group begins
+ *
+ * mark    nonce of the segment + position of the group * 9E3779B97F4A7C15 (modulo 2^64)
+ * CRC32C  of the mark, of what lies between the CRC and the padding, in this order
+ * synced  the newest revision that was on stable storage when the group was written
+ * kind    0 records   1 the segment ends here, and another one follows
+ * </pre>
+ *
+ * <p>The mark makes a group of another segment, of an earlier use of the file, or at another place
+ * invalid, and lets recovery find groups behind a damaged one. Clients choose values but do not
+ * know the nonce, so no value looks like a group.
+ */
+public final class BatchCodec {
+  public static final int HEAD_BYTES = 32;
+  public static final int ALIGNMENT = 8;
+  static final int RECORD_HEAD_BYTES = Integer.BYTES + Long.BYTES;
+
+  public static final int KIND_RECORDS = 0;
+  public static final int KIND_SEAL = 1;
+
+  private static final long MARK_STEP = 0x9E3779B97F4A7C15L;
+  private static final int CRC_POSITION = 8;
+  private static final int LENGTH_POSITION = 12;
+  private static final int SYNCED_POSITION = 16;
+  private static final int COUNT_POSITION = 24;
+  private static final int KIND_POSITION = 28;
+
+  private BatchCodec() {}
+
+  public static long mark(long nonce, long position) {
+    return nonce + position * MARK_STEP;
+  }
+
+  /** The nonce of the segment that has {@code mark} at {@code position}. */
+  public static long nonce(long mark, long position) {
+    return mark - position * MARK_STEP;
+  }
+
+  public static int recordBytes(LogRecord logged) {
+    return RECORD_HEAD_BYTES + LogRecordCodec.size(logged);
+  }
+
+  /** Bytes that a group takes in a file whose records take {@code length}. */
+  public static long groupBytes(long length) {
+    return (HEAD_BYTES + length + ALIGNMENT - 1) & -ALIGNMENT;
+  }
+
+  /**
+   * Writes a group from the position of {@code target} on, padding included.
+   *
+   * @param position where it will be in the file
+   */
+  public static void write(
+      ByteBuffer target,
+      long nonce,
+      long position,
+      long synced,
+      int kind,
+      List<? extends LogRecord> records) {
+    int start = target.position();
+    target.position(start + HEAD_BYTES);
+    for (int i = 0; i < records.size(); i++) {
+      write(target, records.get(i));
+    }
+    close(target, start, nonce, position, synced, kind, records.size());
+  }
+
+  /** Writes one record as it is in a group. */
+  static void write(ByteBuffer target, LogRecord logged) {
+    int start = target.position();
+    target.putInt(0).putLong(logged.revision());
+    LogRecordCodec.write(target, logged);
+    target.putInt(start, target.position() - start - RECORD_HEAD_BYTES);
+  }
+
+  /** Copies a record into a group, after others or {@link #HEAD_BYTES} from its start. */
+  public static void copy(ByteBuffer target, RawRecord copied) {
+    ByteBuffer bytes = copied.bytes();
+    target.putInt(bytes.remaining() - Long.BYTES).put(bytes.duplicate());
+  }
+
+  /** Writes the head and the padding of a group whose records end at the position. */
+  public static void close(
+      ByteBuffer target, int start, long nonce, long position, long synced, int kind, int count) {
+    int length = target.position() - start - HEAD_BYTES;
+    while ((target.position() - start) % ALIGNMENT != 0) {
+      target.put((byte) 0);
+    }
+    target.putLong(start, mark(nonce, position));
+    target.putInt(start + LENGTH_POSITION, length);
+    target.putLong(start + SYNCED_POSITION, synced);
+    target.putInt(start + COUNT_POSITION, count);
+    target.putInt(start + KIND_POSITION, kind);
+    target.putInt(start + CRC_POSITION, crc(target, start, length));
+  }
+
+  /** The bytes of the records of a group whose head is at {@code start}; may be no sound number. */
+  public static int length(ByteBuffer bytes, int start) {
+    return bytes.getInt(start + LENGTH_POSITION);
+  }
+
+  /** The group that begins at the start of {@code bytes}, or null if its checksum is wrong. */
+  public static @Nullable RecordBatch read(ByteBuffer bytes, long position) {
+    int length = length(bytes, 0);
+    if (bytes.getInt(CRC_POSITION) != crc(bytes, 0, length)) {
+      return null;
+    }
+    return new RecordBatch(
+        position,
+        position + groupBytes(length),
+        bytes.getLong(SYNCED_POSITION),
+        bytes.getInt(COUNT_POSITION),
+        bytes.getInt(KIND_POSITION),
+        bytes.slice(HEAD_BYTES, length));
+  }
+
+  private static int crc(ByteBuffer bytes, int start, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes.slice(start, CRC_POSITION));
+    crc.update(bytes.slice(start + LENGTH_POSITION, HEAD_BYTES - LENGTH_POSITION + length));
+    return (int) crc.getValue();
+  }
+
+  /**
+   * A record that is not decoded.
+   *
+   * @param head what it begins with
+   * @param bytes its revision and all of it; valid until the reader of its group is used again
+   */
+  public record RawRecord(LogRecordCodec.Head head, ByteBuffer bytes) {
+    public int length() {
+      return Integer.BYTES + bytes.remaining();
+    }
+
+    /** Decodes the record. Throws as {@link Records#next} does. */
+    public LogRecord decode() {
+      ByteBuffer logged = bytes.duplicate();
+      return LogRecordCodec.read(logged.getLong(), logged);
+    }
+  }
+
+  /** Reads the records of a group, one after the other. */
+  public static final class Records {
+    private final ByteBuffer bytes;
+
+    public Records(RecordBatch group) {
+      this(group.records().duplicate());
+    }
+
+    /** {@code bytes}: records as {@link #write} wrote them, and nothing else. */
+    public Records(ByteBuffer bytes) {
+      this.bytes = bytes;
+    }
+
+    public boolean hasNext() {
+      return bytes.hasRemaining();
+    }
+
+    /** The next record. Throws {@code STORAGE_CORRUPTED} if it is none. */
+    public LogRecord next() {
+      ByteBuffer logged = slice();
+      return LogRecordCodec.read(logged.getLong(), logged);
+    }
+
+    /** The next record, of which only the head is decoded. Throws as {@link #next} does. */
+    public RawRecord nextRaw() {
+      int start = bytes.position();
+      LogRecordCodec.Head head = nextHead();
+      int length = bytes.position() - start - Integer.BYTES;
+      return new RawRecord(head, bytes.slice(start + Integer.BYTES, length));
+    }
+
+    /** The head of the next record; skips the rest. Throws as {@link #next} does. */
+    public LogRecordCodec.Head nextHead() {
+      ByteBuffer logged = slice();
+      long revision = logged.getLong();
+      try {
+        return LogRecordCodec.head(revision, logged);
+      } catch (BufferUnderflowException e) {
+        throw LogRecordCodec.damaged(revision, "is cut short", e);
+      }
+    }
+
+    /** The revision of the next record, which stays the next. */
+    public long peekRevision() {
+      return bytes.getLong(bytes.position() + Integer.BYTES);
+    }
+
+    /** Skips the next record, and returns its revision. Throws as {@link #next} does. */
+    @CanIgnoreReturnValue
+    public long skip() {
+      return slice().getLong();
+    }
+
+    private ByteBuffer slice() {
+      int start = bytes.position();
+      int length = bytes.remaining() < RECORD_HEAD_BYTES ? -1 : bytes.getInt();
+      if (length < 0 || length > bytes.remaining() - Long.BYTES) {
+        throw LogRecordCodec.damaged(0, "has no sound length", null);
+      }
+      ByteBuffer logged = bytes.slice(start + Integer.BYTES, Long.BYTES + length);
+      bytes.position(start + RECORD_HEAD_BYTES + length);
+      if (logged.getLong(0) < 1 || logged.getLong(0) > Revision.MAX_VALUE) {
+        throw LogRecordCodec.damaged(logged.getLong(0), "has no sound revision", null);
+      }
+      return logged;
+    }
+  }
+}

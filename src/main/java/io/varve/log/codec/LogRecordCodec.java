@@ -1,0 +1,222 @@
+package io.varve.log.codec;
+
+import io.varve.log.Commit;
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.StoreErrors;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes of log records, one of them for each revision. Integers are big-endian; "varint" is
+ * {@link Varints}.
+ *
+ * <pre>
+ * every record:
+ *        | kind, 1 byte | time in ms since 1970, 8 bytes | revision - previous revision, varint | rest |
+ * kind 01, a commit:
+ *        | transaction id | label | outcomes of IdempotencyRecordCodec: each length (varint), bytes; empty if none |
+ *        | number of operations, varint |
+ *        | each operation: key length (varint), key, row length (varint), row of VersionValueCodec |
+ * kind 05, a commit that deletes ranges: as 01, and before the number of operations:
+ *        | number of ranges, varint; 1 or more |
+ *        | each range: start length (varint), start, end length (varint), end; length 0 for no bound |
+ * kinds 02 to 04 and 06: see {@link StateRecordCodec}
+ * </pre>
+ *
+ * <p>The distance to the previous record makes a missing one visible at replay.
+ */
+public final class LogRecordCodec {
+  private static final int KIND_COMMIT = 1;
+  private static final int KIND_RANGE_COMMIT = 5;
+  private static final int LAST_KIND = 6;
+  private static final int HEAD_BYTES = 1 + Long.BYTES;
+  private static final byte[] EMPTY = {};
+
+  private LogRecordCodec() {}
+
+  /** Bytes that {@link #write} takes. */
+  public static int size(LogRecord logged) {
+    int head = HEAD_BYTES + Varints.size(logged.revision() - logged.previous());
+    return head
+        + (logged instanceof Commit commit ? commitSize(commit) : StateRecordCodec.size(logged));
+  }
+
+  /** Writes a record at the position of {@code target}. */
+  static void write(ByteBuffer target, LogRecord logged) {
+    target.put((byte) kind(logged)).putLong(logged.timeMs());
+    Varints.put(target, logged.revision() - logged.previous());
+    if (logged instanceof Commit commit) {
+      writeCommit(target, commit);
+    } else {
+      StateRecordCodec.write(target, logged);
+    }
+  }
+
+  private static int kind(LogRecord logged) {
+    if (logged instanceof Commit) {
+      return logged.deletedRanges().isEmpty() ? KIND_COMMIT : KIND_RANGE_COMMIT;
+    }
+    return StateRecordCodec.kind(logged);
+  }
+
+  private static int commitSize(Commit commit) {
+    List<Write> writes = commit.writes();
+    int size = sized(utf8(commit.transactionId()).length) + sized(utf8(commit.label()).length);
+    size += sized(IdempotencyRecordCodec.size(commit.outcomes())) + Varints.size(writes.size());
+    if (!commit.deletedRanges().isEmpty()) {
+      size += Varints.size(commit.deletedRanges().size());
+      for (KeyRange range : commit.deletedRanges()) {
+        size += sized(bound(range.start()).length) + sized(bound(range.end()).length);
+      }
+    }
+    for (int i = 0; i < writes.size(); i++) {
+      Write write = writes.get(i);
+      size += sized(write.key().length()) + sized(VersionValueCodec.size(write.value()));
+    }
+    return size;
+  }
+
+  private static void writeCommit(ByteBuffer target, Commit commit) {
+    putSized(target, utf8(commit.transactionId()));
+    putSized(target, utf8(commit.label()));
+    Varints.put(target, IdempotencyRecordCodec.size(commit.outcomes()));
+    IdempotencyRecordCodec.write(target, commit.outcomes());
+    if (!commit.deletedRanges().isEmpty()) {
+      Varints.put(target, commit.deletedRanges().size());
+      for (KeyRange range : commit.deletedRanges()) {
+        putSized(target, bound(range.start()));
+        putSized(target, bound(range.end()));
+      }
+    }
+    List<Write> writes = commit.writes();
+    Varints.put(target, writes.size());
+    for (int i = 0; i < writes.size(); i++) {
+      Write write = writes.get(i);
+      putSized(target, write.key().array());
+      Varints.put(target, VersionValueCodec.size(write.value()));
+      VersionValueCodec.write(target, write.value());
+    }
+  }
+
+  /** The record in all of {@code record}. Throws {@code STORAGE_CORRUPTED} if there is none. */
+  static LogRecord read(long revision, ByteBuffer record) {
+    try {
+      Head head = head(revision, record);
+      LogRecord logged =
+          head.isCommit() ? readCommit(head, record) : StateRecordCodec.read(head, record);
+      if (record.hasRemaining()) {
+        throw damaged(revision, "has bytes past its end", null);
+      }
+      return logged;
+    } catch (BufferUnderflowException e) {
+      throw damaged(revision, "is cut short", e);
+    }
+  }
+
+  /** What every record begins with. */
+  public record Head(int kind, long revision, long previous, long timeMs) {
+    public boolean isCommit() {
+      return kind == KIND_COMMIT || kind == KIND_RANGE_COMMIT;
+    }
+  }
+
+  /**
+   * Reads the head at the position of {@code record}. Throws {@code STORAGE_CORRUPTED} or {@link
+   * BufferUnderflowException} if there is none.
+   */
+  static Head head(long revision, ByteBuffer record) {
+    int kind = record.get();
+    if (kind < KIND_COMMIT || kind > LAST_KIND) {
+      throw damaged(revision, "has unknown kind " + kind, null);
+    }
+    long timeMs = record.getLong();
+    long distance = Varints.get(record);
+    if (distance < 1 || distance > revision) {
+      throw damaged(revision, "follows no revision", null);
+    }
+    return new Head(kind, revision, revision - distance, timeMs);
+  }
+
+  private static Commit readCommit(Head head, ByteBuffer record) {
+    String id = text(Varints.getBytes(record));
+    String label = text(Varints.getBytes(record));
+    List<IdempotencyRecord> outcomes = IdempotencyRecordCodec.read(sizedSlice(record));
+    List<KeyRange> ranges =
+        head.kind == KIND_RANGE_COMMIT ? ranges(head.revision, record) : List.of();
+    List<Write> writes = operations(record);
+    return new Commit(
+        head.revision, head.previous, head.timeMs, id, label, outcomes, ranges, writes);
+  }
+
+  private static List<KeyRange> ranges(long revision, ByteBuffer record) {
+    int count = Varints.getLength(record); // every range takes more than one byte
+    List<KeyRange> ranges = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      Key start = bound(Varints.getBytes(record));
+      Key end = bound(Varints.getBytes(record));
+      if (start != null && end != null && start.compareTo(end) >= 0) {
+        throw damaged(revision, "deletes a range without keys", null);
+      }
+      ranges.add(new KeyRange(start, end));
+    }
+    return ranges;
+  }
+
+  private static byte[] bound(@Nullable Key key) {
+    return key == null ? EMPTY : key.array();
+  }
+
+  private static @Nullable Key bound(byte[] bytes) {
+    return bytes.length == 0 ? null : Key.wrap(bytes);
+  }
+
+  private static List<Write> operations(ByteBuffer record) {
+    int count = Varints.getLength(record); // every operation takes more than one byte
+    List<Write> writes = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      byte[] keyBytes = Varints.getBytes(record);
+      if (keyBytes.length == 0) {
+        throw StoreErrors.corrupted("a log record has an operation without a key.", null);
+      }
+      Key key = Key.wrap(keyBytes);
+      writes.add(new Write(key, VersionValueCodec.read(sizedSlice(record))));
+    }
+    return writes;
+  }
+
+  private static ByteBuffer sizedSlice(ByteBuffer record) {
+    int length = Varints.getLength(record);
+    ByteBuffer slice = record.slice(record.position(), length);
+    record.position(record.position() + length);
+    return slice;
+  }
+
+  static RuntimeException damaged(long revision, String how, @Nullable Throwable cause) {
+    return StoreErrors.corrupted("the log record of revision " + revision + " " + how + ".", cause);
+  }
+
+  private static byte[] utf8(@Nullable String text) {
+    return text == null ? EMPTY : text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static @Nullable String text(byte[] utf8) {
+    return utf8.length == 0 ? null : new String(utf8, StandardCharsets.UTF_8);
+  }
+
+  private static int sized(int length) {
+    return Varints.size(length) + length;
+  }
+
+  private static void putSized(ByteBuffer target, byte[] bytes) {
+    Varints.put(target, bytes.length);
+    target.put(bytes);
+  }
+}

@@ -1,0 +1,20 @@
+package io.varve.log.codec;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A group that was read from a segment and has the right checksum.
+ *
+ * @param start where it begins
+ * @param end where the next one begins
+ * @param synced the newest revision that was on stable storage when it was written
+ * @param count the number of its records
+ * @param kind records or the end of a segment, see {@link BatchCodec}
+ * @param records the bytes of its records; valid until the reader is used again
+ */
+public record RecordBatch(
+    long start, long end, long synced, int count, int kind, ByteBuffer records) {
+  public boolean isSeal() {
+    return kind == BatchCodec.KIND_SEAL;
+  }
+}

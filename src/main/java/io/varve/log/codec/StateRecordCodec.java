@@ -1,0 +1,165 @@
+package io.varve.log.codec;
+
+import io.varve.log.Commit;
+import io.varve.log.LogRecord;
+import io.varve.model.Hold;
+import io.varve.model.Retention;
+import io.varve.model.Revision;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes of a log record that changes something other than keys, after the head that {@link
+ * LogRecordCodec} describes.
+ *
+ * <pre>
+ * kind 02, a hold:         | id, 8 bytes | flags, 1 byte | held revision, 8 | made at, 8 | ends at, 8
+ *                          |   | label, UTF-8, to the end |
+ *                          flags: 00 released, nothing follows   01 held   02 held, a label follows
+ * kind 03, a token secret: | bytes of the secret, to the end; at least one |
+ * kind 04, a retention:    | keep-versions, varint | keep-age in ms, varint |
+ * kind 06, a floor:        | revision, varint |
+ * </pre>
+ */
+final class StateRecordCodec {
+  private static final int KIND_HOLD = 2;
+  private static final int KIND_SECRET = 3;
+  private static final int KIND_RETENTION = 4;
+  private static final int KIND_FLOOR = 6;
+
+  private static final int RELEASED = 0;
+  private static final int HELD = 1;
+  private static final int HELD_WITH_LABEL = 2;
+
+  private static final int RELEASED_BYTES = Long.BYTES + 1;
+  private static final int HELD_BYTES = RELEASED_BYTES + 3 * Long.BYTES;
+
+  private StateRecordCodec() {}
+
+  static int kind(LogRecord logged) {
+    return switch (logged) {
+      case LogRecord.HoldChange _ -> KIND_HOLD;
+      case LogRecord.PageTokenSecret _ -> KIND_SECRET;
+      case LogRecord.RetentionChange _ -> KIND_RETENTION;
+      case LogRecord.FloorChange _ -> KIND_FLOOR;
+      case Commit _ -> throw noStateRecord();
+    };
+  }
+
+  static int size(LogRecord logged) {
+    return switch (logged) {
+      case LogRecord.HoldChange change ->
+          change.hold() == null ? RELEASED_BYTES : HELD_BYTES + label(change.hold().label()).length;
+      case LogRecord.PageTokenSecret change -> change.secret().length;
+      case LogRecord.RetentionChange change ->
+          Varints.size(change.retention().keepVersions())
+              + Varints.size(change.retention().keepAge().toMillis());
+      case LogRecord.FloorChange change -> Varints.size(change.upTo());
+      case Commit _ -> throw noStateRecord();
+    };
+  }
+
+  static void write(ByteBuffer target, LogRecord logged) {
+    switch (logged) {
+      case LogRecord.HoldChange change -> writeHold(target, change);
+      case LogRecord.PageTokenSecret change -> target.put(change.secret());
+      case LogRecord.RetentionChange change -> {
+        Varints.put(target, change.retention().keepVersions());
+        Varints.put(target, change.retention().keepAge().toMillis());
+      }
+      case LogRecord.FloorChange change -> Varints.put(target, change.upTo());
+      case Commit _ -> throw noStateRecord();
+    }
+  }
+
+  private static void writeHold(ByteBuffer target, LogRecord.HoldChange change) {
+    target.putLong(HexFormat.fromHexDigitsToLong(change.id()));
+    Hold hold = change.hold();
+    if (hold == null) {
+      target.put((byte) RELEASED);
+      return;
+    }
+    target
+        .put((byte) (hold.label() == null ? HELD : HELD_WITH_LABEL))
+        .putLong(hold.revision().value())
+        .putLong(hold.createdAt().toEpochMilli())
+        .putLong(hold.expiresAt().toEpochMilli())
+        .put(label(hold.label()));
+  }
+
+  /**
+   * Reads a record from its head and the rest. Throws {@code STORAGE_CORRUPTED} or {@link
+   * BufferUnderflowException} if the rest is invalid.
+   */
+  static LogRecord read(LogRecordCodec.Head head, ByteBuffer rest) {
+    long revision = head.revision();
+    long previous = head.previous();
+    long timeMs = head.timeMs();
+    try {
+      return switch (head.kind()) {
+        case KIND_HOLD -> readHold(head, rest);
+        case KIND_SECRET ->
+            new LogRecord.PageTokenSecret(revision, previous, timeMs, remaining(rest));
+        case KIND_RETENTION -> {
+          int keepVersions = Math.toIntExact(Varints.get(rest));
+          Duration keepAge = Duration.ofMillis(Varints.get(rest));
+          Retention retention = new Retention(keepVersions, keepAge);
+          yield new LogRecord.RetentionChange(revision, previous, timeMs, retention);
+        }
+        case KIND_FLOOR -> new LogRecord.FloorChange(revision, previous, timeMs, Varints.get(rest));
+        default -> throw LogRecordCodec.damaged(revision, "has unknown kind " + head.kind(), null);
+      };
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw LogRecordCodec.damaged(revision, "holds a value that is out of range", e);
+    }
+  }
+
+  private static LogRecord readHold(LogRecordCodec.Head head, ByteBuffer rest) {
+    String id = HexFormat.of().toHexDigits(rest.getLong());
+    int flags = rest.get();
+    Hold hold =
+        switch (flags) {
+          case RELEASED -> null;
+          case HELD -> hold(id, rest, false);
+          case HELD_WITH_LABEL -> hold(id, rest, true);
+          default ->
+              throw LogRecordCodec.damaged(head.revision(), "has unknown flags " + flags, null);
+        };
+    return new LogRecord.HoldChange(head.revision(), head.previous(), head.timeMs(), id, hold);
+  }
+
+  private static Hold hold(String id, ByteBuffer rest, boolean hasLabel) {
+    Revision revision = new Revision(rest.getLong());
+    Instant createdAt = Instant.ofEpochMilli(rest.getLong());
+    Instant expiresAt = Instant.ofEpochMilli(rest.getLong());
+    String label = null;
+    if (hasLabel) {
+      byte[] utf8 = new byte[rest.remaining()];
+      rest.get(utf8);
+      label = new String(utf8, StandardCharsets.UTF_8);
+    }
+    return new Hold(id, revision, label, createdAt, expiresAt);
+  }
+
+  private static byte[] remaining(ByteBuffer rest) {
+    if (!rest.hasRemaining()) {
+      throw new BufferUnderflowException();
+    }
+    byte[] bytes = new byte[rest.remaining()];
+    rest.get(bytes);
+    return bytes;
+  }
+
+  private static byte[] label(@Nullable String label) {
+    return label == null ? new byte[0] : label.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static IllegalStateException noStateRecord() {
+    return new IllegalStateException("A commit is written by LogRecordCodec.");
+  }
+}

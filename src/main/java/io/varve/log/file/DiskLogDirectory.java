@@ -1,0 +1,51 @@
+package io.varve.log.file;
+
+import io.varve.log.LogIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Logs in a directory of the file system, which is made when the first log is. Several stores may
+ * share it.
+ */
+public record DiskLogDirectory(Path directory) implements LogDirectory {
+  @Override
+  public Claim claim(LogIdentity identity, boolean mayBeMade) throws IOException {
+    String name = identity.directoryName();
+    return mayBeMade || Files.isDirectory(directory.resolve(name))
+        ? LogLock.take(directory, name)
+        : () -> {};
+  }
+
+  /** The absolute path where logs are looked for. */
+  @Override
+  public String toString() {
+    return directory.toAbsolutePath().toString();
+  }
+
+  @Override
+  public LogFiles open(LogIdentity identity) throws IOException {
+    return new DiskLogFiles(directory.resolve(identity.directoryName()));
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Path doomed = directory.resolve(name);
+    if (!Files.isDirectory(doomed) || LogLock.isOpenElsewhere(directory, name)) {
+      return;
+    }
+    List<Path> files;
+    try (Stream<Path> found = Files.list(doomed)) {
+      files = found.toList();
+    }
+    for (Path file : files) {
+      Files.delete(file);
+    }
+    Files.delete(doomed);
+    LogLock.forget(directory, name);
+    DiskLogFiles.sync(directory);
+  }
+}

@@ -1,0 +1,149 @@
+package io.varve.log.file;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A log file in the file system. An interrupt of a thread that uses a channel closes it for all
+ * threads. So a file for reading is opened again then, and short writes, which any thread may make,
+ * do not use the channel. Long writes and syncs are left to the threads of the log.
+ *
+ * <p>Nothing is mapped into memory: a thread that waits for the disk in a page fault cannot reach a
+ * safepoint, so the next garbage collection would stop the whole JVM.
+ */
+final class DiskLogFile implements LogFile {
+  private static final int MAX_REOPENINGS = 100;
+
+  private final Path path;
+
+  /** The file once more, for short writes; null if it is only read. */
+  private final @Nullable RandomAccessFile writable;
+
+  private byte[] scratch = new byte[0];
+
+  /** The file pointer of {@link #writable}; -1 if it is not known. */
+  private long pointer;
+
+  private volatile FileChannel channel;
+
+  // Guarded by this.
+  private boolean isClosed;
+
+  private DiskLogFile(Path path, FileChannel channel, @Nullable RandomAccessFile writable) {
+    this.path = path;
+    this.channel = channel;
+    this.writable = writable;
+  }
+
+  static DiskLogFile openToRead(Path path) throws IOException {
+    return new DiskLogFile(path, FileChannel.open(path, READ), null);
+  }
+
+  /** Opens a file for reading and writing, and creates it if it is missing. */
+  static DiskLogFile open(Path path) throws IOException {
+    FileChannel channel = FileChannel.open(path, CREATE, READ, WRITE);
+    try {
+      return new DiskLogFile(path, channel, new RandomAccessFile(path.toFile(), "rw"));
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public long size() throws IOException {
+    return channel.size();
+  }
+
+  @Override
+  public void write(ByteBuffer source, long position) throws IOException {
+    if (writable != null && source.remaining() <= MAX_UNINTERRUPTIBLE_BYTES) {
+      writeUninterruptibly(writable, source, position);
+      return;
+    }
+    long at = position;
+    while (source.hasRemaining()) {
+      at += channel.write(source, at);
+    }
+  }
+
+  private void writeUninterruptibly(RandomAccessFile file, ByteBuffer source, long position)
+      throws IOException {
+    int count = source.remaining();
+    if (scratch.length < count) {
+      scratch = new byte[count];
+    }
+    source.get(scratch, 0, count);
+    if (pointer != position) {
+      file.seek(position);
+    }
+    pointer = -1;
+    file.write(scratch, 0, count);
+    pointer = position + count;
+  }
+
+  @Override
+  public void read(ByteBuffer target, long position) throws IOException {
+    int start = target.position();
+    for (int attempt = 0; ; attempt++) {
+      FileChannel current = channel;
+      try {
+        readFully(current, target, position);
+        return;
+      } catch (ClosedByInterruptException e) {
+        throw e; // this very thread was interrupted
+      } catch (ClosedChannelException e) {
+        if (writable != null || attempt == MAX_REOPENINGS) {
+          throw e;
+        }
+        reopen(current, e);
+        target.position(start);
+      }
+    }
+  }
+
+  private static void readFully(FileChannel channel, ByteBuffer target, long position)
+      throws IOException {
+    long at = position;
+    while (target.hasRemaining()) {
+      int count = channel.read(target, at);
+      if (count < 0) {
+        return;
+      }
+      at += count;
+    }
+  }
+
+  private synchronized void reopen(FileChannel failed, ClosedChannelException cause)
+      throws IOException {
+    if (isClosed) {
+      throw cause;
+    }
+    if (channel.equals(failed)) { // otherwise another reader has opened it already
+      channel = FileChannel.open(path, READ);
+    }
+  }
+
+  @Override
+  public void force() throws IOException {
+    channel.force(false);
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    isClosed = true;
+    try (RandomAccessFile _ = writable) {
+      channel.close();
+    }
+  }
+}

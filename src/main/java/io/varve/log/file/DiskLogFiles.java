@@ -1,0 +1,78 @@
+package io.varve.log.file;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The files of a log in a directory of the file system. */
+public final class DiskLogFiles implements LogFiles {
+  private final Path directory;
+
+  /**
+   * Names the directory, which is made with the first file: looking for a missing log leaves
+   * nothing behind.
+   */
+  public DiskLogFiles(Path directory) {
+    this.directory = directory.toAbsolutePath();
+  }
+
+  /**
+   * Makes the missing directories of a path, and syncs each entry before anything depends on it.
+   */
+  static void make(Path directory) throws IOException {
+    Path parent = directory.getParent();
+    if (Files.isDirectory(directory) || parent == null) {
+      return;
+    }
+    make(parent);
+    Files.createDirectories(directory);
+    sync(parent);
+  }
+
+  @Override
+  public List<String> list() throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.map(file -> file.getFileName().toString()).toList();
+    }
+  }
+
+  @Override
+  public LogFile open(String name) throws IOException {
+    make(directory);
+    return DiskLogFile.open(directory.resolve(name));
+  }
+
+  @Override
+  public LogFile openToRead(String name) throws IOException {
+    return DiskLogFile.openToRead(directory.resolve(name));
+  }
+
+  @Override
+  public void rename(String from, String to) throws IOException {
+    Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Files.deleteIfExists(directory.resolve(name));
+  }
+
+  @Override
+  public void syncDirectory() throws IOException {
+    sync(directory);
+  }
+
+  static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}

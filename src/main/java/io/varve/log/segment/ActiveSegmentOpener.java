@@ -1,0 +1,274 @@
+package io.varve.log.segment;
+
+import io.varve.log.LogIdentity;
+import io.varve.log.codec.BatchCodec;
+import io.varve.log.codec.BatchCodec.RawRecord;
+import io.varve.log.codec.LogRecordCodec;
+import io.varve.log.file.LogFile;
+import io.varve.log.file.LogFiles;
+import io.varve.model.Invariant;
+import io.varve.model.StoreErrors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens a log for writing: decides which of the recovered segments stay, creates the active
+ * segment, and then removes the others. A crash in between leaves files that the active segment
+ * replaces.
+ *
+ * <p>The active segment starts with a copy of the recovered records above the flushed revision.
+ * They are copied since they may be in the page cache and not on disk, and since no run writes to a
+ * segment of another. It is built under the name of a temporary file, synced, renamed, and the
+ * directory synced; the rename is what replaces the segments that held these records.
+ */
+final class ActiveSegmentOpener {
+  /** The suffix of segments that were given up for damage. They stay for a rescue by hand. */
+  private static final String ABANDONED = ".abandoned";
+
+  private static final int BATCH_BYTES = 1 << 20;
+
+  private final LogFiles files;
+  private final LogSettings settings;
+  private final LogRecovery.Recovered found;
+  private final SegmentChain chain;
+
+  /** The segment that is appended to, and the file to write it with. */
+  record ActiveSegment(Segment segment, LogFile file) {}
+
+  /** The segments that stay, with the active one at the end. */
+  record Begun(SegmentChain chain, ActiveSegment first) {}
+
+  ActiveSegmentOpener(LogFiles files, LogSettings settings, LogRecovery.Recovered found) {
+    this.files = files;
+    this.settings = settings;
+    this.found = found;
+    this.chain = new SegmentChain(found.segments());
+  }
+
+  /** Makes the first segment of a new log. */
+  static Begun create(LogFiles files, LogSettings settings, long base, long baseTimeMs)
+      throws IOException {
+    requireNone(files, settings.identity());
+    SegmentHeader header = header(settings, 1, new LogPosition(0, base, baseTimeMs), 0, 0);
+    ActiveSegment first = createSegment(files, settings, header, null, 0);
+    return new Begun(new SegmentChain(List.of(first.segment())), first);
+  }
+
+  /** Continues after the last record, or begins anew after {@code base} if that is above it. */
+  Begun run(long base) throws IOException {
+    long last = chain.last().last();
+    Invariant.check(base >= last, "the log must not begin below its end", last, base);
+    List<Segment> segments = new ArrayList<>();
+    ActiveSegment first;
+    if (base > last) {
+      first = beginAnew(base);
+    } else {
+      first = goOn();
+      segments.addAll(keptBefore(first.segment().header()));
+    }
+    segments.add(first.segment());
+    try {
+      for (Segment segment : chain.all()) {
+        segment.closeReading();
+      }
+      removeAllBut(segments);
+    } catch (IOException | RuntimeException e) {
+      first.file().close();
+      throw e;
+    }
+    return new Begun(new SegmentChain(segments), first);
+  }
+
+  private ActiveSegment beginAnew(long base) throws IOException {
+    LogPosition place = new LogPosition(0, base, chain.last().lastTimeMs());
+    SegmentHeader header = header(settings, nextSequence(), place, 0, 0);
+    return createSegment(files, settings, header, null, 0);
+  }
+
+  private ActiveSegment goOn() throws IOException {
+    SegmentHeader old = found.segments().get(found.writeAfter()).header();
+    LogPosition from = found.writeFrom();
+    // An empty segment is replaced, so that starts without writes leave no files behind.
+    boolean isEmpty = from.position() == SegmentHeader.BYTES;
+    SegmentHeader header =
+        header(
+            settings,
+            nextSequence(),
+            from,
+            isEmpty ? old.predecessor() : old.nonce(),
+            isEmpty ? old.predecessorEnd() : from.position());
+    long bytes = -from.position();
+    for (Segment segment : chain.all().subList(found.writeAfter(), chain.all().size())) {
+      bytes += segment.end();
+    }
+    SegmentRecycler none = new SegmentRecycler(settings, null);
+    Segment holder = chain.all().get(found.writeAfter());
+    try (SegmentedCursor records = new SegmentedCursor(chain, none, holder, from)) {
+      return createSegment(files, settings, header, records, bytes);
+    }
+  }
+
+  private static SegmentHeader header(
+      LogSettings settings,
+      long sequence,
+      LogPosition base,
+      long predecessor,
+      long predecessorEnd) {
+    LogIdentity identity = settings.identity();
+    return new SegmentHeader(
+        SegmentHeader.storeIdOf(identity),
+        identity.logId(),
+        sequence,
+        settings.nextNonce(),
+        base.revision(),
+        base.timeMs(),
+        base.revision(),
+        predecessor,
+        predecessorEnd);
+  }
+
+  /** A sequence above that of every file, damaged ones included. */
+  private long nextSequence() throws IOException {
+    long highest = 0;
+    for (String name : files.list()) {
+      SegmentName parts = SegmentName.parse(name);
+      highest = parts == null ? highest : Math.max(highest, parts.sequence());
+    }
+    return highest + 1;
+  }
+
+  private List<Segment> keptBefore(SegmentHeader first) {
+    List<Segment> all = found.segments();
+    Segment holder = all.get(found.writeAfter());
+    List<Segment> kept = new ArrayList<>(all.subList(0, found.writeAfter()));
+    if (holder.header().nonce() == first.predecessor()) {
+      kept.add(new Segment(files, holder.header(), holder.fileBytes(), found.writeFrom()));
+    }
+    return kept;
+  }
+
+  private void removeAllBut(List<Segment> kept) throws IOException {
+    List<String> names = kept.stream().map(Segment::name).toList();
+    for (String name : files.list()) {
+      if (names.contains(name)) {
+        continue;
+      }
+      boolean isSegment = SegmentName.parse(name) != null;
+      if (isSegment && found.damage() != null) {
+        files.rename(name, name + ABANDONED);
+      } else if (isSegment || found.leftOver().contains(name)) {
+        files.delete(name);
+      }
+    }
+    files.syncDirectory();
+  }
+
+  /**
+   * Creates the segment. It is as large as the records need, and small where there are few.
+   *
+   * @param records what is copied, or null for none
+   * @param bytes the size of their groups in the old segments
+   */
+  private static ActiveSegment createSegment(
+      LogFiles files,
+      LogSettings settings,
+      SegmentHeader header,
+      @Nullable SegmentedCursor records,
+      long bytes)
+      throws IOException {
+    String name = SegmentName.of(header);
+    String temporary = name + SegmentName.TEMPORARY;
+    // Batches that are cut anew may need more heads, but any two in a row hold about a megabyte.
+    long heads = BatchCodec.HEAD_BYTES + BatchCodec.ALIGNMENT;
+    long needed = bytes + (2 * bytes / BATCH_BYTES + 4) * heads + SegmentHeader.BYTES;
+    long size = Math.max(settings.firstSegmentBytes(), needed);
+    files.delete(temporary); // what a start that was cut short has left
+    LogFile file = files.open(temporary);
+    try {
+      SegmentPreallocator.fill(file, size);
+      file.write(header.encode(), 0);
+      LogPosition end =
+          records == null
+              ? LogPosition.startOf(header)
+              : new RecordCopier(header, file).copy(records);
+      file.force();
+      files.rename(temporary, name);
+      files.syncDirectory();
+      return new ActiveSegment(new Segment(files, header, size, end), file);
+    } catch (IOException | RuntimeException e) {
+      SegmentPreallocator.discard(files, file, temporary, e);
+      throw e;
+    }
+  }
+
+  /** Throws {@code STORAGE_CORRUPTED} if there is a segment already. */
+  private static void requireNone(LogFiles files, LogIdentity identity) throws IOException {
+    for (String name : files.list()) {
+      if (SegmentName.parse(name) != null) {
+        throw StoreErrors.corrupted(
+            "the new log " + identity.directoryName() + " has segment " + name + " already.", null);
+      }
+    }
+  }
+
+  /** Copies records as they are into a new segment, in batches of a megabyte. */
+  private static final class RecordCopier {
+    private final SegmentHeader header;
+    private final LogFile file;
+    private ByteBuffer buffer = ByteBuffer.allocateDirect(BATCH_BYTES);
+    private LogPosition end;
+
+    RecordCopier(SegmentHeader header, LogFile file) {
+      this.header = header;
+      this.file = file;
+      this.end = LogPosition.startOf(header);
+    }
+
+    /** Returns the position after the last record. */
+    LogPosition copy(SegmentedCursor records) throws IOException {
+      LogRecordCodec.Head last = null;
+      int count = 0;
+      buffer.clear().position(BatchCodec.HEAD_BYTES);
+      for (RawRecord logged = records.nextRaw(); logged != null; logged = records.nextRaw()) {
+        if (last != null && buffer.remaining() < logged.length() + BatchCodec.ALIGNMENT) {
+          write(last, count);
+          count = 0;
+        }
+        ensureCapacity(logged.length());
+        BatchCodec.copy(buffer, logged);
+        last = logged.head();
+        count++;
+      }
+      if (last != null) {
+        write(last, count);
+      }
+      return end;
+    }
+
+    /** Enlarges the buffer for a record that is larger than a group. */
+    private void ensureCapacity(int length) {
+      if (buffer.remaining() < length + BatchCodec.ALIGNMENT) {
+        buffer = ByteBuffer.allocateDirect(BatchCodec.HEAD_BYTES + length + BatchCodec.ALIGNMENT);
+        buffer.position(BatchCodec.HEAD_BYTES);
+      }
+    }
+
+    private void write(LogRecordCodec.Head last, int count) throws IOException {
+      BatchCodec.close(
+          buffer,
+          0,
+          header.nonce(),
+          end.position(),
+          header.synced(),
+          BatchCodec.KIND_RECORDS,
+          count);
+      int bytes = buffer.position();
+      file.write(buffer.flip(), end.position());
+      end = new LogPosition(end.position() + bytes, last.revision(), last.timeMs());
+      buffer.clear().position(BatchCodec.HEAD_BYTES);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.varve.log.segment;
+
+import io.varve.log.codec.BatchCodec;
+import io.varve.log.codec.RecordBatch;
+import io.varve.log.file.LogFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the groups of one segment through a window of its bytes. Used by one thread at a time. */
+final class BatchReader {
+  private static final int WINDOW_BYTES = 1 << 16;
+
+  private final LogFile file;
+  private final long nonce;
+
+  private ByteBuffer window = ByteBuffer.allocate(0);
+  private long windowStart;
+
+  BatchReader(LogFile file, long nonce) {
+    this.file = file;
+    this.nonce = nonce;
+  }
+
+  /** The group at {@code position} if there is a sound one that ends at or before {@code limit}. */
+  @Nullable RecordBatch read(long position, long limit) throws IOException {
+    if (limit - position < BatchCodec.HEAD_BYTES || !isMark(position, limit)) {
+      return null;
+    }
+    ByteBuffer head = bytes(position, BatchCodec.HEAD_BYTES, limit);
+    if (head.remaining() < BatchCodec.HEAD_BYTES) {
+      return null;
+    }
+    int length = BatchCodec.length(head, 0);
+    if (length < 0 || BatchCodec.groupBytes(length) > limit - position) {
+      return null;
+    }
+    int whole = Math.toIntExact(BatchCodec.groupBytes(length));
+    ByteBuffer bytes = bytes(position, whole, limit);
+    return bytes.remaining() < whole ? null : BatchCodec.read(bytes, position);
+  }
+
+  /** The first sound group at or after {@code position}, or null if there is none. */
+  @Nullable RecordBatch find(long position, long limit) throws IOException {
+    for (long at = aligned(position);
+        at + BatchCodec.HEAD_BYTES <= limit;
+        at += BatchCodec.ALIGNMENT) {
+      RecordBatch group = read(at, limit);
+      if (group != null) {
+        return group;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns the records of a group with a wrong checksum, if the written part of the file plainly
+   * ends with that group: its last 8 bytes are not all zero, and the next 8 are. Otherwise returns
+   * null, since the damage may hide later groups.
+   */
+  @Nullable ByteBuffer recordsOfDamagedEnd(long position, long limit) throws IOException {
+    ByteBuffer head = bytes(position, BatchCodec.HEAD_BYTES, limit);
+    int length = head.remaining() < BatchCodec.HEAD_BYTES ? -1 : BatchCodec.length(head, 0);
+    if (length <= 0 || BatchCodec.groupBytes(length) + Long.BYTES > limit - position) {
+      return null;
+    }
+    int whole = Math.toIntExact(BatchCodec.groupBytes(length));
+    ByteBuffer bytes = bytes(position, whole + Long.BYTES, limit);
+    boolean isEnd = bytes.getLong(whole - Long.BYTES) != 0 && bytes.getLong(whole) == 0;
+    return isEnd ? bytes.slice(BatchCodec.HEAD_BYTES, length) : null;
+  }
+
+  /** The size of the window if a large group has widened it; otherwise 0. */
+  int widenedBytes() {
+    return window.capacity() > WINDOW_BYTES ? window.capacity() : 0;
+  }
+
+  private static long aligned(long position) {
+    return (position + BatchCodec.ALIGNMENT - 1) & -BatchCodec.ALIGNMENT;
+  }
+
+  private boolean isMark(long position, long limit) throws IOException {
+    long offset = position - windowStart;
+    if (offset < 0 || offset + Long.BYTES > window.limit()) {
+      fill(position, (int) Math.min(WINDOW_BYTES, limit - position));
+      offset = 0;
+    }
+    return window.limit() - offset >= Long.BYTES
+        && window.getLong((int) offset) == BatchCodec.mark(nonce, position);
+  }
+
+  /** A slice of the file; shorter than {@code count} where the file ends. */
+  private ByteBuffer bytes(long position, int count, long limit) throws IOException {
+    long offset = position - windowStart;
+    if (offset < 0 || offset + count > window.limit()) {
+      fill(position, (int) Math.min(Math.max(WINDOW_BYTES, count), limit - position));
+      offset = 0;
+    }
+    return window.slice((int) offset, Math.min(count, window.limit() - (int) offset));
+  }
+
+  private void fill(long position, int count) throws IOException {
+    if (window.capacity() < count) {
+      window = ByteBuffer.allocate(count);
+    }
+    window.clear().limit(count);
+    file.read(window, position);
+    window.flip();
+    windowStart = position;
+  }
+}

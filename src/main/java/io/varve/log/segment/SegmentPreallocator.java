@@ -1,0 +1,171 @@
+package io.varve.log.segment;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.log.codec.BatchCodec;
+import io.varve.log.file.LogFile;
+import io.varve.log.file.LogFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one file ready to become the next segment. It is written in full and synced, so that
+ * writing records to it allocates no blocks. The file of a trimmed segment is used again: its old
+ * groups have another nonce, so they are invalid in the new segment.
+ *
+ * <p>A segment file is renamed, and the directory synced, before it is written again.
+ */
+final class SegmentPreallocator {
+  private static final int CHUNK_BYTES = 1 << 18;
+
+  /** A file of the pool: open, under a name that is not that of a segment. */
+  record Spare(LogFile file, String name, long bytes) {}
+
+  private final LogFiles files;
+  private final LogSettings settings;
+
+  /**
+   * Names of files of trimmed segments to use again. Guarded by this; the file system is used under
+   * the same lock, so that one file is made at a time.
+   */
+  private final Deque<String> given = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private long made;
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
+  /** The size of the next file that is made. */
+  @GuardedBy("this")
+  private long nextBytes;
+
+  private volatile @Nullable Spare ready;
+
+  SegmentPreallocator(LogFiles files, LogSettings settings) {
+    this.files = files;
+    this.settings = settings;
+    this.nextBytes = settings.segmentBytesAfter(settings.firstSegmentBytes());
+  }
+
+  /**
+   * Makes a file of {@code least} bytes or more ready in the background, unless there is one. A
+   * failure shows when the file is taken.
+   */
+  void prepareLater(long least) {
+    settings
+        .preparer()
+        .execute(
+            () -> {
+              try {
+                prepare(least);
+              } catch (IOException _) {
+                return; // There is still no file: take() tries again and tells why.
+              }
+              settings.listener().roomMade();
+            });
+  }
+
+  private synchronized void prepare(long least) throws IOException {
+    Spare small = ready;
+    if (isClosed || (small != null && small.bytes >= least)) {
+      return;
+    }
+    ready = null;
+    if (small != null) {
+      small.file.close();
+      files.delete(small.name);
+    }
+    ready = make(least);
+  }
+
+  /** The next file, of {@code least} bytes or more; makes one if there is none. */
+  synchronized Spare take(long least) throws IOException {
+    prepare(least);
+    Spare spare = ready == null ? make(least) : ready;
+    ready = null;
+    return spare;
+  }
+
+  @GuardedBy("this")
+  private Spare make(long least) throws IOException {
+    String old = least <= settings.segmentBytes() ? given.poll() : null;
+    String name = "spare-" + made++ + SegmentName.TEMPORARY;
+    if (old != null) {
+      files.rename(old, name);
+      files.syncDirectory();
+    }
+    LogFile file = files.open(name);
+    try {
+      if (old != null) {
+        return new Spare(file, name, settings.segmentBytes());
+      }
+      long bytes = Math.max(nextBytes, least);
+      fill(file, bytes);
+      nextBytes = settings.segmentBytesAfter(nextBytes);
+      return new Spare(file, name, bytes);
+    } catch (IOException | RuntimeException | Error e) {
+      discard(files, file, name, e);
+      throw e;
+    }
+  }
+
+  /** Deletes a file that could not be written in full, to free its space. */
+  static void discard(LogFiles files, LogFile file, String name, Throwable cause) {
+    try {
+      file.close();
+      files.delete(name);
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+    }
+  }
+
+  /** How large a file must be to have room for a group of {@code bytes}, and for its seal. */
+  static long fileBytes(long bytes) {
+    return SegmentHeader.BYTES + bytes + 2 * BatchCodec.HEAD_BYTES;
+  }
+
+  /** Writes zeros and syncs them: blocks that are allocated, with the size that the file keeps. */
+  static void fill(LogFile file, long bytes) throws IOException {
+    ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(CHUNK_BYTES, bytes));
+    for (long at = 0; at < bytes; at += zeros.limit()) {
+      zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - at));
+      file.write(zeros, at);
+    }
+    file.force();
+  }
+
+  /** Takes the file of a segment that is no longer read. Keeps one such file and deletes others. */
+  synchronized void give(Segment segment) throws IOException {
+    String name = segment.name();
+    if (segment.fileBytes() == settings.segmentBytes()
+        && !segment.isDamaged()
+        && ready == null
+        && given.isEmpty()
+        && !isClosed) {
+      given.add(name);
+      prepare(0);
+    } else {
+      files.delete(name);
+    }
+    files.syncDirectory(); // before the next, so that segments disappear from the old end
+  }
+
+  /** Bytes of the file that is ready; 0 if there is none. */
+  long bytes() {
+    Spare spare = ready;
+    return spare == null ? 0 : spare.bytes;
+  }
+
+  synchronized void close() throws IOException {
+    isClosed = true;
+    Spare spare = ready;
+    ready = null;
+    if (spare != null) {
+      spare.file().close();
+      files.delete(spare.name());
+    }
+  }
+}

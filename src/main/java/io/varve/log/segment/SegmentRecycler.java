@@ -1,0 +1,79 @@
+package io.varve.log.segment;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.log.LogErrors;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the files of trimmed segments to the pool, oldest first, each after its last reader has
+ * released it. So what a crash leaves is the end of the log, without a hole.
+ */
+final class SegmentRecycler {
+  private final LogSettings settings;
+  private final @Nullable SegmentPreallocator pool;
+
+  @GuardedBy("this")
+  private final Deque<Segment> retired = new ArrayDeque<>();
+
+  /** Why the oldest retired file could not be removed; null if it could. */
+  private volatile @Nullable IOException failure;
+
+  /** The pool is null in a log that is only read, where nothing is ever retired. */
+  SegmentRecycler(LogSettings settings, @Nullable SegmentPreallocator pool) {
+    this.settings = settings;
+    this.pool = pool;
+  }
+
+  /** Takes a segment that was removed from the chain. */
+  void retire(Segment segment) {
+    segment.retire();
+    synchronized (this) {
+      retired.add(segment);
+    }
+    drain();
+  }
+
+  /** Gives files that are no longer read to the pool, in the background. */
+  void drain() {
+    settings.preparer().execute(this::giveAway);
+  }
+
+  /**
+   * Tries again to remove a file that stayed. Throws {@code STORAGE_IO} until that has succeeded.
+   */
+  void requireDrained() {
+    if (failure != null) {
+      drain();
+    }
+    IOException last = failure;
+    if (last != null) {
+      throw LogErrors.of("remove a file of its log", last);
+    }
+  }
+
+  /** The segments whose files are still to be given away. */
+  synchronized List<Segment> waiting() {
+    return List.copyOf(retired);
+  }
+
+  private synchronized void giveAway() {
+    while (!retired.isEmpty() && !retired.getFirst().isPinned()) {
+      Segment oldest = retired.getFirst();
+      try {
+        oldest.closeReading();
+        if (pool != null) {
+          pool.give(oldest);
+        }
+      } catch (IOException e) {
+        failure = e;
+        return; // The newer ones stay, too.
+      }
+      failure = null;
+      retired.removeFirst();
+    }
+  }
+}

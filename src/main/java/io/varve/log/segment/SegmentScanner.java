@@ -1,0 +1,175 @@
+package io.varve.log.segment;
+
+import io.varve.log.codec.BatchCodec;
+import io.varve.log.codec.LogRecordCodec;
+import io.varve.log.codec.RecordBatch;
+import io.varve.log.file.LogFile;
+import io.varve.log.file.LogFiles;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the groups of one segment at a start, up to the first place without a sound group. Then
+ * looks behind that place for groups that show what was on stable storage. Damage that touches only
+ * flushed records is passed.
+ */
+final class SegmentScanner {
+  private final LogFiles files;
+  private final SegmentFile segment;
+  private final long limit;
+  private final FlushState start;
+
+  private LogPosition end;
+  private LogPosition settledEnd;
+  private boolean isSealed;
+  private long claimed;
+  private boolean passedDamage;
+
+  /**
+   * What a segment holds.
+   *
+   * @param end where the sound groups end
+   * @param settledEnd the last place before which nothing is above the flushed revision
+   * @param isWhole whether there are sound groups up to the limit
+   * @param isSealed whether the segment says that another one follows it
+   * @param claimed the newest revision that a sound group or the header says was on stable storage
+   * @param passedDamage whether flushed records are damaged or missing
+   */
+  record Scanned(
+      LogPosition end,
+      LogPosition settledEnd,
+      boolean isWhole,
+      boolean isSealed,
+      long claimed,
+      boolean passedDamage) {}
+
+  /**
+   * @param limit where the groups that are part of the log end at the latest
+   */
+  SegmentScanner(LogFiles files, SegmentFile segment, long limit, FlushState start) {
+    this.files = files;
+    this.segment = segment;
+    this.limit = Math.min(limit, segment.size());
+    this.start = start;
+    this.end = LogPosition.startOf(segment.header());
+    this.settledEnd = end;
+  }
+
+  Scanned run() throws IOException {
+    claimed = segment.header().synced();
+    try (LogFile file = files.openToRead(SegmentName.of(segment.header()))) {
+      BatchReader groups = new BatchReader(file, segment.header().nonce());
+      walk(groups);
+      for (RecordBatch later = groups.find(end.position(), limit);
+          later != null;
+          later = groups.find(later.end(), limit)) {
+        claimed = Math.max(claimed, later.synced());
+        isSealed |= later.isSeal();
+      }
+      if (end.revision() < start.flushed() && claimed <= start.flushed() && endsAtFlushed(groups)) {
+        passedDamage = true;
+        end = new LogPosition(end.position(), start.flushed(), end.timeMs());
+        settledEnd = end;
+      }
+    }
+    return new Scanned(end, settledEnd, end.position() == limit, isSealed, claimed, passedDamage);
+  }
+
+  /**
+   * Whether the damage in which the segment ends hides no record above the flushed revision: the
+   * store has none, or a sound group without records closes the segment there, or the damage lies
+   * within the last group, which ends there.
+   */
+  private boolean endsAtFlushed(BatchReader groups) throws IOException {
+    if (start.isAllFlushed()) {
+      return true;
+    }
+    RecordBatch later = groups.find(end.position(), limit);
+    if (later != null) {
+      return later.count() == 0 && later.synced() == start.flushed();
+    }
+    ByteBuffer damaged = groups.recordsOfDamagedEnd(end.position(), limit);
+    return damaged != null && lastRevision(new BatchCodec.Records(damaged)) == start.flushed();
+  }
+
+  /** The revision of the last record; 0 if the records are malformed or do not rise. */
+  private long lastRevision(BatchCodec.Records records) {
+    long last = end.revision();
+    try {
+      while (records.hasNext()) {
+        long revision = records.skip();
+        if (revision <= last) {
+          return 0;
+        }
+        last = revision;
+      }
+      return last;
+    } catch (StoreException _) {
+      return 0;
+    }
+  }
+
+  private void walk(BatchReader groups) throws IOException {
+    while (end.position() < limit) {
+      RecordBatch group = groups.read(end.position(), limit);
+      LogPosition next = group == null ? null : placeAfter(group, end.revision());
+      if (next == null) {
+        group = groups.find(end.position() + BatchCodec.ALIGNMENT, limit);
+        next = group == null ? null : placeAfterDamage(group);
+      }
+      if (group == null || next == null) {
+        return;
+      }
+      claimed = Math.max(claimed, group.synced());
+      isSealed |= group.isSeal();
+      end = next;
+      // Flushed records are on stable storage; a group without records behind them may not be.
+      if (group.count() > 0 && end.revision() <= start.flushed()) {
+        settledEnd = end;
+      }
+    }
+  }
+
+  /**
+   * Returns the place after a group behind damage, or null if the log ends before it. Damage to
+   * flushed records only fails reads of them, so the log continues behind it.
+   */
+  private @Nullable LogPosition placeAfterDamage(RecordBatch group) {
+    if (end.revision() >= start.flushed() || group.count() == 0) {
+      return null;
+    }
+    try {
+      long previous = new BatchCodec.Records(group).nextHead().previous();
+      LogPosition place = previous <= start.flushed() ? placeAfter(group, previous) : null;
+      if (place != null) {
+        passedDamage = true;
+        settledEnd = new LogPosition(group.start(), previous, end.timeMs());
+      }
+      return place;
+    } catch (StoreException _) {
+      return null;
+    }
+  }
+
+  /** Where the log is after the group, or null if its records do not follow {@code last}. */
+  private @Nullable LogPosition placeAfter(RecordBatch group, long last) {
+    BatchCodec.Records records = new BatchCodec.Records(group);
+    long revision = last;
+    long timeMs = end.timeMs();
+    try {
+      while (records.hasNext()) {
+        LogRecordCodec.Head head = records.nextHead();
+        if (head.previous() != revision) {
+          return null;
+        }
+        revision = head.revision();
+        timeMs = head.timeMs();
+      }
+    } catch (StoreException _) {
+      return null;
+    }
+    return new LogPosition(group.end(), revision, timeMs);
+  }
+}

@@ -1,0 +1,250 @@
+package io.varve.log.segment;
+
+import io.varve.log.LogRecord;
+import io.varve.log.codec.BatchCodec;
+import io.varve.log.file.LogFile;
+import io.varve.log.file.LogFiles;
+import io.varve.model.Invariant;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes groups and syncs them. Only the writer thread of the log does so, with one exception: the
+ * thread that appends may write a short group itself, even while a sync runs. Any thread may call
+ * {@link #durable} and {@link #failure}.
+ *
+ * <p>A segment is left in this order: the next one gets its header, which is synced, and its name,
+ * which is synced; then the old one is sealed. Files that are sealed are kept until a sync has
+ * forced them, oldest first, so everything up to a durable revision is on stable storage.
+ */
+final class SegmentWriter {
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  /** The most that the records of one group take, unless it is a single one. */
+  private static final int GROUP_BYTES = 1 << 20;
+
+  private final LogFiles files;
+  private final LogSettings settings;
+  private final SegmentPreallocator pool;
+  private final SegmentChain chain;
+
+  /** Files with writes that may not be on stable storage; the last one is that written to. */
+  private final List<LogFile> unsynced = new ArrayList<>();
+
+  private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private Segment segment;
+  private LogFile file;
+
+  private volatile long durable;
+  private volatile @Nullable Throwable failure;
+
+  SegmentWriter(
+      LogFiles files,
+      LogSettings settings,
+      SegmentPreallocator pool,
+      SegmentChain chain,
+      ActiveSegmentOpener.ActiveSegment first) {
+    this.files = files;
+    this.settings = settings;
+    this.pool = pool;
+    this.chain = chain;
+    this.segment = first.segment();
+    this.file = first.file();
+    this.durable = segment.last();
+    unsynced.add(file);
+  }
+
+  long durable() {
+    return durable;
+  }
+
+  /** Why the log takes no more, or null. */
+  @Nullable Throwable failure() {
+    return failure;
+  }
+
+  /**
+   * Writes records in the thread of the caller if they are short and fit the current segment.
+   * Returns whether it did.
+   */
+  synchronized boolean writeIfShort(List<? extends LogRecord> records) throws IOException {
+    if (failure != null
+        || BatchCodec.groupBytes(bytes(records)) > LogFile.MAX_UNINTERRUPTIBLE_BYTES
+        || fitting(records, 0) < records.size()) {
+      return false;
+    }
+    write(records);
+    return true;
+  }
+
+  /** Writes records, in as many groups as they need. */
+  synchronized void write(List<? extends LogRecord> records) throws IOException {
+    requireWorking();
+    Invariant.check(
+        records.getFirst().previous() == chain.last().last(),
+        "the record must follow the last one",
+        chain.last().last(),
+        records.getFirst().previous());
+    try {
+      int from = 0;
+      while (from < records.size()) {
+        int to = fitting(records, from);
+        if (to == from) {
+          roll(BatchCodec.groupBytes(BatchCodec.recordBytes(records.get(from))));
+        } else {
+          writeGroup(records.subList(from, to), BatchCodec.KIND_RECORDS);
+          from = to;
+        }
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  /**
+   * The end of the longest run of records that fits the segment and is not too long for a group.
+   */
+  private int fitting(List<? extends LogRecord> records, int from) {
+    long room = segment.fileBytes() - segment.end() - BatchCodec.HEAD_BYTES;
+    long length = 0;
+    int to = from;
+    while (to < records.size()) {
+      length += BatchCodec.recordBytes(records.get(to));
+      if (BatchCodec.groupBytes(length) > room || (to > from && length > GROUP_BYTES)) {
+        break;
+      }
+      to++;
+    }
+    return to;
+  }
+
+  private static long bytes(List<? extends LogRecord> records) {
+    long bytes = 0;
+    for (int i = 0; i < records.size(); i++) {
+      bytes += BatchCodec.recordBytes(records.get(i));
+    }
+    return bytes;
+  }
+
+  private void writeGroup(List<? extends LogRecord> records, int kind) throws IOException {
+    int bytes = Math.toIntExact(BatchCodec.groupBytes(bytes(records)));
+    if (buffer.capacity() < bytes) {
+      buffer = ByteBuffer.allocateDirect(bytes);
+    }
+    long position = segment.end();
+    buffer.clear();
+    BatchCodec.write(buffer, segment.header().nonce(), position, durable, kind, records);
+    file.write(buffer.flip(), position);
+    if (!records.isEmpty()) {
+      LogRecord last = records.getLast();
+      segment.index().note(records.getFirst().previous(), position);
+      segment.publish(position + bytes, last.revision(), last.timeMs());
+      settings.listener().written(records.size(), bytes);
+    }
+  }
+
+  /** Continues in another segment, which has room for a group of {@code bytes}. */
+  private void roll(long bytes) throws IOException {
+    SegmentHeader old = segment.header();
+    SegmentHeader header =
+        new SegmentHeader(
+            old.storeId(),
+            old.logId(),
+            old.sequence() + 1,
+            settings.nextNonce(),
+            segment.last(),
+            segment.lastTimeMs(),
+            durable,
+            old.nonce(),
+            segment.end()); // the seal is behind it: nothing has synced that yet
+    SegmentPreallocator.Spare spare = pool.take(SegmentPreallocator.fileBytes(bytes));
+    unsynced.add(spare.file()); // from here on it is closed with the others
+    spare.file().write(header.encode(), 0);
+    spare.file().force();
+    files.rename(spare.name(), SegmentName.of(header));
+    files.syncDirectory();
+    writeGroup(List.of(), BatchCodec.KIND_SEAL);
+    segment = new Segment(files, header, spare.bytes(), LogPosition.startOf(header));
+    file = spare.file();
+    chain.add(segment);
+    pool.prepareLater(0);
+  }
+
+  /**
+   * Syncs what was written, which makes it durable. Returns the newest revision that is on stable
+   * storage. A failed sync is not repeated: all later writes and syncs fail.
+   */
+  long sync() throws IOException {
+    long written;
+    List<LogFile> forced;
+    synchronized (this) {
+      requireWorking();
+      written = segment.last();
+      forced = List.copyOf(unsynced);
+    }
+    return written == durable ? written : sync(written, forced);
+  }
+
+  /** Forces files, oldest first, while others may write to the last of them. */
+  private long sync(long written, List<LogFile> forced) throws IOException {
+    long startedNanos = System.nanoTime();
+    List<LogFile> sealed = forced.subList(0, forced.size() - 1);
+    try {
+      for (LogFile open : forced) {
+        open.force();
+      }
+      for (LogFile open : sealed) {
+        open.close();
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      failure = e;
+      throw e;
+    }
+    synchronized (this) {
+      unsynced.removeAll(sealed);
+      durable = written;
+    }
+    settings.listener().synced(System.nanoTime() - startedNanos);
+    return written;
+  }
+
+  private void requireWorking() throws IOException {
+    Throwable cause = failure;
+    if (cause != null) {
+      throw new IOException("The log has failed before: " + cause.getMessage(), cause);
+    }
+  }
+
+  /**
+   * Syncs, notes the synced revision in the file, and closes it. With the note a start can detect
+   * damage up to the end.
+   */
+  synchronized void close() throws IOException {
+    try {
+      if (failure == null) {
+        long before = durable;
+        sync();
+        boolean hasNews = durable > before || segment.end() > SegmentHeader.BYTES;
+        if (hasNews && segment.fileBytes() - segment.end() >= 2 * BatchCodec.HEAD_BYTES) {
+          writeGroup(List.of(), BatchCodec.KIND_RECORDS);
+          file.force();
+        }
+      }
+    } finally {
+      closeFiles();
+    }
+  }
+
+  /** Closes every file, even if a disk that has failed refuses some. */
+  private void closeFiles() throws IOException {
+    if (!unsynced.isEmpty()) {
+      try (LogFile _ = unsynced.removeLast()) {
+        closeFiles();
+      }
+    }
+  }
+}

@@ -1,0 +1,382 @@
+package io.varve.log.segment;
+
+import io.varve.log.AppendCallback;
+import io.varve.log.Commit;
+import io.varve.log.CommitLog;
+import io.varve.log.LogBounds;
+import io.varve.log.LogCursor;
+import io.varve.log.LogErrors;
+import io.varve.log.LogRecord;
+import io.varve.log.LogRetention;
+import io.varve.log.SegmentReport;
+import io.varve.log.codec.BatchCodec;
+import io.varve.log.file.LogFiles;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** A log in segment files, which {@link SegmentWriter} writes and syncs. */
+public final class SegmentedCommitLog implements CommitLog {
+  /*
+   * A start has two steps. open() finds out what the files hold and changes nothing, so that a
+   * store can be read whatever has happened to its log. startWriting() is called once the store has
+   * decided to write: it makes a new segment with the records that are not flushed, and from then
+   * on the log takes more. All that a run has found is thus on stable storage before it counts.
+   *
+   * The thread of the writer alone forces and switches files, and writes where each group is
+   * synced; see AppendQueue. Readers have files of their own.
+   */
+  private final LogFiles files;
+  private final LogSettings settings;
+  private final LogRecovery.@Nullable Recovered recovered;
+
+  private volatile SegmentChain chain;
+  private volatile SegmentRecycler retirement;
+
+  /** What writes the log; null while it is open for reading only. */
+  private volatile @Nullable Writing writing;
+
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  private record Writing(SegmentWriter writer, SegmentPreallocator pool, AppendQueue queue) {}
+
+  private SegmentedCommitLog(
+      LogFiles files,
+      LogSettings settings,
+      SegmentChain chain,
+      LogRecovery.@Nullable Recovered recovered) {
+    this.files = files;
+    this.settings = settings;
+    this.chain = chain;
+    this.recovered = recovered;
+    this.retirement = new SegmentRecycler(settings, null);
+  }
+
+  /**
+   * Makes a log that begins after revision {@code base}, ready to be written, and puts it on stable
+   * storage. Throws {@code STORAGE_CORRUPTED} if the directory has a segment already.
+   */
+  public static SegmentedCommitLog create(
+      LogFiles files, LogSettings settings, long base, long baseTimeMs) {
+    try {
+      ActiveSegmentOpener.Begun begun =
+          ActiveSegmentOpener.create(files, settings, base, baseTimeMs);
+      SegmentedCommitLog log = new SegmentedCommitLog(files, settings, begun.chain(), null);
+      log.writeTo(begun.first());
+      return log;
+    } catch (IOException e) {
+      throw LogErrors.of("create the log", e);
+    }
+  }
+
+  /**
+   * Opens a log for reading. Throws {@code STORAGE_CORRUPTED} if there is none: a store that has a
+   * log never gets another in its place.
+   */
+  public static SegmentedCommitLog open(LogFiles files, LogSettings settings, FlushState start) {
+    try {
+      LogRecovery.Recovered found = LogRecovery.run(files, settings.identity(), start);
+      return new SegmentedCommitLog(files, settings, new SegmentChain(found.segments()), found);
+    } catch (IOException e) {
+      throw LogErrors.of("read the log", e);
+    }
+  }
+
+  /** Why the log ends before something that was on stable storage; null if it does not. */
+  public @Nullable String damage() {
+    return recovered == null ? null : recovered.damage();
+  }
+
+  /** Describes damage that the start has passed, since no commit is lost by it; or null. */
+  public @Nullable String passedDamage() {
+    return recovered == null ? null : recovered.passedDamage();
+  }
+
+  /** The name of the file in which the log ends. */
+  public String lastSegment() {
+    return chain.last().name();
+  }
+
+  /** The base of the oldest segment in {@code files}, by its name; 0 if there is none. */
+  public static long baseOf(LogFiles files) throws IOException {
+    return files.list().stream()
+        .map(SegmentName::parse)
+        .filter(Objects::nonNull)
+        .mapToLong(SegmentName::base)
+        .min()
+        .orElse(0);
+  }
+
+  /**
+   * Begins to write after the recovered records. Used once, after {@link #open}, by one thread,
+   * with no cursor open.
+   *
+   * @param base the newest revision that the store has: the last of the log, or above it where the
+   *     store has accepted that records were lost; the log then begins anew
+   * @param acceptDamage whether a log with {@link #damage} may continue where it ends
+   */
+  public void startWriting(long base, boolean acceptDamage) {
+    LogRecovery.Recovered found = recovered;
+    if (isWriting() || found == null) {
+      throw new IllegalStateException("The log is being written already.");
+    }
+    if (found.damage() != null && !acceptDamage) {
+      throw StoreErrors.corrupted(found.damage(), null);
+    }
+    try {
+      ActiveSegmentOpener.Begun begun = new ActiveSegmentOpener(files, settings, found).run(base);
+      chain = begun.chain();
+      writeTo(begun.first());
+    } catch (IOException e) {
+      throw LogErrors.of("begin to write the log", e);
+    }
+  }
+
+  public boolean isWriting() {
+    return writing != null;
+  }
+
+  private void writeTo(ActiveSegmentOpener.ActiveSegment first) {
+    SegmentPreallocator pool = new SegmentPreallocator(files, settings);
+    retirement = new SegmentRecycler(settings, pool);
+    SegmentWriter writer = new SegmentWriter(files, settings, pool, chain, first);
+    writing = new Writing(writer, pool, new AppendQueue(settings, writer));
+    pool.prepareLater(0);
+  }
+
+  @Override
+  public LogBounds bounds() {
+    Writing now = writing;
+    // Read first: the durable revision must not be above the last one.
+    long durable = now == null ? foundDurable() : now.writer.durable();
+    List<Segment> all = chain.all();
+    Segment newest = all.getLast();
+    long base = all.getFirst().header().base();
+    long last = newest.last();
+    return new LogBounds(
+        base, last == base ? 0 : firstRevision(all.getFirst()), last, durable, newest.lastTimeMs());
+  }
+
+  /**
+   * The newest revision that is known to be durable at a start: flushed records were synced before,
+   * others may be in the page cache alone.
+   */
+  private long foundDurable() {
+    return recovered == null ? 0 : recovered.writeFrom().revision();
+  }
+
+  private long firstRevision(Segment oldest) {
+    long known = oldest.firstOfLog();
+    if (known != 0) {
+      return known;
+    }
+    try (LogCursor cursor = readAfter(oldest.header().base())) {
+      LogRecord first = cursor.next();
+      if (first != null) {
+        oldest.noteFirstOfLog(first.revision());
+      }
+      return first == null ? 0 : first.revision();
+    } catch (StoreException _) {
+      oldest.noteFirstOfLog(oldest.header().base() + 1); // damaged; no record can be below
+      return oldest.firstOfLog();
+    }
+  }
+
+  @Override
+  public void append(List<? extends LogRecord> group, AppendCallback done) {
+    writing().queue.add(group, done);
+  }
+
+  @Override
+  public long sync(long upTo) {
+    SegmentWriter writer = writing().writer;
+    if (upTo <= writer.durable() && writer.failure() == null) {
+      return writer.durable();
+    }
+    while (true) {
+      // A sync may go before groups that wait, and the revision may be in one of them.
+      boolean mayOvertake = writing().queue.bytes() > 0;
+      long durable = onWriter(writer::sync, "sync the log");
+      if (durable >= upTo || !mayOvertake) {
+        return durable;
+      }
+    }
+  }
+
+  private interface Task {
+    long run() throws IOException;
+  }
+
+  /** Runs a task on the thread of the writer; an interrupt does not end the wait. */
+  private long onWriter(Task task, String operation) {
+    CompletableFuture<Long> result = new CompletableFuture<>();
+    settings
+        .writer()
+        .execute(
+            () -> {
+              try {
+                result.complete(task.run());
+              } catch (IOException | RuntimeException | Error e) {
+                result.completeExceptionally(e);
+              }
+            });
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      throw LogErrors.of(operation, e);
+    }
+  }
+
+  @Override
+  public LogCursor readAfter(long revision) {
+    return new SegmentedCursor(chain, retirement, settings.listener(), revision);
+  }
+
+  @Override
+  public @Nullable Commit get(long revision) {
+    try (LogCursor cursor = readAfter(revision - 1)) {
+      return cursor.next() instanceof Commit commit && commit.revision() == revision
+          ? commit
+          : null;
+    }
+  }
+
+  @Override
+  public synchronized long trimBelow(long revision, LogRetention keep) {
+    long limit = Math.min(revision, writing().writer.durable());
+    retirement.requireDrained();
+    long tooOld = settings.clock().millis() - keep.keepAge().toMillis();
+    long bytes = segmentBytes();
+    while (chain.all().size() > 1) {
+      Segment oldest = chain.first();
+      boolean exceeds = oldest.lastTimeMs() < tooOld || bytes > keep.keepBytes();
+      if (!exceeds || oldest.last() > limit) {
+        break;
+      }
+      chain.removeFirst();
+      bytes -= oldest.end();
+      retirement.retire(oldest);
+    }
+    return bounds().first();
+  }
+
+  private long segmentBytes() {
+    return chain.all().stream().mapToLong(Segment::end).sum();
+  }
+
+  @Override
+  public long trimmableBytes(long revision) {
+    List<Segment> all = chain.all();
+    return all.subList(0, all.size() - 1).stream()
+        .filter(segment -> segment.last() <= revision)
+        .mapToLong(Segment::fileBytes)
+        .sum();
+  }
+
+  @Override
+  public List<String> segments() {
+    return chain.all().stream().map(Segment::name).toList();
+  }
+
+  @Override
+  public SegmentReport verify(String name) {
+    Segment segment =
+        chain.all().stream().filter(each -> each.name().equals(name)).findAny().orElse(null);
+    if (segment == null) {
+      return SegmentReport.NONE;
+    }
+    try {
+      SegmentReport report = SegmentVerifier.verify(files, segment);
+      if (!chain.has(segment) || isClosed.get()) {
+        return SegmentReport.NONE; // the file was not pinned, so it may have been reused
+      }
+      if (!report.damage().isEmpty()) {
+        segment.noteDamage();
+      }
+      return report;
+    } catch (IOException e) {
+      throw LogErrors.of("read segment " + name + " of the log", e);
+    }
+  }
+
+  @Override
+  public long bytes() {
+    Writing now = writing;
+    long prepared = now == null ? 0 : now.pool.bytes();
+    return prepared + chain.all().stream().mapToLong(Segment::fileBytes).sum();
+  }
+
+  @Override
+  public boolean hasRoom(long bytes) {
+    Writing now = writing;
+    if (now == null) {
+      return false;
+    }
+    Segment newest = chain.last();
+    long needed = SegmentPreallocator.fileBytes(now.queue.bytes() + BatchCodec.groupBytes(bytes));
+    if (needed <= newest.fileBytes() - newest.end() || needed <= now.pool.bytes()) {
+      return true;
+    }
+    now.pool.prepareLater(needed);
+    return false;
+  }
+
+  /** The most bytes that records can take. */
+  static long bytesFor(List<? extends LogRecord> group) {
+    return group.stream()
+        .mapToLong(logged -> BatchCodec.groupBytes(BatchCodec.recordBytes(logged)))
+        .sum();
+  }
+
+  private Writing writing() {
+    Writing now = writing;
+    if (now == null) {
+      throw new IllegalStateException("The log is open for reading only.");
+    }
+    return now;
+  }
+
+  /** Idempotent. */
+  @Override
+  public void close() {
+    if (isClosed.getAndSet(true)) {
+      return;
+    }
+    try {
+      Writing now = writing;
+      if (now != null) {
+        onWriter(
+            () -> {
+              try {
+                now.writer.close();
+              } finally {
+                now.pool.close();
+              }
+              return 0;
+            },
+            "close the log");
+      }
+    } finally {
+      closeSegments();
+    }
+  }
+
+  private void closeSegments() {
+    try {
+      for (Segment segment : chain.all()) {
+        segment.close();
+      }
+      for (Segment segment : retirement.waiting()) {
+        segment.close();
+      }
+    } catch (IOException e) {
+      throw LogErrors.of("close the log", e);
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package io.varve.log.segment;
+
+import io.varve.log.LogCursor;
+import io.varve.log.LogListener;
+import io.varve.log.LogRecord;
+import io.varve.log.codec.BatchCodec;
+import io.varve.log.codec.RecordBatch;
+import io.varve.log.file.LogFile;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads segments forward. Each step pins a segment, reads one group into memory of its own, and
+ * releases the segment. So a cursor that waits keeps no file from being removed.
+ *
+ * <p>A cursor passes over damage. It fails only if a record is missing that it has to return.
+ */
+final class SegmentedCursor implements LogCursor {
+  private final SegmentChain chain;
+  private final SegmentRecycler retirement;
+
+  private final LogListener listener;
+  private long after;
+  private Segment segment;
+  private long position;
+  private @Nullable BatchReader reader;
+  private BatchCodec.@Nullable Records records;
+
+  private @Nullable StoreException failure;
+
+  SegmentedCursor(
+      SegmentChain chain, SegmentRecycler retirement, LogListener listener, long after) {
+    this.chain = chain;
+    this.listener = listener;
+    this.retirement = retirement;
+    this.after = after;
+    this.segment = holding();
+    this.position = segment.index().floor(after);
+  }
+
+  /** Begins at a place in a segment, without a look at what is before it, which may be damaged. */
+  SegmentedCursor(
+      SegmentChain chain, SegmentRecycler retirement, Segment segment, LogPosition place) {
+    this.chain = chain;
+    this.retirement = retirement;
+    this.after = place.revision();
+    this.listener = LogListener.NONE;
+    this.segment = segment;
+    this.position = place.position();
+  }
+
+  /** The segment that holds the next record. Throws REVISION_PRUNED if that was trimmed. */
+  private Segment holding() {
+    Segment holding = chain.holding(after);
+    if (holding == null) {
+      throw StoreErrors.commitTrimmed(
+          new Revision(after), new Revision(chain.first().header().base() + 1));
+    }
+    return holding;
+  }
+
+  @Override
+  public @Nullable LogRecord next() {
+    BatchCodec.Records ahead = advance();
+    if (ahead == null) {
+      return null;
+    }
+    LogRecord logged = ahead.next();
+    passed(logged.previous(), logged.revision());
+    if (!ahead.hasNext() && bufferBytes() > 0) {
+      close(); // the next call may be far off
+    }
+    return logged;
+  }
+
+  @Override
+  public long bufferBytes() {
+    return reader == null ? 0 : reader.widenedBytes();
+  }
+
+  @Override
+  public @Nullable LogRecord nextStateChange() {
+    BatchCodec.RawRecord found = nextRaw();
+    while (found != null && found.head().isCommit()) {
+      found = nextRaw();
+    }
+    return found == null ? null : found.decode();
+  }
+
+  /**
+   * Reads the next record like {@link #next}, without decoding it. The record is valid until the
+   * next call.
+   */
+  BatchCodec.@Nullable RawRecord nextRaw() {
+    BatchCodec.Records ahead = advance();
+    if (ahead == null) {
+      return null;
+    }
+    BatchCodec.RawRecord logged = ahead.nextRaw();
+    passed(logged.head().previous(), logged.head().revision());
+    return logged;
+  }
+
+  private void passed(long previous, long revision) {
+    if (previous > after) {
+      throw missing(previous);
+    }
+    after = revision;
+  }
+
+  /**
+   * Moves to the next record to be read. Returns the records of its group from there on, or null if
+   * there is none.
+   */
+  private BatchCodec.@Nullable Records advance() {
+    if (failure != null) {
+      throw failure;
+    }
+    while (true) {
+      BatchCodec.Records ahead = records;
+      while (ahead != null && ahead.hasNext()) {
+        if (ahead.peekRevision() > after) {
+          return ahead;
+        }
+        ahead.skip();
+      }
+      if (!nextGroup()) {
+        return null;
+      }
+    }
+  }
+
+  /**
+   * Moves to the next group, which may have no records, or to the next segment. Returns false at
+   * the end of the log.
+   */
+  private boolean nextGroup() {
+    records = null;
+    // In this order: a segment that has a successor has its final end.
+    Segment successor = chain.after(segment);
+    long limit = segment.end();
+    boolean hasMore = position < limit;
+    RecordBatch group = hasMore ? read(limit) : null;
+    if (group != null) {
+      records = new BatchCodec.Records(group);
+      position = group.end();
+      return true;
+    }
+    if (!chain.has(segment)) {
+      moveTo(holding()); // what follows the last record of a trimmed segment may still be there
+      return true;
+    }
+    if (successor == null) {
+      if (hasMore && segment.last() > after) {
+        throw missing(segment.last());
+      }
+      return false;
+    }
+    if (successor.header().base() > after) {
+      throw missing(successor.header().base());
+    }
+    moveTo(successor);
+    return true;
+  }
+
+  private void moveTo(Segment next) {
+    segment = next;
+    position = next.index().floor(after);
+    reader = null;
+  }
+
+  /** Reads the next sound group; null if there is none, or the segment was trimmed. */
+  private @Nullable RecordBatch read(long limit) {
+    LogFile file = null;
+    try {
+      file = segment.pin();
+      if (file == null) {
+        return null;
+      }
+      if (reader == null) {
+        reader = new BatchReader(file, segment.header().nonce());
+      }
+      RecordBatch group = reader.read(position, limit);
+      if (group == null) {
+        segment.noteDamage();
+        group = reader.find(position + BatchCodec.ALIGNMENT, Math.min(limit, file.size()));
+      }
+      if (group != null && group.count() > 0) {
+        segment.index().note(new BatchCodec.Records(group).nextHead().previous(), group.start());
+      }
+      return group;
+    } catch (NoSuchFileException _) {
+      segment.noteDamage();
+      return null;
+    } catch (IOException e) {
+      throw StoreErrors.io(
+          "read segment " + segment.name() + " of the log", String.valueOf(e.getMessage()), e);
+    } finally {
+      if (file != null && segment.unpin()) {
+        retirement.drain();
+      }
+    }
+  }
+
+  private StoreException missing(long upTo) {
+    listener.damaged(segment.name(), after, upTo);
+    StoreException error = StoreErrors.commitsDamaged(segment.name(), after, upTo);
+    failure = error;
+    return error;
+  }
+
+  @Override
+  public void close() {
+    records = null;
+    reader = null;
+  }
+}

@@ -1,0 +1,45 @@
+package io.varve.txn;
+
+import io.varve.log.WriteSet;
+import io.varve.model.LimitErrors;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Orders large commits one at a time: the next one once the previous one is logged. A commit waits
+ * for all that were ordered before it, so a small one waits for at most one large commit.
+ * Thread-safe.
+ */
+final class LargeCommitLimiter {
+  /** The size from which a commit is large, in bytes of keys and values. */
+  static final long MIN_BYTES = 1 << 20;
+
+  private final Semaphore turn = new Semaphore(1, true);
+  private final Duration patience;
+
+  /** Commits wait for their turn for at most {@code patience}. */
+  LargeCommitLimiter(Duration patience) {
+    this.patience = patience;
+  }
+
+  /** Whether commits of {@code writes} take turns. */
+  static boolean isLarge(WriteSet writes) {
+    return writes.bytes() >= MIN_BYTES;
+  }
+
+  /**
+   * Waits for the turn of a large commit, which {@link #leave} ends. Throws {@code WRITE_STALL} on
+   * timeout.
+   */
+  void enter() throws InterruptedException {
+    if (!turn.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw LimitErrors.largeWriteStall(patience.toMillis());
+    }
+  }
+
+  /** Ends a turn. Called once, when the commit is logged, was not ordered, or failed. */
+  void leave() {
+    turn.release();
+  }
+}

@@ -1,7 +1,0 @@
-package io.varve.txn;
-
-/**
- * Identifies a transaction by its id and the client that began it, so that clients find only their
- * own. The owner is empty if clients do not authenticate.
- */
-public record TransactionRef(String owner, String id) {}

@@ -1,0 +1,50 @@
+package io.varve.txn.bulk;
+
+import java.time.Duration;
+
+/**
+ * The parameters of the feedback rule of {@link AdaptiveBatchSizer}.
+ *
+ * @param minChunk smallest size of a chunk, in entries
+ * @param maxChunk largest size of a chunk, in entries
+ * @param initialMin smallest size of the first chunk, in entries
+ * @param initialMax largest size of the first chunk, in entries
+ * @param maxBytes bytes of keys and values at which a chunk ends in any case
+ * @param targetRsd relative standard deviation of the throughput up to which chunks grow; 0.08 is 8
+ *     %
+ * @param adjustUp fraction by which a chunk grows
+ * @param adjustDown fraction by which a chunk shrinks
+ * @param window chunks over which the deviation is taken
+ * @param maxDelay how long an entry may wait for the rest of its chunk
+ */
+public record AdaptiveBatchSettings(
+    int minChunk,
+    int maxChunk,
+    int initialMin,
+    int initialMax,
+    long maxBytes,
+    double targetRsd,
+    double adjustUp,
+    double adjustDown,
+    int window,
+    Duration maxDelay) {
+  public static final AdaptiveBatchSettings DEFAULTS =
+      new AdaptiveBatchSettings(
+          1_000, 60_000, 2_000, 50_000, 8L << 20, 0.08, 0.15, 0.30, 6, Duration.ofSeconds(2));
+
+  /** Throws {@link IllegalArgumentException} for bounds in the wrong order or empty steps. */
+  public AdaptiveBatchSettings {
+    if (minChunk < 1 || maxChunk < minChunk || initialMax < initialMin || maxBytes < 1) {
+      throw new IllegalArgumentException("Chunk bounds must be positive and in order.");
+    }
+    if (!(targetRsd >= 0) || !(adjustUp >= 0) || !(adjustDown >= 0) || adjustDown >= 1) {
+      throw new IllegalArgumentException("Ratios must be 0 or more, adjustDown below 1.");
+    }
+    if (window < 2) {
+      throw new IllegalArgumentException("A deviation needs a window of 2 chunks or more.");
+    }
+    if (!maxDelay.isPositive()) {
+      throw new IllegalArgumentException("The delay must be positive.");
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.varve.txn.bulk;
+
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.Value;
+import io.varve.mvcc.MvccStore;
+import io.varve.txn.options.TransactionLimits;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes many entries in chunks whose size follows the throughput. Each chunk is one atomic commit;
+ * within a chunk the last write to a key wins. Used by one thread.
+ *
+ * <p>Entries that arrive slowly need not wait for a full chunk. The writer has no thread of its
+ * own, so the caller checks {@link #nanosLeft} and calls {@link #commitEarly}.
+ *
+ * <p>One chunk may be on its way into the log while the next is filled. If a chunk fails, the
+ * writer throws, at the latest in {@link #finish}; earlier chunks stay committed. To learn the
+ * outcome of a chunk sooner, wait for the revision of the {@link AdaptiveBatchChunk} that the
+ * listener receives. To abandon a load, do not call {@link #finish}: the open chunk is dropped.
+ */
+public final class AdaptiveBatchWriter {
+  private final Function<List<Write>, Supplier<Revision>> commit;
+  private final AdaptiveBatchSizer batch;
+  private final TransactionLimits limits;
+  private final LongSupplier nanoTime;
+  private final Consumer<AdaptiveBatchChunk> listener;
+
+  private final Map<Key, Write> chunk = new LinkedHashMap<>();
+  private long chunkBytes;
+  private long chunkEntries;
+  private long startedNanos;
+
+  /** When the first entry of the open chunk arrived. */
+  private long openedNanos;
+
+  private long entries;
+  private Revision last = Revision.ZERO;
+
+  /** Waits for the chunk that is on its way. */
+  private @Nullable Supplier<Revision> underWay;
+
+  /**
+   * @param commit orders a chunk; the supplier it returns waits until the chunk is committed
+   * @param listener receives each chunk, in order, once it is on its way; all earlier chunks are
+   *     committed by then
+   */
+  AdaptiveBatchWriter(
+      Function<List<Write>, Supplier<Revision>> commit,
+      AdaptiveBatchSizer batch,
+      TransactionLimits limits,
+      LongSupplier nanoTime,
+      Consumer<AdaptiveBatchChunk> listener) {
+    this.commit = commit;
+    this.batch = batch;
+    this.limits = limits;
+    this.nanoTime = nanoTime;
+    this.listener = listener;
+    this.startedNanos = nanoTime.getAsLong();
+  }
+
+  /**
+   * Creates a writer for one load.
+   *
+   * @param commit orders writes; the supplier it returns waits until they are committed
+   * @param expected the number of entries to come, or 0 if unknown
+   */
+  public static AdaptiveBatchWriter create(
+      MvccStore store,
+      Function<WriteSet, Supplier<Revision>> commit,
+      AdaptiveBatchSettings settings,
+      long expected,
+      TransactionLimits limits,
+      LongSupplier nanoTime,
+      Consumer<AdaptiveBatchChunk> listener) {
+    return new AdaptiveBatchWriter(
+        new ChunkCommitter(store, commit)::begin,
+        new AdaptiveBatchSizer(settings, expected),
+        limits,
+        nanoTime,
+        listener);
+  }
+
+  /** Adds a put, and commits the chunk if it is full. */
+  public void put(Key key, Value value) {
+    limits.check(value);
+    add(key, value);
+  }
+
+  /** Adds a delete, and commits the chunk if it is full. */
+  public void delete(Key key) {
+    add(key, null);
+  }
+
+  private void add(Key key, @Nullable Value value) {
+    limits.check(key);
+    if (chunk.isEmpty()) {
+      openedNanos = nanoTime.getAsLong();
+    }
+    Write write = new Write(key, value);
+    Write replaced = chunk.put(key, write);
+    chunkBytes += write.bytes() - (replaced == null ? 0 : replaced.bytes());
+    entries++;
+    chunkEntries++;
+    if (batch.isFull(chunk.size(), chunkBytes)) {
+      commitChunk(true);
+    }
+  }
+
+  /** Bytes of keys and values in the open chunk. */
+  public long pendingBytes() {
+    return chunkBytes;
+  }
+
+  /**
+   * Nanoseconds until the open chunk should be committed as it is; {@link Long#MAX_VALUE} if there
+   * is none.
+   */
+  public long nanosLeft() {
+    return chunk.isEmpty()
+        ? Long.MAX_VALUE
+        : Math.max(0, openedNanos + batch.maxDelayNanos() - nanoTime.getAsLong());
+  }
+
+  /**
+   * Commits the open chunk as it is, if there is one. Its rate does not affect later chunk sizes.
+   */
+  public void commitEarly() {
+    if (!chunk.isEmpty()) {
+      commitChunk(false);
+    }
+  }
+
+  private void commitChunk(boolean measured) {
+    List<Write> writes = new ArrayList<>(chunk.values());
+    long written = chunkEntries;
+    // Even if the commit fails, this chunk is not committed a second time.
+    chunk.clear();
+    chunkBytes = 0;
+    chunkEntries = 0;
+    Supplier<Revision> before = underWay;
+    Supplier<Revision> now = new SharedCommitFuture(commit.apply(writes));
+    underWay = now;
+    if (before != null) {
+      last = before.get();
+    }
+    long nanos = nanoTime.getAsLong();
+    if (measured) {
+      batch.written(written, nanos - startedNanos);
+    } else {
+      batch.writtenEarly(written, nanos - startedNanos);
+    }
+    startedNanos = nanos;
+    listener.accept(
+        new AdaptiveBatchChunk(batch.chunks(), written, batch.lastRate(), batch.rsd(), now));
+  }
+
+  /** Commits the remaining entries and returns the result of the load. */
+  public AdaptiveBatchReport finish() {
+    if (!chunk.isEmpty()) {
+      commitChunk(true);
+    }
+    if (underWay != null) {
+      last = underWay.get();
+      underWay = null;
+    }
+    return new AdaptiveBatchReport(
+        entries,
+        batch.chunks(),
+        batch.chunk(),
+        batch.averageRate(),
+        batch.bestRate(),
+        batch.windowRate(),
+        batch.standardDeviation(),
+        batch.rsd(),
+        last);
+  }
+}

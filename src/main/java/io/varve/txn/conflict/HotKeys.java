@@ -1,0 +1,112 @@
+package io.varve.txn.conflict;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.Key;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Counts the keys on which recent transactions conflicted most often, in bounded memory.
+ * Thread-safe.
+ *
+ * <p>Counts as "Space-Saving" does (A. Metwally, D. Agrawal, A. El Abbadi, "Efficient computation
+ * of frequent and top-k elements in data streams", 2005): a new key replaces the one with the
+ * fewest conflicts and continues from its count. So a key with many conflicts is never missed. Its
+ * count may be too high, by {@link Frequent#atMostTooMany} at most, but never too low.
+ */
+public final class HotKeys {
+  static final int MAX_KEYS = 256;
+
+  /** The length of a counting period; {@link #top} covers the current one and the one before. */
+  static final Duration WINDOW = Duration.ofMinutes(5);
+
+  private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
+  private Map<Key, Frequent> current = new HashMap<>();
+
+  @GuardedBy("this")
+  private Map<Key, Frequent> before = new HashMap<>();
+
+  @GuardedBy("this")
+  private long sinceNanos;
+
+  /**
+   * A key and how many conflicts there were on it.
+   *
+   * @param inScans how many of them were with a scan of a range that holds the key
+   * @param atMostTooMany by how much {@code conflicts} may be too high
+   */
+  public record Frequent(Key key, long conflicts, long inScans, long atMostTooMany) {
+    private Frequent plus(Frequent other) {
+      return new Frequent(
+          key,
+          conflicts + other.conflicts,
+          inScans + other.inScans,
+          atMostTooMany + other.atMostTooMany);
+    }
+  }
+
+  public HotKeys(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.sinceNanos = nanoTime.getAsLong();
+  }
+
+  /** Counts the conflicts that ended a transaction. */
+  public synchronized void note(List<Conflict> conflicts) {
+    turn();
+    for (Conflict conflict : conflicts) {
+      Key key = conflict.key();
+      if (key != null) {
+        long inScan = conflict.kind() == ConflictKind.RANGE ? 1 : 0;
+        Frequent known = current.get(key);
+        long from = known == null ? makeRoom() : 0;
+        Frequent one = new Frequent(key, 1 + from, inScan, from);
+        current.put(key, known == null ? one : known.plus(one));
+      }
+    }
+  }
+
+  /** Drops the key with the fewest conflicts if the table is full; returns its count, or 0. */
+  @GuardedBy("this")
+  private long makeRoom() {
+    if (current.size() < MAX_KEYS) {
+      return 0;
+    }
+    Frequent fewest =
+        current.values().stream().min(Comparator.comparingLong(Frequent::conflicts)).orElseThrow();
+    current.remove(fewest.key());
+    return fewest.conflicts();
+  }
+
+  @GuardedBy("this")
+  private void turn() {
+    long passed = nanoTime.getAsLong() - sinceNanos;
+    if (passed >= WINDOW.toNanos()) {
+      before = passed < 2 * WINDOW.toNanos() ? current : new HashMap<>();
+      current = new HashMap<>();
+      sinceNanos = nanoTime.getAsLong();
+    }
+  }
+
+  /**
+   * The keys with the most conflicts in the current and the last period, most conflicts first;
+   * {@code shown} filters them.
+   */
+  public synchronized List<Frequent> top(int limit, Predicate<Key> shown) {
+    turn();
+    Map<Key, Frequent> both = new HashMap<>(before);
+    current.forEach((key, count) -> both.merge(key, count, Frequent::plus));
+    List<Frequent> sorted = new ArrayList<>(both.values());
+    sorted.removeIf(frequent -> !shown.test(frequent.key()));
+    sorted.sort(
+        Comparator.comparingLong(Frequent::conflicts).reversed().thenComparing(Frequent::key));
+    return List.copyOf(sorted.subList(0, Math.min(limit, sorted.size())));
+  }
+}

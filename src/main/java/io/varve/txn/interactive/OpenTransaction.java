@@ -1,0 +1,136 @@
+package io.varve.txn.interactive;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.txn.Transaction;
+import io.varve.txn.TransactionState;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.options.TransactionOptions;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An open transaction in the registry. After {@link #enter}, a thread has exclusive use of it until
+ * {@link #leave}; methods that do not need this may be called by any thread.
+ */
+final class OpenTransaction {
+  private final TransactionRef ref;
+  private final Transaction transaction;
+  private final Instant expiresAt;
+  private final AtomicBoolean busy = new AtomicBoolean();
+
+  @GuardedBy("this")
+  private long countedBytes;
+
+  @GuardedBy("this")
+  private boolean uncounted;
+
+  private volatile boolean gaveUp;
+  private volatile @Nullable CommittedTransaction commit;
+  private volatile List<Conflict> conflicts = List.of();
+
+  OpenTransaction(TransactionRef ref, Transaction transaction, Instant expiresAt) {
+    this.ref = ref;
+    this.transaction = transaction;
+    this.expiresAt = expiresAt;
+  }
+
+  TransactionRef ref() {
+    return ref;
+  }
+
+  Transaction transaction() {
+    return transaction;
+  }
+
+  /** Enters for a call; returns false while another call runs. */
+  boolean enter() {
+    return busy.compareAndSet(false, true);
+  }
+
+  void leave() {
+    busy.set(false);
+  }
+
+  /**
+   * Adds the growth of its heap size to {@code total}. Only the thread that entered may call this.
+   */
+  synchronized void count(AtomicLong total) {
+    if (!uncounted) {
+      long now = transaction.heapBytes();
+      total.addAndGet(now - countedBytes);
+      countedBytes = now;
+    }
+  }
+
+  /**
+   * Subtracts its heap size from {@code total} and stops counting, since it may end during a call.
+   */
+  synchronized void uncount(AtomicLong total) {
+    if (!uncounted) {
+      uncounted = true;
+      total.addAndGet(-countedBytes);
+    }
+  }
+
+  /** Rolls back. Only the thread that entered may call this. */
+  void giveUp() {
+    gaveUp = true;
+    transaction.rollback();
+  }
+
+  /**
+   * Whether a transaction in this final state may have committed, so that only the outcomes of the
+   * store can tell.
+   */
+  boolean mayBeCommitted(TransactionState state) {
+    return state == TransactionState.COMMITTED
+        || (state == TransactionState.ROLLED_BACK && !gaveUp);
+  }
+
+  void committed(CommittedTransaction done) {
+    commit = done;
+  }
+
+  void conflicted(List<Conflict> found) {
+    conflicts = found;
+  }
+
+  /** The status to remember after it ended in {@code state}. */
+  TransactionStatus end(TransactionState state) {
+    CommittedTransaction done = commit;
+    return done == null
+        ? TransactionStatus.ended(ref.id(), state, conflicts)
+        : TransactionStatus.committed(done);
+  }
+
+  /** The current status; {@code COMMITTING} until the call that commits it has returned. */
+  TransactionStatus status() {
+    TransactionState state = transaction.state();
+    if (isTold(state)) {
+      return end(state);
+    }
+    TransactionOptions options = transaction.options();
+    return TransactionStatus.open(
+        ref.id(),
+        state == TransactionState.ACTIVE ? state : TransactionState.COMMITTING,
+        new TransactionStatus.Lease(
+            options.isolation(), options.label(), transaction.readRevision(), expiresAt));
+  }
+
+  /**
+   * Whether it has ended and its outcome is known here. That of a failed commit is not: the commit
+   * may be in the log.
+   */
+  private boolean isTold(TransactionState state) {
+    return switch (state) {
+      case ACTIVE, COMMITTING -> false;
+      case COMMITTED -> commit != null;
+      case CONFLICTED -> !conflicts.isEmpty();
+      case ROLLED_BACK -> gaveUp;
+      case EXPIRED -> true;
+    };
+  }
+}

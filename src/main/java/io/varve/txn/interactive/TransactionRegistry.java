@@ -1,0 +1,403 @@
+package io.varve.txn.interactive;
+
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.Durability;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.KeyRange;
+import io.varve.model.LimitErrors;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.TransactionErrors;
+import io.varve.mvcc.MvccStore;
+import io.varve.txn.CommitResult;
+import io.varve.txn.GeneratedKeys;
+import io.varve.txn.IdempotentRequests;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.Transaction;
+import io.varve.txn.TransactionState;
+import io.varve.txn.WriteView;
+import io.varve.txn.conflict.Conflict;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionOptions;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry of interactive transactions, which take many calls. They are found by id and expire
+ * with their lease. Thread-safe: a second concurrent call to a transaction is refused.
+ */
+public final class TransactionRegistry {
+  /*
+   * The end of a transaction is kept in two places. A commit keeps an outcome in its own log
+   * record, so a query after a crash gets the right answer. All other ends changed nothing and are
+   * remembered only in the heap. So an unknown id means that the transaction did not commit, or did
+   * so long ago.
+   *
+   * An unconfirmed commit leaves its outcome in the table, above the visible revision. Queries
+   * report it as unknown until the log is written or a restart has settled it.
+   *
+   * Transactions are found by id and owner, also in the store, where the owner is part of the id of
+   * an outcome. So the transaction of another client is reported as not found.
+   */
+  private static final String SCOPE = "transaction";
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+  private static final int CONTENT_BYTES = 2 * Long.BYTES;
+
+  /**
+   * In an outcome, stands for the revision of the commit, which is not known when it is encoded.
+   */
+  private static final long OF_COMMIT = -1;
+
+  private static final long RETRY_MS = 1_000;
+
+  private final MvccStore store;
+  private final StoreTransactionManager transactions;
+  private final RegistrySettings settings;
+  private final RandomGenerator random;
+  private final InstantSource clock;
+  private final EndedTransactions ended;
+  private final PerOwnerLimit places;
+  private final Map<TransactionRef, OpenTransaction> open = new ConcurrentHashMap<>();
+
+  /** Heap bytes of open transactions. */
+  private final AtomicLong openBytes = new AtomicLong();
+
+  /**
+   * Creates a registry over {@code store} and its {@code transactions}.
+   *
+   * @param random generates ids; secure enough that they cannot be guessed
+   */
+  public TransactionRegistry(
+      MvccStore store,
+      StoreTransactionManager transactions,
+      RegistrySettings settings,
+      RandomGenerator random,
+      InstantSource clock) {
+    this.store = store;
+    this.transactions = transactions;
+    this.settings = settings;
+    this.random = random;
+    this.clock = clock;
+    this.ended = new EndedTransactions(settings.maxEnded(), settings.keep(), clock);
+    this.places = new PerOwnerLimit(settings.maxPerOwner());
+  }
+
+  /**
+   * Begins a transaction of {@code owner} under a new id; one in the options is ignored. Throws as
+   * {@link StoreTransactionManager#begin} does, {@code MALFORMED_REQUEST} if the timeout is 0 or
+   * too long, and {@code TOO_MANY_REQUESTS} if open transactions take too much heap.
+   */
+  public TransactionStatus begin(String owner, TransactionOptions options, ReadPoint point) {
+    if (options.timeout().compareTo(settings.maxTimeout()) > 0 || options.timeout().isZero()) {
+      throw StoreErrors.malformed(
+          "timeout", "The timeout must be above 0 and at most " + settings.maxTimeout() + ".");
+    }
+    requireHeap();
+    String id = HexFormat.of().toHexDigits(random.nextLong());
+    id += HexFormat.of().toHexDigits(random.nextLong());
+    TransactionOptions identified = options.identified(id);
+    Transaction transaction = places.take(owner, () -> transactions.begin(identified, point));
+    Instant expiresAt = clock.instant().plus(options.timeout());
+    TransactionRef ref = new TransactionRef(owner, id);
+    OpenTransaction begun = new OpenTransaction(ref, transaction, expiresAt);
+    open.put(ref, begun);
+    return begun.status();
+  }
+
+  /**
+   * Lets {@code work} read and write in a transaction; if it throws, its writes are undone. Throws
+   * {@code TRANSACTION_NOT_FOUND}, {@code TRANSACTION_BUSY}, {@code TRANSACTION_FINISHED}, {@code
+   * TRANSACTION_EXPIRED}, {@code TOO_MANY_REQUESTS} and what the view throws.
+   */
+  public <T extends @Nullable Object> T call(TransactionRef ref, Function<WriteView, T> work) {
+    requireHeap();
+    return alone(
+        ref,
+        called -> {
+          try {
+            return called.transaction().atomically(work);
+          } finally {
+            called.count(openBytes);
+          }
+        });
+  }
+
+  /** Creates a savepoint and returns its number. Throws as {@link #call} does. */
+  public int savepoint(TransactionRef ref) {
+    return alone(ref, called -> called.transaction().savepoint());
+  }
+
+  /**
+   * Undoes the writes of a transaction after a savepoint. Throws NOT_FOUND if there is no such
+   * savepoint, and as {@link #call} does.
+   */
+  public void rollbackTo(TransactionRef ref, int savepoint) {
+    var _ =
+        alone(
+            ref,
+            called -> {
+              called.transaction().rollbackTo(savepoint);
+              called.count(openBytes);
+              return savepoint;
+            });
+  }
+
+  private void requireHeap() {
+    long bytes = openBytes.get();
+    if (bytes >= settings.maxOpenBytes()) {
+      throw LimitErrors.tooManyRequests(
+          "Open transactions hold "
+              + bytes
+              + " bytes; the limit is "
+              + settings.maxOpenBytes()
+              + ". Finish one or try later.",
+          settings.maxOpenBytes(),
+          RETRY_MS);
+    }
+  }
+
+  /** Runs {@code work} with exclusive use of an open transaction. Throws if it is over. */
+  private <T extends @Nullable Object> T alone(
+      TransactionRef ref, Function<OpenTransaction, T> work) {
+    return alone(
+        ref,
+        work,
+        () -> {
+          throw refusal(ofEnded(ref));
+        });
+  }
+
+  /**
+   * Runs {@code work} with exclusive use of an open transaction, or {@code ifEnded} if it is over.
+   */
+  private <T extends @Nullable Object> T alone(
+      TransactionRef ref, Function<OpenTransaction, T> work, Supplier<T> ifEnded) {
+    OpenTransaction called = open.get(ref);
+    if (called == null) {
+      return ifEnded.get();
+    }
+    if (!called.enter()) {
+      throw TransactionErrors.transactionBusy();
+    }
+    try {
+      // It may have ended in the call before this one.
+      return open.get(ref) == called ? work.apply(called) : ifEnded.get();
+    } finally {
+      try {
+        noteEnd(called);
+      } finally {
+        called.leave();
+      }
+    }
+  }
+
+  /** Moves a transaction to the ended ones if it is over. */
+  private void noteEnd(OpenTransaction over) {
+    TransactionState state = over.transaction().state();
+    if (state == TransactionState.ACTIVE || state == TransactionState.COMMITTING) {
+      return;
+    }
+    try {
+      if (!over.mayBeCommitted(state) || store.outcomes().find(outcomeId(over.ref())) == null) {
+        ended.add(over.ref(), over.end(state));
+      }
+    } finally {
+      if (open.remove(over.ref(), over)) {
+        places.release(over.ref().owner());
+      }
+      over.uncount(openBytes);
+    }
+  }
+
+  /**
+   * Commits a transaction; a repeated call returns the same answer. Throws {@code
+   * TRANSACTION_CONFLICT}, which ends the transaction, and what {@link #call} and {@link
+   * Transaction#commit} throw.
+   *
+   * @param guard checks all keys that the commit would write; if it throws, the transaction stays
+   *     open
+   * @param more makes further outcomes to keep with the commit, from its future answer
+   */
+  public CommittedTransaction commit(
+      TransactionRef ref,
+      Consumer<KeyRange> guard,
+      Function<CommittedTransaction, List<IdempotencyRecord>> more) {
+    return alone(
+        ref,
+        called -> {
+          called.transaction().forEachWritten(guard);
+          return commit(called, more);
+        },
+        () -> committed(ofEnded(ref)));
+  }
+
+  private CommittedTransaction commit(
+      OpenTransaction called, Function<CommittedTransaction, List<IdempotencyRecord>> more) {
+    Transaction transaction = called.transaction();
+    boolean wrote = transaction.hasWrites();
+    boolean durableWithCommit = store.durability() == Durability.SYNC_ON_COMMIT;
+    Revision read = transaction.readRevision();
+    CommittedTransaction ahead =
+        new CommittedTransaction(
+            called.ref().id(),
+            read,
+            wrote,
+            durableWithCommit ? read : store.durable(),
+            transaction.pendingKeys());
+    List<IdempotencyRecord> outcomes = new ArrayList<>(more.apply(ahead));
+    if (transaction.options().isolation() != Isolation.READ_ONLY) {
+      store.outcomes().requireRoom();
+      outcomes.add(outcome(called.ref(), ahead, durableWithCommit));
+    }
+    return switch (transaction.commit(outcomes)) {
+      case CommitResult.Committed committed -> {
+        CommittedTransaction done = ahead.at(committed, durableWithCommit);
+        called.committed(done);
+        yield done;
+      }
+      case CommitResult.Conflicted conflicted -> {
+        called.conflicted(conflicted.conflicts());
+        throw Conflict.error(conflicted.conflicts());
+      }
+    };
+  }
+
+  private IdempotencyRecord outcome(
+      TransactionRef ref, CommittedTransaction ahead, boolean durableWithCommit) {
+    ByteBuffer content = ByteBuffer.allocate(CONTENT_BYTES);
+    content.putLong(ahead.wrote() ? OF_COMMIT : ahead.revision().value());
+    content.putLong(durableWithCommit ? OF_COMMIT : ahead.durable().value());
+    return IdempotencyRecord.of(outcomeId(ref), settings.keep(), content.array());
+  }
+
+  private CommittedTransaction readOutcome(String id, CommittedIdempotencyRecord outcome) {
+    ByteBuffer content = ByteBuffer.wrap(outcome.record().content());
+    if (content.remaining() != CONTENT_BYTES) {
+      throw StoreErrors.corrupted("the outcome of a transaction cannot be read.", null);
+    }
+    long read = content.getLong();
+    long durable = content.getLong();
+    boolean wrote = read == OF_COMMIT;
+    Revision revision = new Revision(wrote ? outcome.revision() : read);
+    return new CommittedTransaction(
+        id,
+        revision,
+        wrote,
+        durable == OF_COMMIT ? revision : new Revision(durable),
+        GeneratedKeys.keptAt(store, outcome.revision()));
+  }
+
+  private static CommittedTransaction committed(TransactionStatus status) {
+    CommittedTransaction commit = status.commit();
+    if (commit != null) {
+      return commit;
+    }
+    throw status.state() == TransactionState.CONFLICTED
+        ? Conflict.error(status.conflicts())
+        : refusal(status);
+  }
+
+  /**
+   * Rolls a transaction back; does nothing if it is rolled back already. Throws as {@link #call}
+   * does.
+   */
+  public void rollback(TransactionRef ref) {
+    TransactionStatus status =
+        alone(
+            ref,
+            called -> {
+              called.giveUp();
+              return TransactionStatus.ended(ref.id(), TransactionState.ROLLED_BACK, List.of());
+            },
+            () -> ofEnded(ref));
+    if (status.state() != TransactionState.ROLLED_BACK) {
+      throw refusal(status);
+    }
+  }
+
+  private static StoreException refusal(TransactionStatus ended) {
+    return ended.state() == TransactionState.EXPIRED
+        ? TransactionErrors.transactionExpired()
+        : TransactionErrors.transactionFinished(ended.state().name());
+  }
+
+  /**
+   * Returns the status of a transaction. Throws {@code TRANSACTION_NOT_FOUND} if it is not known,
+   * and {@code STORE_UNAVAILABLE} with {@code outcome: unknown} if its commit is neither confirmed
+   * nor refused.
+   */
+  public TransactionStatus status(TransactionRef ref) {
+    OpenTransaction found = open.get(ref);
+    if (found == null) {
+      return ofEnded(ref);
+    }
+    if (found.transaction().expireIfOverdue()) {
+      noteEnd(found);
+    }
+    return found.status();
+  }
+
+  private TransactionStatus ofEnded(TransactionRef ref) {
+    TransactionStatus remembered = ended.find(ref);
+    if (remembered != null) {
+      return remembered;
+    }
+    CommittedIdempotencyRecord outcome =
+        ID.matcher(ref.id()).matches() ? store.outcomes().find(outcomeId(ref)) : null;
+    if (outcome == null) {
+      throw TransactionErrors.transactionNotFound();
+    }
+    IdempotentRequests.awaitVisible(store, outcome, settings.commitTimeout());
+    return TransactionStatus.committed(readOutcome(ref.id(), outcome));
+  }
+
+  /** An empty owner is left out, so that ids stay the same where clients do not authenticate. */
+  private static IdempotencyId outcomeId(TransactionRef ref) {
+    return IdempotencyId.of(ref.owner().isEmpty() ? SCOPE : SCOPE + "/" + ref.owner(), ref.id());
+  }
+
+  /**
+   * Rolls back transactions whose lease has expired and returns how many. Also forgets those that
+   * ended long ago.
+   */
+  public int expireOverdue() {
+    int expired = 0;
+    for (OpenTransaction each : open.values()) {
+      if (each.transaction().expireIfOverdue()
+          || each.transaction().state() == TransactionState.EXPIRED) {
+        noteEnd(each);
+        expired++;
+      }
+    }
+    ended.forgetOld();
+    return expired;
+  }
+
+  public int openCount() {
+    return open.size();
+  }
+
+  public long openBytes() {
+    return openBytes.get();
+  }
+
+  public RegistrySettings settings() {
+    return settings;
+  }
+}

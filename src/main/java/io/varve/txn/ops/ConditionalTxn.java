@@ -1,0 +1,252 @@
+package io.varve.txn.ops;
+
+import io.varve.model.Entry;
+import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.KeyCount;
+import io.varve.model.KeyRange;
+import io.varve.model.LimitErrors;
+import io.varve.model.RevisionKey;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
+import io.varve.model.StoreErrors;
+import io.varve.model.Value;
+import io.varve.txn.WriteView;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction in one request: if all conditions hold, it executes one list of operations,
+ * otherwise the other. Reads see the writes before them in the list. Plain data; {@link #run} may
+ * be called more than once.
+ *
+ * @param conditions conditions that must all hold; an empty list always does
+ * @param success operations to execute if they hold
+ * @param failure operations to execute if they do not
+ * @param limits bounds of what it reads
+ */
+public record ConditionalTxn(
+    List<Condition> conditions, List<Operation> success, List<Operation> failure, Limits limits) {
+  /**
+   * The most keys of a deleted range that are counted by default: more would take longer than the
+   * delete.
+   */
+  private static final long COUNTED_KEYS = 1_000;
+
+  private static final long MIN_RESULT_ENTRIES = 100_000;
+  private static final long RESULT_BYTES_PER_ENTRY = 200;
+
+  /**
+   * How much a one-shot transaction may read.
+   *
+   * @param scanBytes bytes of keys and values after which a scan ends
+   * @param resultBytes bytes of keys and values in all results together
+   * @param meter receives the heap bytes of each entry that is read, and may throw
+   */
+  public record Limits(long scanBytes, long resultBytes, LongConsumer meter) {
+    public Limits(long scanBytes, long resultBytes) {
+      this(scanBytes, resultBytes, _ -> {});
+    }
+
+    /** The most entries in all results together: a small one takes far more heap than its bytes. */
+    long resultEntries() {
+      return Math.max(MIN_RESULT_ENTRIES, resultBytes / RESULT_BYTES_PER_ENTRY);
+    }
+  }
+
+  /** The result of a run: whether the conditions held, and the outcomes of the operations. */
+  public record Result(boolean succeeded, List<OperationResult> outcomes) {}
+
+  /**
+   * Checks the conditions and executes one of the lists. Throws NOT_A_NUMBER, NUMBER_OUT_OF_RANGE,
+   * TRANSACTION_TOO_LARGE and what the view throws.
+   */
+  public Result run(WriteView view) {
+    boolean holds = true;
+    for (Condition condition : conditions) {
+      holds = holds && condition.holds(view);
+    }
+    Run run = new Run(view, limits);
+    List<OperationResult> outcomes = new ArrayList<>();
+    boolean hasDeletedRange = false;
+    for (Operation operation : holds ? success : failure) {
+      outcomes.add(run.apply(operation));
+      if (operation instanceof Operation.DeleteRange delete) {
+        outcomes.replaceAll(outcome -> afterDelete(delete.range(), outcome));
+        hasDeletedRange = true;
+      }
+    }
+    if (hasDeletedRange) {
+      renumberAppended(outcomes);
+    }
+    return new Result(holds, outcomes);
+  }
+
+  /** An append that was deleted gets no key. */
+  private static OperationResult afterDelete(KeyRange deleted, OperationResult outcome) {
+    return outcome instanceof OperationResult.Appended(Key pending) && deleted.contains(pending)
+        ? new OperationResult.Written()
+        : outcome;
+  }
+
+  /** Numbers the appends that are left as the commit does, without a gap. */
+  private static void renumberAppended(List<OperationResult> outcomes) {
+    int number = 0;
+    for (int i = 0; i < outcomes.size(); i++) {
+      if (outcomes.get(i) instanceof OperationResult.Appended(Key pending)) {
+        outcomes.set(i, new OperationResult.Appended(RevisionKey.renumber(pending, number++)));
+      }
+    }
+  }
+
+  /** One run: the view, and how much of the result is used up. */
+  private static final class Run {
+    private final WriteView view;
+    private final Limits limits;
+    private long resultBytes;
+    private long resultEntries;
+
+    Run(WriteView view, Limits limits) {
+      this.view = view;
+      this.limits = limits;
+    }
+
+    OperationResult apply(Operation operation) {
+      return switch (operation) {
+        case Operation.Get get -> new OperationResult.Got(counted(view.get(get.key())));
+        case Operation.Put put -> {
+          view.put(put.key(), put.value());
+          yield new OperationResult.Written();
+        }
+        case Operation.Append append ->
+            new OperationResult.Appended(view.append(append.prefix(), append.value()));
+        case Operation.Delete delete -> delete(delete.key());
+        case Operation.Scan scan -> scan(scan);
+        case Operation.Add add -> add(add);
+        case Operation.Count count -> count(count.range());
+        case Operation.DeleteRange delete -> deleteRange(delete);
+        case Operation.Pop pop -> pop(pop);
+        case Operation.Touch touch ->
+            new OperationResult.Touched(view.touch(touch.key(), touch.expiresAtMs()));
+      };
+    }
+
+    private OperationResult count(KeyRange range) {
+      return new OperationResult.Counted(count(range, Long.MAX_VALUE).keys());
+    }
+
+    /**
+     * Counts up to {@code limit} keys or a few more; the rest is null unless there are further
+     * keys.
+     */
+    private KeyCount count(KeyRange range, long limit) {
+      long keys = 0;
+      KeyRange rest = range;
+      while (rest != null && keys < limit) {
+        KeyCount part = view.count(rest, limit - keys);
+        keys += part.keys();
+        rest = part.rest();
+      }
+      KeyRange next = rest;
+      while (next != null) { // there may be only keys that this transaction has deleted
+        KeyCount part = view.count(next, 1);
+        if (part.keys() > 0) {
+          return new KeyCount(keys, rest);
+        }
+        next = part.rest();
+      }
+      return new KeyCount(keys, null);
+    }
+
+    private OperationResult deleteRange(Operation.DeleteRange delete) {
+      KeyCount counted = count(delete.range(), delete.countAll() ? Long.MAX_VALUE : COUNTED_KEYS);
+      view.deleteRange(delete.range());
+      return new OperationResult.RangeDeleted(counted.keys(), counted.rest() != null);
+    }
+
+    /** The last entry may exceed the limit of the results: a job must not block its queue. */
+    private OperationResult pop(Operation.Pop pop) {
+      requireResultBytes();
+      long bytes = Math.max(1, Math.min(limits.scanBytes(), limits.resultBytes() - resultBytes));
+      ScanPage page = view.pop(pop.range(), new ScanOptions(pop.limit(), bytes, false));
+      page.entries().forEach(this::meter);
+      return new OperationResult.Popped(page.entries(), page.rest() != null);
+    }
+
+    private OperationResult delete(Key key) {
+      boolean existed = view.get(key) != null;
+      view.delete(key); // even if missing: the delete conflicts with a put
+      return new OperationResult.Deleted(existed);
+    }
+
+    private OperationResult scan(Operation.Scan scan) {
+      ScanPage page =
+          view.scan(
+              scan.range(),
+              new ScanOptions(scan.limit(), limits.scanBytes(), scan.reverse(), scan.keysOnly()));
+      page.entries().forEach(this::counted);
+      return new OperationResult.Scanned(page.entries(), page.rest() != null);
+    }
+
+    private OperationResult add(Operation.Add add) {
+      Key key = add.key();
+      Entry entry = view.get(key);
+      long sum;
+      try {
+        sum = Math.addExact(DecimalValue.of(entry), add.delta());
+      } catch (ArithmeticException _) {
+        throw StoreErrors.notANumber(key, "plus this delta does not fit 64 bits.");
+      }
+      if (sum < add.min()) {
+        throw StoreErrors.numberOutOfRange(key, "below the min of", add.min());
+      }
+      if (sum > add.max()) {
+        throw StoreErrors.numberOutOfRange(key, "above the max of", add.max());
+      }
+      byte[] text = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
+      Value value =
+          entry == null
+              ? Value.wrap(text, null)
+              : Value.wrap(text, entry.value().contentType())
+                  .expiringAt(entry.value().expiresAtMs());
+      view.put(key, value);
+      return new OperationResult.Added(sum);
+    }
+
+    private @Nullable Entry counted(@Nullable Entry entry) {
+      if (entry != null) {
+        meter(entry);
+        requireResultBytes();
+      }
+      return entry;
+    }
+
+    private void meter(Entry entry) {
+      long bytes = (long) entry.key().length() + entry.value().length();
+      limits.meter().accept(entry.heapBytes());
+      resultBytes += bytes;
+      if (++resultEntries > limits.resultEntries()) {
+        throw LimitErrors.tooLarge(
+            ErrorCode.TRANSACTION_TOO_LARGE,
+            "The result",
+            "entries long",
+            limits.resultEntries(),
+            resultEntries);
+      }
+    }
+
+    private void requireResultBytes() {
+      if (resultBytes > limits.resultBytes()) {
+        throw LimitErrors.tooLarge(
+            ErrorCode.TRANSACTION_TOO_LARGE,
+            "The result",
+            "bytes large",
+            limits.resultBytes(),
+            resultBytes);
+      }
+    }
+  }
+}

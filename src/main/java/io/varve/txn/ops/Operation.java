@@ -1,0 +1,58 @@
+package io.varve.txn.ops;
+
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Value;
+
+/** An operation of a one-shot transaction. CONTRIBUTING.md tells how to add one. */
+public sealed interface Operation {
+  /** Reads a key. */
+  record Get(Key key) implements Operation {}
+
+  /** Writes a key. */
+  record Put(Key key, Value value) implements Operation {}
+
+  /**
+   * Writes a key that ends with the revision of the commit after {@code prefix}, see {@link
+   * io.varve.model.RevisionKey}.
+   */
+  record Append(Key prefix, Value value) implements Operation {}
+
+  /** Deletes a key, whether it exists or not. */
+  record Delete(Key key) implements Operation {}
+
+  /**
+   * Reads the first {@code limit} entries of a range.
+   *
+   * @param reverse whether to scan from the highest key down
+   * @param keysOnly whether to return empty values, which do not count toward the limits
+   */
+  record Scan(KeyRange range, int limit, boolean reverse, boolean keysOnly) implements Operation {}
+
+  /**
+   * Adds to a decimal integer in UTF-8; a key that does not exist counts as 0. Fails unless the sum
+   * is from {@code min} to {@code max}.
+   */
+  record Add(Key key, long delta, long min, long max) implements Operation {
+    /** Creates an addition without bounds. */
+    public Add(Key key, long delta) {
+      this(key, delta, Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+  }
+
+  /** Sets the expiry of a key, see {@link Value#expiresAtMs}; does nothing if it is missing. */
+  record Touch(Key key, long expiresAtMs) implements Operation {}
+
+  /** Counts the keys of a range. */
+  record Count(KeyRange range) implements Operation {}
+
+  /**
+   * Deletes all keys of a range, at the cost of one.
+   *
+   * @param countAll whether to count all keys first, instead of a thousand at most
+   */
+  record DeleteRange(KeyRange range, boolean countAll) implements Operation {}
+
+  /** Reads the first {@code limit} entries of a range and deletes them. */
+  record Pop(KeyRange range, int limit) implements Operation {}
+}

@@ -1,0 +1,41 @@
+package io.varve.txn.ops;
+
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.txn.WriteView;
+import io.varve.txn.event.TransactionOutcome;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The result of an {@link Operation}. {@link TransactionOutcome} tells how a transaction ended. */
+public sealed interface OperationResult {
+  /** The result of a get; {@code entry} is null if the key is missing. */
+  record Got(@Nullable Entry entry) implements OperationResult {}
+
+  /** The result of a put. */
+  record Written() implements OperationResult {}
+
+  /** The result of a delete; {@code existed} tells whether the key existed. */
+  record Deleted(boolean existed) implements OperationResult {}
+
+  /** The result of a scan, in its order; {@code more} tells whether the range holds more. */
+  record Scanned(List<Entry> entries, boolean more) implements OperationResult {}
+
+  /** The result of an add; {@code sum} is the new value. */
+  record Added(long sum) implements OperationResult {}
+
+  /** The result of a count. */
+  record Counted(long keys) implements OperationResult {}
+
+  /** The result of deleting a range; {@code more} tells whether it had keys beyond the count. */
+  record RangeDeleted(long keys, boolean more) implements OperationResult {}
+
+  /** The result of an append: the key without its revision, see {@link WriteView#append}. */
+  record Appended(Key pending) implements OperationResult {}
+
+  /** The result of a touch; {@code existed} tells whether the key existed. */
+  record Touched(boolean existed) implements OperationResult {}
+
+  /** The result of a pop, in the order of keys; {@code more} tells whether the range holds more. */
+  record Popped(List<Entry> entries, boolean more) implements OperationResult {}
+}

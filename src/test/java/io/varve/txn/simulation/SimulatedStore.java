@@ -1,0 +1,195 @@
+package io.varve.txn.simulation;
+
+import io.varve.feed.Feed;
+import io.varve.feed.FeedEnd;
+import io.varve.feed.FeedLimits;
+import io.varve.log.file.DiskLogDirectory;
+import io.varve.log.file.LogDirectory;
+import io.varve.log.file.MemoryLogs;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.mvcc.MvccListener;
+import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StoreLogs;
+import io.varve.storage.InMemoryStorageService;
+import io.varve.storage.StorageService;
+import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.txn.StoreFiles;
+import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.TransactionSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** A store that is opened, closed, crashed and opened again. One thread. */
+public final class SimulatedStore {
+  private static final StoreId ID = StoreId.of(0x51EEDL);
+
+  /** Small, so that the log is trimmed and goes on in many files. */
+  private static final long SEGMENT_BYTES = 12 << 10;
+
+  /** So that watchers overflow and read the log. */
+  private static final FeedLimits TIGHT = new FeedLimits(5, 300, 1_000);
+
+  private final Path root;
+  private final boolean onRocksDb;
+  private final SimulationClock clock;
+  private final InMemoryStorageService.State memory = new InMemoryStorageService.State();
+  private final MemoryLogs logs;
+
+  private Path directory;
+  private int copies;
+  private boolean powerFails;
+  private volatile boolean flushNeeded;
+
+  private @Nullable CrashingStorage storage;
+  private @Nullable MvccStore store;
+  private @Nullable StoreTransactionManager manager;
+  private @Nullable Feed feed;
+
+  /** {@code seed}: what a power failure leaves of the log follows from it. */
+  SimulatedStore(Path root, boolean onRocksDb, SimulationClock clock, long seed) {
+    this.logs = new MemoryLogs(seed);
+    this.root = root;
+    this.onRocksDb = onRocksDb;
+    this.clock = clock;
+    this.directory = root.resolve("store-0");
+  }
+
+  /** A RocksDB that makes many small files. */
+  public static RocksDbSettings smallRocksDb(Path directory) {
+    return RocksDbSettings.defaults(directory)
+        .withBlockCacheBytes(1 << 20)
+        .withMetaWriteBufferBytes(64 << 10)
+        .withSstTargetBytes(4 << 10);
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  boolean isOnRocksDb() {
+    return onRocksDb;
+  }
+
+  /** Whether the next crash takes away what was not synced; only in memory. */
+  void powerFails(boolean fails) {
+    powerFails = fails && !onRocksDb;
+  }
+
+  boolean losesUnsynced() {
+    return powerFails;
+  }
+
+  /** Opens the store; crashes at the given change, if it is not 0, be it during the opening. */
+  void open(MvccSettings settings, TransactionSettings transactions, int crashAt, boolean applied) {
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    CrashingStorage opened = new CrashingStorage(engine(), onRocksDb, this::keepFiles);
+    storage = opened;
+    opened.crashAt(crashAt, applied);
+    MvccListener listener =
+        new MvccListener() {
+          @Override
+          public void flushNeeded() {
+            flushNeeded = true;
+          }
+        };
+    LogDirectory log = onRocksDb ? new DiskLogDirectory(directory.resolve("log")) : logs;
+    store =
+        MvccStore.open(
+            opened,
+            settings.with(new StoreLogs(opened.over(log), SEGMENT_BYTES)),
+            clock,
+            ID,
+            listener);
+    manager = StoreTransactionManager.start(store, transactions, clock::nanoTime);
+    feed = new Feed(store.durableCommits(), TIGHT, new SplittableRandom(SEGMENT_BYTES));
+  }
+
+  private StorageService engine() {
+    if (onRocksDb) {
+      return RocksDbStorageService.open(smallRocksDb(directory.resolve("db")));
+    }
+    return InMemoryStorageService.over(memory);
+  }
+
+  private void keepFiles() {
+    if (onRocksDb) {
+      copies++;
+      StoreFiles.copyAsKilled(directory, root.resolve("store-" + copies));
+    } else if (powerFails) {
+      logs.powerFailure();
+    } else {
+      logs.kill();
+    }
+  }
+
+  MvccStore store() {
+    return Objects.requireNonNull(store);
+  }
+
+  StoreTransactionManager manager() {
+    return Objects.requireNonNull(manager);
+  }
+
+  Feed feed() {
+    return Objects.requireNonNull(feed);
+  }
+
+  CrashingStorage storage() {
+    return Objects.requireNonNull(storage);
+  }
+
+  /** Whether a flush was asked for since the last call. */
+  boolean takeFlushNeeded() {
+    boolean needed = flushNeeded;
+    flushNeeded = false;
+    return needed;
+  }
+
+  void close() {
+    if (feed != null) {
+      feed.end(FeedEnd.SHUTTING_DOWN);
+    }
+    if (manager != null) {
+      manager.close();
+      manager = null;
+      store = null;
+    }
+  }
+
+  /** Ends the threads of a crashed store and goes on with what the crash left. */
+  void leaveCrashed() {
+    try {
+      close();
+    } catch (StoreException _) {
+      // It could not write any more.
+    } finally {
+      manager = null;
+      store = null;
+    }
+    if (onRocksDb) {
+      StoreFiles.deleteAll(directory);
+      directory = root.resolve("store-" + copies);
+    }
+  }
+
+  /** Ends it after a test that failed, whatever its state. */
+  void abandon() {
+    try {
+      close();
+    } catch (RuntimeException _) {
+      // The test has failed already and says why.
+    }
+  }
+}
