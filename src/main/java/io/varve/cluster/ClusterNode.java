@@ -8,12 +8,15 @@ import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +60,16 @@ public final class ClusterNode implements AutoCloseable {
   /** The last problem of the group, which is logged once. Used by one thread. */
   private String told = "";
 
+  /** The components that exist once the Raft server is started. Each is thread-safe. */
   private record Running(
-      ClusterParts parts,
-      MemberMonitor monitor,
+      RaftNode node,
+      Peers peers,
+      ClusterBootstrap bootstrap,
+      ClusterMonitor clusterMonitor,
+      NodeChecks selfCheck,
+      ReadIndex reads,
+      LeaderTransfer transfer,
+      MemberMonitor stateMonitor,
       ConsistencyChecks consistency,
       MemberReconciler reconciler,
       QuorumGuard guard) {}
@@ -94,20 +104,62 @@ public final class ClusterNode implements AutoCloseable {
     store.start(sessions);
     store.quarantine().onChange(this::followQuarantine);
     followQuarantine();
-    RaftNode node = new RaftNode(settings, this::newStateMachine);
-    ClusterParts parts = ClusterParts.of(settings, node, others, store, lifecycle, clock);
-    MemberMonitor monitor = new MemberMonitor(settings, parts, store, lifecycle, isDiskFull);
-    var host = new StoreRepair.Host(node, tending, this::stepAside);
-    var consistency = new ConsistencyChecks(settings, store, others, host, engine);
-    var reconciler = new MemberReconciler(settings, this, parts, lifecycle);
-    var guard = new QuorumGuard(settings, parts, others, lifecycle);
-    running = new Running(parts, monitor, consistency, reconciler, guard);
-    reconciler.start();
-    monitor.start();
-    consistency.start();
+    Running started = assemble(new RaftNode(settings, this::newStateMachine), others);
+    running = started;
+    started.reconciler.start();
+    started.stateMonitor.start();
+    started.consistency.start();
     var _ =
         tending.scheduleWithFixedDelay(
             this::tend, TEND_EVERY_MS, TEND_EVERY_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private Running assemble(RaftNode node, PeerClient others) {
+    var peers = new Peers(node.id(), others, node::reconnect);
+    store.setFormatCheck(format -> peers.allRead(node.members(), format));
+    var monitor = new ClusterMonitor(settings, node, peers, store, lifecycle);
+    LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
+    var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
+    servePeers(node, others, peers, reads);
+    var bootstrap = new ClusterBootstrap(settings, node, others, store);
+    var selfCheck = new NodeChecks(settings, node, peers, others, clock);
+    var transfer = new LeaderTransfer(settings, node, peers, monitor);
+    var host = new ConsistencyChecks.Host(node, tending, this::stepAside);
+    return new Running(
+        node,
+        peers,
+        bootstrap,
+        monitor,
+        selfCheck,
+        reads,
+        transfer,
+        new MemberMonitor(
+            settings, node, peers, monitor, selfCheck, transfer, store, lifecycle, isDiskFull),
+        new ConsistencyChecks(settings, store, others, host, engine),
+        new MemberReconciler(settings, this, node, peers, bootstrap, lifecycle),
+        new QuorumGuard(settings, node, peers, others, monitor, transfer, lifecycle));
+  }
+
+  /** Responds to handshakes and to each {@link PeerCall} from now on. */
+  private void servePeers(RaftNode node, PeerClient others, Peers peers, ReadIndex reads) {
+    node.serve(
+        PeerStream.service(
+            node.id(),
+            Map.of(
+                PeerCall.TERM,
+                _ -> CompletableFuture.completedFuture(node.term()),
+                PeerCall.READ_INDEX,
+                _ -> reads.asLeader(),
+                PeerCall.CAMPAIGN,
+                term ->
+                    CompletableFuture.supplyAsync(
+                        () -> node.campaign(term), CallExecutors.BLOCKING))));
+    node.serve(
+        others.service(
+            () ->
+                node.greeting().with(lifecycle.state(), lifecycle.stopPhase(), store.oldestRead()),
+            node::awaitGroup,
+            peers::noteCall));
   }
 
   private String isDouble() {
@@ -136,8 +188,8 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
-  ClusterParts parts() {
-    return running().parts;
+  RaftNode raftServer() {
+    return running().node;
   }
 
   private Running running() {
@@ -150,20 +202,20 @@ public final class ClusterNode implements AutoCloseable {
 
   /** Does what the state of the node calls for. May wait for the disk and for other nodes. */
   private void tend() {
-    ClusterParts parts = parts();
+    Running now = running();
     try {
-      if (parts.checks().isDouble()) {
+      if (now.selfCheck.isDouble()) {
         lifecycle.enter(MemberState.DUPLICATE);
-      } else if (parts.node().hasEnded()) {
+      } else if (now.node.hasEnded()) {
         fail();
       }
       switch (lifecycle.state()) {
-        case DUPLICATE -> leave(parts.node());
-        case FAILED -> rejoin(parts);
-        case JOINING -> parts.formation().join();
-        case ELECTED -> handOverIfIdle(parts);
-        case REPAIRING -> handOverIfElected(parts);
-        case LEADER -> maintain(parts);
+        case DUPLICATE -> leave(now.node);
+        case FAILED -> rejoin(now);
+        case JOINING -> now.bootstrap.join();
+        case ELECTED -> handOverIfIdle(now);
+        case REPAIRING -> handOverIfElected(now);
+        case LEADER -> maintain(now);
         case STARTING, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED -> {}
       }
       told = "";
@@ -185,57 +237,55 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /** Restarts the node from what is on disk, unless the last attempt was a moment ago. */
-  private void rejoin(ClusterParts parts) {
-    if (System.nanoTime() - rejoinedNanos >= REJOIN_EVERY_NANOS && !parts.node().isEnding()) {
-      if (!parts.checks().isRemoved()) {
+  private void rejoin(Running now) {
+    if (System.nanoTime() - rejoinedNanos >= REJOIN_EVERY_NANOS && !now.node.isEnding()) {
+      if (!now.selfCheck.isRemoved()) {
         log.warn("This node could not go on in its group, and joins it again: see the lines above");
       }
       rejoinedNanos = System.nanoTime();
       store.position().rewind();
-      parts
-          .node()
-          .restart(
-              () -> {
-                lifecycle.enter(MemberState.STARTING);
-                followQuarantine();
-              });
+      now.node.restart(
+          () -> {
+            lifecycle.enter(MemberState.STARTING);
+            followQuarantine();
+          });
     }
   }
 
   /** Transfers the lead if this node was elected, but its store still takes no writes. */
-  private void handOverIfIdle(ClusterParts parts) {
+  private void handOverIfIdle(Running now) {
     if (lifecycle.hasBeen(MemberState.ELECTED, ELECTED_TIMEOUT) && !isLeader()) {
       log.warn("The store here takes no writes, so another node should lead the group");
-      parts.transfer().toAny();
+      now.transfer.toAny();
     }
   }
 
   /** A node in repair still takes part in elections, and may win one. */
-  private void handOverIfElected(ClusterParts parts) {
-    RaftServer.Division division = parts.node().division();
+  private void handOverIfElected(Running now) {
+    RaftServer.Division division = now.node.division();
     if (division != null && division.getInfo().isLeaderReady() && store.quarantine().isClosed()) {
-      parts.transfer().toAny();
+      now.transfer.toAny();
     }
   }
 
   /** Does the periodic work of a leader. */
-  private void maintain(ClusterParts parts) {
+  private void maintain(Running now) {
     if (!isLeader()) {
       return; // the state is a moment old
     }
-    if (parts.checks().isClockWrong()) {
-      parts.transfer().toAny();
-    } else if (isDiskFull.getAsBoolean() && parts.transfer().hasSuccessor()) {
+    if (now.selfCheck.isClockWrong()) {
+      now.transfer.toAny();
+    } else if (isDiskFull.getAsBoolean() && now.transfer.hasSuccessor()) {
       log.warn("The disk of this node is full, so a node that has room takes the lead");
-      parts.transfer().toAny();
+      now.transfer.toAny();
     } else {
-      parts.formation().goOn();
-      store.raiseFloor(parts.watch().oldestReadOfFollowers());
+      now.bootstrap.goOn();
+      store.raiseFloor(now.clusterMonitor.oldestReadOfFollowers());
     }
   }
 
   private void lead(long term, BooleanSupplier isElected) {
-    if (running != null && !parts().checks().mayLead()) {
+    if (running != null && !running().selfCheck.mayLead()) {
       return; // it hands over before long
     }
     try {
@@ -250,8 +300,8 @@ public final class ClusterNode implements AutoCloseable {
 
   private void propose(Proposal proposal) {
     var _ =
-        parts()
-            .node()
+        running()
+            .node
             .submit(RaftClientRequest.writeRequestType(), proposal)
             .whenComplete(
                 (reply, error) -> {
@@ -274,7 +324,7 @@ public final class ClusterNode implements AutoCloseable {
   /** The node that leads; null if none is known, or it is this one and not ready. */
   public @Nullable Member leader() {
     Running now = running;
-    return now == null ? null : now.parts.watch().leader();
+    return now == null ? null : now.clusterMonitor.leader();
   }
 
   /** The state of this node. Its role is up to a tenth of a second old. */
@@ -290,21 +340,21 @@ public final class ClusterNode implements AutoCloseable {
     Running now = running;
     return now != null
         && !state().isOutOfService()
-        && !now.parts.node().hasEnded()
-        && now.parts.node().isMember()
-        && now.parts.watch().leader() != null
-        && !now.parts.watch().isLagging();
+        && !now.node.hasEnded()
+        && now.node.isMember()
+        && now.clusterMonitor.leader() != null
+        && !now.clusterMonitor.isLagging();
   }
 
   /** Whether the leader runs a version that cannot confirm the reads of followers. */
   public boolean isLeaderOlder() {
-    return parts().watch().isLeaderOlder();
+    return running().clusterMonitor.isLeaderOlder();
   }
 
   /** How often the entries of this node have stopped committing while it led. */
   public long stalls() {
     Running now = running;
-    return now == null ? 0 : now.monitor.stalls();
+    return now == null ? 0 : now.stateMonitor.stalls();
   }
 
   /** Whether the store differs or is damaged, and has not been replaced yet. */
@@ -336,7 +386,7 @@ public final class ClusterNode implements AutoCloseable {
     Running now = running;
     return now == null
         ? new ClusterStatus(settings.group(), nodeId(), state(), 0, null, Long.MAX_VALUE, List.of())
-        : now.parts.watch().status();
+        : now.clusterMonitor.status();
   }
 
   /**
@@ -347,17 +397,17 @@ public final class ClusterNode implements AutoCloseable {
    *     behind or out of service
    */
   public boolean awaitCurrent() throws InterruptedException {
-    ClusterParts parts = parts();
+    Running now = running();
     boolean mayRead =
         isLeader()
             ? state() != MemberState.REPAIRING
-            : !state().isOutOfService() && parts.watch().isCaughtUp();
+            : !state().isOutOfService() && now.clusterMonitor.isCaughtUp();
     if (!mayRead) {
       return false;
     }
     long deadlineNanos = System.nanoTime() + READ_TIMEOUT.toNanos();
     try {
-      long index = parts.reads().next().get(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      long index = now.reads.next().get(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
       return index != PeerCall.NONE && store.awaitApplied(index, deadlineNanos);
     } catch (ExecutionException | TimeoutException e) {
       log.debug("No leader has confirmed a read index", e);
@@ -372,18 +422,18 @@ public final class ClusterNode implements AutoCloseable {
    */
   public void add(Member member) {
     requireLeader();
-    parts().formation().add(member);
+    running().bootstrap.add(member);
   }
 
   /** Removes a node from the group. Throws {@code NOT_FOUND}, and as {@link #add} does. */
   public void remove(String id) {
     requireLeader();
-    if (!parts().transfer().hearsMajorityWithout(id)) { // it could neither be made nor taken back
+    if (!running().transfer.hearsMajorityWithout(id)) { // it could neither be made nor taken back
       throw StoreErrors.unavailable(
           "Most of the nodes that would be left do not answer, so no write could be confirmed any"
               + " more. Start them first.");
     }
-    parts().formation().remove(List.of(id));
+    running().bootstrap.remove(List.of(id));
   }
 
   /**
@@ -393,11 +443,11 @@ public final class ClusterNode implements AutoCloseable {
    */
   public void transfer(@Nullable String to) {
     requireLeader();
-    parts().formation().requireFinished();
+    running().bootstrap.requireFinished();
     if (to == null) {
-      parts().transfer().toAny();
+      running().transfer.toAny();
     } else {
-      parts().transfer().to(to);
+      running().transfer.to(to);
     }
   }
 
@@ -414,11 +464,11 @@ public final class ClusterNode implements AutoCloseable {
    * are sent to the new leader.
    */
   public void stepAside() {
-    if (!isLeader() || parts().node().members().size() == 1) {
+    if (!isLeader() || running().node.members().size() == 1) {
       return;
     }
     try {
-      parts().transfer().toAny();
+      running().transfer.toAny();
     } catch (RuntimeException e) {
       log.info("No other node could take the lead: {}", e.getMessage());
     }
@@ -443,14 +493,14 @@ public final class ClusterNode implements AutoCloseable {
     }
     now.reconciler.close();
     now.consistency.close();
-    now.parts.checks().close();
+    now.selfCheck.close();
     stepAside();
     lifecycle.enter(MemberState.CLOSED);
-    now.monitor.close();
-    now.parts.peers().close();
+    now.stateMonitor.close();
+    now.peers.close();
     store.end();
     try {
-      now.parts.node().close();
+      now.node.close();
     } finally {
       store.close();
     }

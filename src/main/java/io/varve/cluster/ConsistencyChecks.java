@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,7 @@ final class ConsistencyChecks implements AutoCloseable {
 
   private final Duration interval;
   private final ReplicatedStore store;
-  private final StoreRepair.Host host;
+  private final Host host;
   private final StoreCalls calls;
   private final StoreComparer comparer;
   private final StoreTransfer transfer;
@@ -39,11 +40,19 @@ final class ConsistencyChecks implements AutoCloseable {
   /** Held for a comparison that this node runs. */
   private final ReentrantLock comparing = new ReentrantLock();
 
+  /**
+   * The parts of its node that a repair needs.
+   *
+   * @param supervisor the single thread that starts and stops the Raft server
+   * @param handOver transfers leadership if this node has it
+   */
+  record Host(RaftNode node, ExecutorService supervisor, Runnable handOver) {}
+
   ConsistencyChecks(
       ClusterSettings settings,
       ReplicatedStore store,
       PeerClient others,
-      StoreRepair.Host host,
+      Host host,
       CheckpointEngine engine) {
     this.host = host;
     this.interval = settings.compareInterval();

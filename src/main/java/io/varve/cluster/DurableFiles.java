@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import org.apache.ratis.util.FileUtils;
 
 /** Changes small files atomically and on stable storage. Failures throw {@code STORAGE_IO}. */
 final class DurableFiles {
@@ -33,6 +34,15 @@ final class DurableFiles {
       sync(directoryOf(file));
     } catch (IOException e) {
       throw StoreErrors.io("delete " + file, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Deletes a directory with its content, if it exists. Does not sync. */
+  static void deleteTree(Path tree) {
+    try {
+      FileUtils.deleteFully(tree);
+    } catch (IOException e) {
+      throw StoreErrors.io("delete " + tree, String.valueOf(e.getMessage()), e);
     }
   }
 

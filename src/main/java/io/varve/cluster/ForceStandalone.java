@@ -143,7 +143,7 @@ public final class ForceStandalone {
     } catch (IOException e) {
       throw cannotRead(e);
     }
-    SnapshotTransfer.delete(directory);
+    DurableFiles.deleteTree(directory);
   }
 
   /** A store that differs may have the longest log, and would then seed the next cluster. */

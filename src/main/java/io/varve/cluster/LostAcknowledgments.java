@@ -19,11 +19,15 @@ final class LostAcknowledgments {
   /** The time for the size of an entry is added: heartbeats would wait behind a second one. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private final ClusterParts parts;
+  private final RaftNode node;
+  private final Peers peers;
+  private final LeaderTransfer transfer;
   private final StallDetector detector;
 
-  LostAcknowledgments(ClusterParts parts, Duration checkPeriod) {
-    this.parts = parts;
+  LostAcknowledgments(RaftNode node, Peers peers, LeaderTransfer transfer, Duration checkPeriod) {
+    this.node = node;
+    this.peers = peers;
+    this.transfer = transfer;
     this.detector = new StallDetector(checkPeriod);
   }
 
@@ -35,25 +39,25 @@ final class LostAcknowledgments {
    */
   void check(@Nullable Pending pending, boolean takesEntries) {
     // Ratis notices that it has lost its majority only while no entries are appended.
-    if (detector.isStalled(pending, TIMEOUT) && parts.transfer().hearsMajority()) {
+    if (detector.isStalled(pending, TIMEOUT) && transfer.hearsMajority()) {
       var _ = detector.isStalled(null, TIMEOUT); // counts anew
       Thread.ofVirtual().name("varve-resend").start(takesEntries ? this::append : this::stepDown);
     }
   }
 
   private void append() {
-    var _ = parts.node().submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER);
+    var _ = node.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER);
   }
 
   /** The next term begins with a new entry. That would not help followers that are behind. */
   private void stepDown() {
     long followers =
-        parts.peers().greetings().stream()
+        peers.greetings().stream()
             .filter(greeting -> greeting.state() == MemberState.FOLLOWER)
             .count();
     try {
-      if (followers >= parts.node().members().size() / 2) {
-        parts.node().transfer(null);
+      if (followers >= node.members().size() / 2) {
+        node.transfer(null);
       }
     } catch (RuntimeException e) {
       log.debug("This node has stepped down already", e);

@@ -30,7 +30,11 @@ final class MemberMonitor implements AutoCloseable {
   private static final int STALL_TIMEOUTS = 3;
 
   private final ClusterSettings settings;
-  private final ClusterParts parts;
+  private final RaftNode node;
+  private final Peers peers;
+  private final ClusterMonitor clusterMonitor;
+  private final NodeChecks selfCheck;
+  private final LeaderTransfer transfer;
   private final ReplicatedStore store;
   private final MemberLifecycle lifecycle;
   private final BooleanSupplier isDiskFull;
@@ -46,16 +50,24 @@ final class MemberMonitor implements AutoCloseable {
 
   MemberMonitor(
       ClusterSettings settings,
-      ClusterParts parts,
+      RaftNode node,
+      Peers peers,
+      ClusterMonitor clusterMonitor,
+      NodeChecks selfCheck,
+      LeaderTransfer transfer,
       ReplicatedStore store,
       MemberLifecycle lifecycle,
       BooleanSupplier isDiskFull) {
     this.settings = settings;
-    this.parts = parts;
+    this.node = node;
+    this.peers = peers;
+    this.clusterMonitor = clusterMonitor;
+    this.selfCheck = selfCheck;
+    this.transfer = transfer;
     this.store = store;
     this.lifecycle = lifecycle;
     this.isDiskFull = isDiskFull;
-    this.acknowledgments = new LostAcknowledgments(parts, PERIOD);
+    this.acknowledgments = new LostAcknowledgments(node, peers, transfer, PERIOD);
   }
 
   void start() {
@@ -76,18 +88,17 @@ final class MemberMonitor implements AutoCloseable {
   }
 
   private void check() {
-    RaftServer.Division division = parts.node().division();
-    parts.peers().update(division == null ? List.of() : division.getRaftConf().getAllPeers());
-    parts.watch().look();
+    RaftServer.Division division = node.division();
+    peers.update(division == null ? List.of() : division.getRaftConf().getAllPeers());
+    clusterMonitor.look();
     boolean wasStalled = lifecycle.state() == MemberState.STALLED;
     Pending pending = division == null ? null : pending(division, wasStalled);
     boolean needsFollowers = division != null && waitsForFollowers(division.getRaftLog());
     acknowledgments.check(
         needsFollowers ? pending : null, division != null && division.getInfo().isLeaderReady());
     // A leader that waits for its last follower is not at fault, and still answers reads.
-    boolean isToBlame = pending != null && (!needsFollowers || parts.transfer().canStepDown());
-    Duration limit =
-        wasStalled || !parts.peers().reachesMajority() ? limit().dividedBy(2) : limit();
+    boolean isToBlame = pending != null && (!needsFollowers || transfer.canStepDown());
+    Duration limit = wasStalled || !peers.reachesMajority() ? limit().dividedBy(2) : limit();
     if (detector.isStalled(isToBlame ? pending : null, limit)) {
       stall(limit);
     } else if (!wasStalled || hasRecovered(division, pending)) {
@@ -139,7 +150,7 @@ final class MemberMonitor implements AutoCloseable {
               + " elect another. Check its disk, and whether its network drops large packets",
           limit.toMillis());
     }
-    parts.transfer().stepDown();
+    transfer.stepDown();
   }
 
   private boolean hasRecovered(RaftServer.@Nullable Division division, @Nullable Pending pending) {
@@ -149,11 +160,11 @@ final class MemberMonitor implements AutoCloseable {
     boolean hasMoved = !store.position().applied().equals(stalledAt);
     return division.getInfo().isLeader()
         ? hasMoved || pending == null
-        : hasMoved && parts.watch().isCaughtUp() && parts.peers().reachesMajority();
+        : hasMoved && clusterMonitor.isCaughtUp() && peers.reachesMajority();
   }
 
   private MemberState role(RaftServer.@Nullable Division division) {
-    if (division == null || parts.node().members().isEmpty()) {
+    if (division == null || node.members().isEmpty()) {
       return MemberState.JOINING;
     }
     if (store.isLeading()) {
@@ -162,13 +173,13 @@ final class MemberMonitor implements AutoCloseable {
     if (division.getInfo().isLeaderReady()) {
       return MemberState.ELECTED;
     }
-    if (parts.checks().isRemoved()) {
+    if (selfCheck.isRemoved()) {
       return MemberState.REMOVED;
     }
-    if (parts.watch().leader() == null) {
+    if (clusterMonitor.leader() == null) {
       return MemberState.CANDIDATE;
     }
-    if (parts.watch().isLagging()) {
+    if (clusterMonitor.isLagging()) {
       return MemberState.LAGGING;
     }
     return isDiskFull.getAsBoolean() ? MemberState.DISK_FULL : MemberState.FOLLOWER;

@@ -30,7 +30,9 @@ final class MemberReconciler implements AutoCloseable {
   private final ClusterSettings settings;
   private final MemberLifecycle lifecycle;
   private final ClusterNode self;
-  private final ClusterParts parts;
+  private final RaftNode node;
+  private final Peers peers;
+  private final ClusterBootstrap bootstrap;
   private final RepeatedWarning warning = new RepeatedWarning(log);
 
   /** Adding a member waits for its copy of the store, so this has a thread of its own. */
@@ -39,11 +41,18 @@ final class MemberReconciler implements AutoCloseable {
           Thread.ofPlatform().name("varve-cluster-reconciler").daemon().factory());
 
   MemberReconciler(
-      ClusterSettings settings, ClusterNode self, ClusterParts parts, MemberLifecycle lifecycle) {
+      ClusterSettings settings,
+      ClusterNode self,
+      RaftNode node,
+      Peers peers,
+      ClusterBootstrap bootstrap,
+      MemberLifecycle lifecycle) {
     this.lifecycle = lifecycle;
     this.settings = settings;
     this.self = self;
-    this.parts = parts;
+    this.node = node;
+    this.peers = peers;
+    this.bootstrap = bootstrap;
   }
 
   /** Does nothing if the settings name no file. */
@@ -85,7 +94,7 @@ final class MemberReconciler implements AutoCloseable {
 
   /** The ids of the members that are not listed, and stop or are gone. */
   private List<String> leaving(List<Member> listed) {
-    return parts.node().members().stream()
+    return node.members().stream()
         .filter(member -> !stays(member))
         .map(member -> Member.idOf(member.getId()))
         .filter(id -> listed.stream().noneMatch(each -> each.id().equals(id)))
@@ -93,7 +102,7 @@ final class MemberReconciler implements AutoCloseable {
   }
 
   private boolean stays(RaftPeer member) {
-    Peer peer = parts.peers().get(member.getId());
+    Peer peer = peers.get(member.getId());
     return peer == null || (peer.isReachable() && !peer.isStopping());
   }
 
@@ -103,11 +112,11 @@ final class MemberReconciler implements AutoCloseable {
    */
   private void removeUnlisted(List<Member> listed) {
     List<String> leaving = leaving(listed);
-    Collection<RaftPeer> members = parts.node().members();
+    Collection<RaftPeer> members = node.members();
     long staying = members.stream().filter(this::stays).count();
     for (int count = 1; count <= leaving.size(); count++) {
       if (staying > (members.size() - count) / 2) {
-        parts.formation().remove(leaving.subList(0, count));
+        bootstrap.remove(leaving.subList(0, count));
         return;
       }
     }
@@ -126,7 +135,7 @@ final class MemberReconciler implements AutoCloseable {
   private void addIfMissing(Member listed) {
     boolean isMember =
         listed.id().equals(settings.nodeId())
-            || parts.node().members().stream().anyMatch(member -> isSameNode(member, listed));
+            || node.members().stream().anyMatch(member -> isSameNode(member, listed));
     if (!isMember) {
       self.add(listed);
     }
@@ -137,7 +146,7 @@ final class MemberReconciler implements AutoCloseable {
     if (!Member.idOf(member.getId()).equals(listed.id())) {
       return false;
     }
-    Peer peer = parts.peers().get(member.getId());
+    Peer peer = peers.get(member.getId());
     if (peer == null) {
       return true;
     }

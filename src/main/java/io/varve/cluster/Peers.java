@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The other members of the cluster, each as a {@link Peer}. Thread-safe. */
 final class Peers implements AutoCloseable {
-  private final RaftNode node;
+  private final RaftPeerId self;
   private final PeerClient others;
+  private final Consumer<RaftPeerId> onReturn;
 
   private record Connected(String address, Peer peer) {}
 
@@ -26,8 +28,10 @@ final class Peers implements AutoCloseable {
   @GuardedBy("this")
   private boolean isClosed;
 
-  Peers(RaftNode node, PeerClient others) {
-    this.node = node;
+  /** {@code onReturn} is called when a member responds again after it was unreachable. */
+  Peers(RaftPeerId self, PeerClient others, Consumer<RaftPeerId> onReturn) {
+    this.self = self;
+    this.onReturn = onReturn;
     this.others = others;
   }
 
@@ -37,7 +41,7 @@ final class Peers implements AutoCloseable {
     Map<RaftPeerId, Connected> next = new HashMap<>();
     for (RaftPeer member : members) {
       RaftPeerId id = member.getId();
-      if (isClosed || id.equals(node.id()) || next.containsKey(id)) {
+      if (isClosed || id.equals(self) || next.containsKey(id)) {
         continue;
       }
       Connected known = gone.get(id);
@@ -49,7 +53,7 @@ final class Peers implements AutoCloseable {
   }
 
   private Connected connect(RaftPeer member) {
-    Peer peer = new Peer(member, others, () -> node.reconnect(member.getId()));
+    Peer peer = new Peer(member, others, () -> onReturn.accept(member.getId()));
     return new Connected(member.getAddress(), peer);
   }
 
@@ -71,10 +75,10 @@ final class Peers implements AutoCloseable {
   }
 
   /** Whether all other members answer, and read this version of the on-disk format. */
-  boolean allRead(int storeFormat) {
-    return node.members().stream()
+  boolean allRead(Collection<RaftPeer> members, int storeFormat) {
+    return members.stream()
         .map(RaftPeer::getId)
-        .filter(id -> !id.equals(node.id()))
+        .filter(id -> !id.equals(self))
         .map(this::get)
         .map(peer -> peer == null ? null : peer.greeting())
         .allMatch(greeting -> greeting != null && greeting.storeFormat() >= storeFormat);

@@ -68,7 +68,7 @@ final class Quarantine {
 
   /** Resumes the quarantine of an earlier run, and deletes that run's unfinished copies. */
   synchronized void prepare() {
-    SnapshotTransfer.delete(workDirectory);
+    DurableFiles.deleteTree(workDirectory);
     if (Files.exists(marker)) {
       log.warn("The repair of this node was interrupted ({} exists); starting it again", marker);
       count.incrementAndGet();
@@ -184,7 +184,7 @@ final class Quarantine {
   synchronized void end() {
     damage = null;
     if (isActive) {
-      SnapshotTransfer.delete(placeholder());
+      DurableFiles.deleteTree(placeholder());
       DurableFiles.delete(marker);
       isClosed = false;
       isActive = false;

@@ -32,15 +32,27 @@ final class QuorumGuard {
   private static final int GIVE_UP_TIMEOUTS = 6;
 
   private final ClusterSettings settings;
-  private final ClusterParts parts;
+  private final RaftNode node;
+  private final Peers peers;
   private final PeerClient others;
+  private final ClusterMonitor clusterMonitor;
+  private final LeaderTransfer transfer;
   private final MemberLifecycle lifecycle;
 
   QuorumGuard(
-      ClusterSettings settings, ClusterParts parts, PeerClient others, MemberLifecycle lifecycle) {
+      ClusterSettings settings,
+      RaftNode node,
+      Peers peers,
+      PeerClient others,
+      ClusterMonitor clusterMonitor,
+      LeaderTransfer transfer,
+      MemberLifecycle lifecycle) {
     this.settings = settings;
-    this.parts = parts;
+    this.node = node;
+    this.peers = peers;
     this.others = others;
+    this.clusterMonitor = clusterMonitor;
+    this.transfer = transfer;
     this.lifecycle = lifecycle;
   }
 
@@ -67,7 +79,7 @@ final class QuorumGuard {
     long neededNanos = beganNanos;
     for (boolean isFirst = true; ; isFirst = false) {
       lifecycle.enter(StopPhase.STOPPING);
-      Map<RaftPeerId, Handshake> greetings = greet(parts.peers().reachable());
+      Map<RaftPeerId, Handshake> greetings = greet(peers.reachable());
       if (isDispensable(greetings)) {
         return;
       }
@@ -118,13 +130,13 @@ final class QuorumGuard {
 
   /** Whether this node has no vote, is the only member, or the others have a majority. */
   private boolean isDispensable(Map<RaftPeerId, Handshake> greetings) {
-    RaftServer.Division division = parts.node().division();
+    RaftServer.Division division = node.division();
     if (division == null) {
       return true;
     }
     RaftConfiguration members = division.getRaftConf();
     Quorum quorum = new Quorum(ids(members.getCurrentPeers()), ids(members.getPreviousPeers()));
-    if (!quorum.voters().contains(parts.node().id()) || quorum.voters().size() == 1) {
+    if (!quorum.voters().contains(node.id()) || quorum.voters().size() == 1) {
       return true;
     }
     for (RaftPeerId voter : quorum.voters()) {
@@ -149,8 +161,8 @@ final class QuorumGuard {
 
   private boolean keepsClusterAlive(Collection<Handshake> members) {
     // A removed node may never get the entry that says so.
-    return parts.watch().leader() != null
-        && !parts.node().isRemovedForLeader(members)
+    return clusterMonitor.leader() != null
+        && !node.isRemovedForLeader(members)
         && (members.stream().anyMatch(QuorumGuard::isRunning)
             || greet(joining()).values().stream().anyMatch(QuorumGuard::isRunning));
   }
@@ -161,7 +173,7 @@ final class QuorumGuard {
 
   /** The listed nodes that are no members. One of them may be getting its copy of the store. */
   private List<Member> joining() {
-    List<String> members = ids(parts.node().members()).stream().map(Member::idOf).toList();
+    List<String> members = ids(node.members()).stream().map(Member::idOf).toList();
     return settings.listed().stream().filter(each -> !members.contains(each.id())).toList();
   }
 
@@ -172,7 +184,7 @@ final class QuorumGuard {
         members.stream()
             .filter(member -> isRunning(member) && stays(member))
             .min(Comparator.comparing(member -> member.state() == MemberState.DISK_FULL))
-            .ifPresent(member -> parts.transfer().to(member.nodeId()));
+            .ifPresent(member -> transfer.to(member.nodeId()));
       }
     } catch (RuntimeException e) {
       log.debug("No other node has taken the lead", e);

@@ -158,7 +158,7 @@ final class RaftNode implements AutoCloseable {
       return call.run();
     } catch (IOException | CompletionException e) {
       Throwable cause = e instanceof CompletionException ? e.getCause() : e;
-      throw cause instanceof RaftStateMachine.Refusal refusal
+      throw cause instanceof StartRefusedException refusal
           ? StoreErrors.unavailable(String.valueOf(refusal.getMessage()))
           : StoreErrors.io(operation, String.valueOf(e.getMessage()), e);
     }

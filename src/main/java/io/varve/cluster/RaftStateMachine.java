@@ -46,15 +46,6 @@ final class RaftStateMachine extends BaseStateMachine {
     void lead(long term, BooleanSupplier isElected);
   }
 
-  /** Thrown if the disk of this node does not fit the group; the message says what to do. */
-  static final class Refusal extends IOException {
-    private static final long serialVersionUID = 1;
-
-    Refusal(String message) {
-      super(message);
-    }
-  }
-
   private final LeaseExpiry leases =
       new LeaseExpiry(
           () -> division().getInfo().getCurrentTerm(),
@@ -84,7 +75,7 @@ final class RaftStateMachine extends BaseStateMachine {
       throws IOException {
     super.initialize(server, group, storage);
     if (store.position().isOfNoGroup() && !isFirst.getAsBoolean()) {
-      throw new Refusal(
+      throw new StartRefusedException(
           "This node has a store of its own, which a copy of the group's would replace. Start it"
               + " with an empty data directory, or begin a group with it.");
     }
@@ -92,7 +83,7 @@ final class RaftStateMachine extends BaseStateMachine {
     if (store.position().flushed().equals(AppliedIndex.START)
         && !isFirst.getAsBoolean()
         && !segments.isEmpty()) {
-      throw new Refusal(
+      throw new StartRefusedException(
           "The store of this node is gone, and its log of the group is not enough without it."
               + " Remove that too (varve.cluster.dir), and add the node to the group again.");
     }

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,21 +25,22 @@ final class ReadIndex {
 
   private final RaftNode node;
   private final Peers peers;
-  private final StorePosition position;
+  private final LongSupplier appliedTerm;
   private final LeaderLease lease;
   private final FollowerCommit followerCommit;
   private final AtomicLong announcedIndex = new AtomicLong(NONE);
   private final SharedCall<Long> fromLeader = new SharedCall<>(this::askLeader);
 
+  /** {@code appliedTerm} returns the term of the last entry that this node has applied. */
   ReadIndex(
       RaftNode node,
       Peers peers,
-      StorePosition position,
+      LongSupplier appliedTerm,
       boolean usesLease,
       InstantSource wallClock) {
     this.node = node;
     this.peers = peers;
-    this.position = position;
+    this.appliedTerm = appliedTerm;
     this.followerCommit = new FollowerCommit(peers);
     this.lease = new LeaderLease(this::askMajority, usesLease, wallClock, System::nanoTime);
   }
@@ -70,7 +72,7 @@ final class ReadIndex {
 
   private CompletableFuture<Long> asLeader(RaftServer.Division division) {
     // Only with an entry of its own term does the commit index of a leader cover earlier terms.
-    long term = position.applied().entry().getTerm();
+    long term = appliedTerm.getAsLong();
     if (!division.getInfo().isLeader() || division.getInfo().getCurrentTerm() != term) {
       return UNKNOWN;
     }

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,8 +64,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Set once, before anything is applied. */
   private @Nullable StoreManager sessions;
 
-  /** Null until the node has started. */
-  private volatile @Nullable Peers peers;
+  /** Tells whether all other members read a format. None does until the node has started. */
+  private volatile IntPredicate formatCheck = _ -> false;
 
   /** The log of the store that is open. */
   private volatile @Nullable RaftCommitLog current;
@@ -140,14 +141,14 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
   }
 
-  void connect(Peers others) {
-    peers = others;
+  /** Sets the check behind {@link #allRead}. */
+  void setFormatCheck(IntPredicate check) {
+    formatCheck = check;
   }
 
   @Override
   public boolean allRead(int storeFormat) {
-    Peers others = peers;
-    return others != null && others.allRead(storeFormat);
+    return formatCheck.test(storeFormat);
   }
 
   @Override

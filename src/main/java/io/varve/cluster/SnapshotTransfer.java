@@ -18,7 +18,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
-import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,8 +94,8 @@ final class SnapshotTransfer implements StateMachineStorage {
     if (Files.exists(directory.resolve(SENT)) && !Files.exists(directory.resolve(OWN))) {
       take();
     }
-    delete(directory);
-    delete(dataDirectory.resolve(ARRIVING));
+    DurableFiles.deleteTree(directory);
+    DurableFiles.deleteTree(dataDirectory.resolve(ARRIVING));
   }
 
   /** Replaces the store with the copy that has arrived, from the next time it is opened. */
@@ -110,14 +109,6 @@ final class SnapshotTransfer implements StateMachineStorage {
       throw StoreErrors.io("take a copy of the store", String.valueOf(e.getMessage()), e);
     }
     DataDirectoryRestore.replace(dataDirectory, database);
-  }
-
-  static void delete(Path tree) {
-    try {
-      FileUtils.deleteFully(tree);
-    } catch (IOException e) {
-      throw StoreErrors.io("delete " + tree, String.valueOf(e.getMessage()), e);
-    }
   }
 
   /** The copy as Ratis sees it: made when its files are first asked for. */
@@ -146,7 +137,7 @@ final class SnapshotTransfer implements StateMachineStorage {
     changing.lock();
     try {
       if (made == null || !made.isUsed()) {
-        delete(directory);
+        DurableFiles.deleteTree(directory);
         Files.createDirectories(directory);
         Files.createFile(directory.resolve(OWN));
         Path files = directory.resolve(SENT);
@@ -181,7 +172,7 @@ final class SnapshotTransfer implements StateMachineStorage {
         return made != null;
       }
       made = null;
-      delete(directory);
+      DurableFiles.deleteTree(directory);
       return false;
     } finally {
       changing.unlock();
@@ -194,7 +185,7 @@ final class SnapshotTransfer implements StateMachineStorage {
     try {
       if (made != null) {
         made = null;
-        delete(directory);
+        DurableFiles.deleteTree(directory);
       }
     } finally {
       changing.unlock();

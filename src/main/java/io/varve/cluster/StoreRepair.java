@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -49,17 +48,13 @@ final class StoreRepair {
   private final Quarantine quarantine;
   private final StoreComparer comparer;
   private final StoreTransfer transfer;
-  private final Host host;
+  private final ConsistencyChecks.Host host;
 
-  /**
-   * What a repair needs from its node.
-   *
-   * @param supervisor the single thread that starts and stops the Raft server
-   * @param handOver transfers the lead if this node has it
-   */
-  record Host(RaftNode node, ExecutorService supervisor, Runnable handOver) {}
-
-  StoreRepair(ReplicatedStore store, StoreComparer comparer, StoreTransfer transfer, Host host) {
+  StoreRepair(
+      ReplicatedStore store,
+      StoreComparer comparer,
+      StoreTransfer transfer,
+      ConsistencyChecks.Host host) {
     this.store = store;
     this.quarantine = store.quarantine();
     this.comparer = comparer;
@@ -100,7 +95,7 @@ final class StoreRepair {
 
   /** A node without peers has no source for a copy. */
   private boolean isDue() {
-    return quarantine.isActive() || (quarantine.needsRepair() && host.node.members().size() > 1);
+    return quarantine.isActive() || (quarantine.needsRepair() && host.node().members().size() > 1);
   }
 
   /** Sleeps for {@code pause}, or until a new quarantine has begun. */
@@ -130,10 +125,10 @@ final class StoreRepair {
       while (isUnderWay(repair) && committedIndex() < index) {
         Thread.sleep(POLL);
       }
-      var _ = host.supervisor.submit(() -> install(copy, repair)).get();
+      var _ = host.supervisor().submit(() -> install(copy, repair)).get();
     } finally {
       quarantine.setAwaitingCopy(false);
-      SnapshotTransfer.delete(copy);
+      DurableFiles.deleteTree(copy);
     }
   }
 
@@ -146,7 +141,7 @@ final class StoreRepair {
 
   private synchronized void closeIfQuarantined() {
     if (quarantine.isActive()) {
-      host.handOver.run();
+      host.handOver().run();
       store.replacement().closeIfQuarantined();
     }
   }
@@ -157,12 +152,12 @@ final class StoreRepair {
 
   /** Returns another node whose store has just been read, and agrees with the others. */
   private RaftPeer chooseSource() throws IOException, InterruptedException {
-    List<RaftPeer> members = new ArrayList<>(host.node.members());
+    List<RaftPeer> members = new ArrayList<>(host.node().members());
     Comparison comparison = comparer.compare(members);
     List<String> sources = comparison.sources();
     Collections.shuffle(members); // one source may fail each time
     return members.stream()
-        .filter(peer -> !peer.getId().equals(host.node.id()))
+        .filter(peer -> !peer.getId().equals(host.node().id()))
         .filter(peer -> sources.contains(Member.idOf(peer.getId())))
         .findFirst()
         .orElseThrow(
@@ -179,7 +174,7 @@ final class StoreRepair {
   }
 
   private long committedIndex() {
-    RaftServer.Division division = host.node.division();
+    RaftServer.Division division = host.node().division();
     return division == null || division.getInfo().getCurrentRole() == null // while it starts
         ? -1
         : division.getRaftLog().getLastCommittedIndex();
@@ -187,13 +182,14 @@ final class StoreRepair {
 
   /** If this fails, the Raft server stays stopped until the supervisor restarts it. */
   private void install(Path copy, long repair) {
-    host.node.restart(
-        () -> {
-          if (isUnderWay(repair)) {
-            store.replacement().replaceWith(copy);
-            log.info("The store is repaired, at revision {}", store.sessions().visible());
-          }
-          store.position().rewind();
-        });
+    host.node()
+        .restart(
+            () -> {
+              if (isUnderWay(repair)) {
+                store.replacement().replaceWith(copy);
+                log.info("The store is repaired, at revision {}", store.sessions().visible());
+              }
+              store.position().rewind();
+            });
   }
 }

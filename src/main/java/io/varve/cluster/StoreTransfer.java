@@ -65,7 +65,7 @@ final class StoreTransfer {
         send(file, responses);
       }
     } finally {
-      SnapshotTransfer.delete(sent);
+      DurableFiles.deleteTree(sent);
     }
   }
 
@@ -115,7 +115,7 @@ final class StoreTransfer {
    * @return a Raft index at or above the position of the copy
    */
   long receive(RaftPeer source, long lowestIndex, Path database) throws IOException {
-    SnapshotTransfer.delete(database);
+    DurableFiles.deleteTree(database);
     Download download = new Download(Files.createDirectories(database));
     try {
       calls.call(source, StoreCalls.Method.COPY, encode(lowestIndex), download);

@@ -54,7 +54,7 @@ final class TornWriteRepair {
    * Cuts off what cannot be read at the end of a log that is closed, if it was never confirmed.
    *
    * @param flushedIndex the last entry that had reached the disk, or {@link #UNKNOWN}
-   * @throws RaftStateMachine.Refusal if an entry is damaged that may have been confirmed
+   * @throws StartRefusedException if an entry is damaged that may have been confirmed
    */
   static void mend(LogSegmentPath segment, long flushedIndex) throws IOException {
     TornWriteRepair tail = new TornWriteRepair(segment.getPath());
@@ -62,7 +62,7 @@ final class TornWriteRepair {
       read(segment, tail::add);
     } catch (IOException | IllegalStateException e) {
       if (!tail.isUnconfirmed(flushedIndex)) {
-        throw new RaftStateMachine.Refusal(
+        throw new StartRefusedException(
             "Segment %s of the Raft log is damaged on this node after entry %s. %s"
                 .formatted(tail.file.getFileName(), tail.lastIndex, RaftLogCheck.REMEDY));
       }

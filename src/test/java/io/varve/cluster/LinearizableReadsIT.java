@@ -76,7 +76,7 @@ final class LinearizableReadsIT {
     followersRead_andShareTheirPageTokens();
 
     try (RaftFaults _ = RaftFaults.isolate("n0")) {
-      RaftFaults.campaign(member(1), directory.resolve("n1/raft"));
+      RaftFaults.campaign(member(1));
       await()
           .atMost(ServerProcess.PATIENCE)
           .until(() -> member(1).isLeader() || member(2).isLeader());

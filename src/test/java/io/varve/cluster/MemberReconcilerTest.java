@@ -85,15 +85,15 @@ final class MemberReconcilerTest {
       group.leader().put("first", "kept");
       group.list(3);
       Node first = group.nodes().getFirst();
-      var oldId = first.member().parts().node().id();
+      var oldId = first.member().raftServer().id();
       first.stop();
       first.wipe();
       first.start();
 
       assertServe(group.nodes(), group, "after");
-      assertThat(group.leader().member().parts().node().members())
+      assertThat(group.leader().member().raftServer().members())
           .extracting(RaftPeer::getId)
-          .contains(first.member().parts().node().id())
+          .contains(first.member().raftServer().id())
           .doesNotContain(oldId);
     }
   }
@@ -165,7 +165,7 @@ final class MemberReconcilerTest {
   @Test
   void member_whoseNameResolvesToAnOldAddress_isFoundWhereItCallsFrom() {
     String host = "moved.invalid";
-    PeerAddressResolver.put(host, InetAddress.getLoopbackAddress());
+    PeerTestAccess.overrideAddress(host, InetAddress.getLoopbackAddress());
     try (TestCluster group =
         TestCluster.startListed(temp, 3, 3, id -> id.equals("n3") ? host : "localhost")) {
       Node moved = group.nodes().getLast();
@@ -176,7 +176,7 @@ final class MemberReconcilerTest {
       moved.start();
       assertServe(group.nodes(), group, "after");
     } finally {
-      PeerAddressResolver.remove(host);
+      PeerTestAccess.removeAddress(host);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.varve.cluster;
 
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -99,7 +98,7 @@ final class RaftFaults implements AutoCloseable {
   }
 
   /** Makes a follower start an election now, long before its leader notices anything. */
-  static void campaign(ClusterNode follower, Path raftDirectory) {
+  static void campaign(ClusterNode follower) {
     ClusterStatus status = follower.status();
     InetSocketAddress address =
         status.members().stream()
@@ -113,13 +112,9 @@ final class RaftFaults implements AutoCloseable {
             .usePlaintext()
             .build();
     try {
-      var id = Member.peerId(status.nodeId(), Incarnation.of(raftDirectory));
+
       // If the call is lost or refused, the election comes by its timeout.
-      var _ =
-          new PeerStream(channel, id)
-              .send(PeerCall.CAMPAIGN, status.term())
-              .exceptionally(_ -> 0L)
-              .join();
+      PeerTestAccess.campaign(channel, follower.raftServer().id(), status.term());
     } finally {
       channel.shutdownNow();
     }

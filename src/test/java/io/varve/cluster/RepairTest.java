@@ -8,9 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.check.CheckCommand;
 import io.varve.cluster.TestCluster.Node;
 import io.varve.jobs.ScrubJob;
@@ -34,7 +31,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,16 +44,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Tests of clusters whose nodes are compared and repaired. */
 @NullMarked
@@ -69,21 +62,13 @@ final class RepairTest {
   /** Long enough that a busy machine does not change the leader. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(StoreRepair.class);
-
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final LogLines log = new LogLines();
 
   @TempDir private Path directory;
 
-  @BeforeEach
-  void listen() {
-    log.start();
-    LOGGER.addAppender(log);
-  }
-
   @AfterEach
   void stopListening() {
-    LOGGER.detachAppender(log);
+    log.close();
   }
 
   @Test
@@ -246,7 +231,7 @@ final class RepairTest {
               group.leader().member().compare().nodes().stream()
                   .allMatch(Comparison.Node::needsRepair));
 
-      awaitLog("No node has a store to trust");
+      log.await("No node has a store to trust");
       put(group, "after");
       for (Node node : group.nodes()) {
         eventually(() -> node.member().needsRepair() && node.member().isReady());
@@ -276,7 +261,7 @@ final class RepairTest {
 
       bad.replicated().quarantine().noteDamage(StoreErrors.corrupted("the test says so.", null));
 
-      awaitLog("The copy from node");
+      log.await("The copy from node");
       assertThat(bad.member().repairs()).isZero();
       assertThat(read(bad)).isEqualTo("right");
     }
@@ -287,24 +272,16 @@ final class RepairTest {
     try (TestCluster group = TestCluster.start(directory, 1, ELECTION_TIMEOUT)) {
       write(group, RepairTest::putNoise);
       Node only = group.leader();
-      Path arrived = database(only).resolveSibling(SnapshotTransfer.DIRECTORY).resolve("sent");
+      Path arrived =
+          database(only).resolveSibling(ReplicaTestAccess.SNAPSHOT_DIRECTORY).resolve("sent");
       Files.createDirectories(arrived.getParent());
       var _ = only.replicated().copyTo(arrived);
       flipByteOfLargestFile(arrived);
 
-      only.replicated().takeCopy();
+      ReplicaTestAccess.installSnapshot(only.replicated());
 
       eventually(() -> only.member().needsRepair());
     }
-  }
-
-  @Test
-  void copyThatDoesNotFit_isRefusedBeforeItsFirstFile() {
-    ByteBuffer head = ByteBuffer.allocate(2 * Long.BYTES).putLong(7).putLong(1L << 60).flip();
-    assertThatThrownBy(
-            () -> new StoreTransfer.Download(directory).accept(ByteString.copyFrom(head)))
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining("Free disk space");
   }
 
   private static void putNoise(WriteView view) {
@@ -333,9 +310,9 @@ final class RepairTest {
 
       bad.start();
 
-      awaitLog("Free disk space");
+      log.await("Free disk space");
       Files.delete(sparse);
-      awaitLog("No node has a store to trust");
+      log.await("No node has a store to trust");
       eventually(() -> put(group, "right").value() > 0);
       assertThat(bad.member().state()).isEqualTo(MemberState.REPAIRING);
 
@@ -360,9 +337,9 @@ final class RepairTest {
 
       assertThat(bad.member().state()).isEqualTo(MemberState.REPAIRING);
       assertThat(bad.member().isReady()).isFalse();
-      assertThatThrownBy(() -> read(bad)).hasMessage(Quarantine.REFUSAL);
+      assertThatThrownBy(() -> read(bad)).hasMessage(ReplicaTestAccess.QUARANTINE_REFUSAL);
       assertThatThrownBy(() -> bad.replicated().copyTo(directory.resolve("copy")))
-          .hasMessage(Quarantine.REFUSAL);
+          .hasMessage(ReplicaTestAccess.QUARANTINE_REFUSAL);
       others.forEach(Node::start);
       awaitRepaired(bad);
       assertHealthy(group, bad);
@@ -380,16 +357,10 @@ final class RepairTest {
     TermIndex place = follower.replicated().position().applied().entry();
     List<Write> wrong = List.of(new Write(KEY, Value.of("wrong")));
     Commit forged = new Commit(before + 1, before, System.currentTimeMillis(), null, null, wrong);
-    follower.replicated().apply(place, new RaftEntry(place.getTerm(), List.of(forged)), null);
+    ReplicaTestAccess.apply(
+        follower.replicated(), place, new RaftEntry(place.getTerm(), List.of(forged)));
     assertThat(put(group, "right").value()).isEqualTo(forged.revision());
     return new Revision(forged.revision());
-  }
-
-  private void awaitLog(String text) {
-    eventually(
-        () ->
-            List.copyOf(log.list).stream()
-                .anyMatch(each -> each.getFormattedMessage().contains(text)));
   }
 
   private static void awaitRepaired(Node node) {

@@ -16,7 +16,10 @@ import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.options.TransactionOptions;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,7 +42,7 @@ final class ReplicatedStoreTest {
   private long groupTerm;
 
   ReplicatedStoreTest(@TempDir Path home) {
-    store = new ReplicatedStore(home, TestCluster.settingsOfOne(home));
+    store = new ReplicatedStore(home, settingsOfOne(home));
     MvccSettings mvcc = MvccSettings.defaults(home);
     sessions =
         TestSessions.open(
@@ -48,6 +51,22 @@ final class ReplicatedStoreTest {
             MvccListener.NONE,
             System::nanoTime);
     store.start(sessions);
+  }
+
+  private static ClusterSettings settingsOfOne(Path home) {
+    var only = new Member("n1", InetSocketAddress.createUnresolved("localhost", 1), "localhost:1");
+    return new ClusterSettings(
+        "test",
+        only.id(),
+        List.of(only),
+        null,
+        1,
+        home.resolve("raft"),
+        Duration.ofMillis(300),
+        Duration.ofSeconds(10),
+        true,
+        Duration.ZERO,
+        null);
   }
 
   @AfterEach

@@ -192,7 +192,7 @@ final class ReplicationTest {
       }
       try {
         await().atMost(TestCluster.PATIENCE).until(() -> written.get() > 0);
-        assertThat(store.copies().at(store.position().flushed()).getFiles()).isNotEmpty();
+        assertThat(ReplicaTestAccess.createSnapshot(store)).isNotEmpty();
         int before = written.get();
         await().atMost(TestCluster.PATIENCE).until(() -> written.get() > before + 100);
       } finally {

@@ -28,7 +28,7 @@ final class StaleReadTest {
       group.nodes().forEach(node -> assertThat(node.getCurrent("x")).isEqualTo("old"));
 
       try (RaftFaults _ = RaftFaults.isolate(old.member().nodeId())) {
-        RaftFaults.campaign(others.getFirst().member(), others.getFirst().raftDirectory());
+        RaftFaults.campaign(others.getFirst().member());
         await()
             .atMost(TestCluster.PATIENCE)
             .until(() -> others.stream().anyMatch(node -> node.member().isLeader()));

@@ -85,8 +85,8 @@ final class StalledNodeTest {
       List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().stop();
       leader.put("x", "old");
-      RaftNode raft = leader.member().parts().node();
-      var follower = others.getLast().member().parts().node().id();
+      RaftNode raft = leader.member().raftServer();
+      var follower = others.getLast().member().raftServer().id();
       try (RaftFaults _ = RaftFaults.loseAcknowledgment(() -> raft.reconnect(follower))) {
         var write =
             CompletableFuture.runAsync(() -> leader.put("x", "new"), Thread::startVirtualThread);

@@ -462,14 +462,6 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** The settings of a node in {@code directory} that is alone, and is never started. */
-  static ClusterSettings settingsOfOne(Path directory) {
-    Member only = member(1, 1);
-    return new TestCluster(directory, ELECTION_TIMEOUT, Duration.ZERO)
-        .node(only, List.of(only))
-        .settings;
-  }
-
   /** A node with the settings of another one, but for its port and its disk; not started. */
   Node doubleOf(Node other) {
     Node added =

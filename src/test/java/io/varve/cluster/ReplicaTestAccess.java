@@ -1,0 +1,27 @@
+package io.varve.cluster;
+
+import java.util.List;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+
+/** Gives the tests of whole clusters access to the internals of this package. */
+final class ReplicaTestAccess {
+  static final String SNAPSHOT_DIRECTORY = SnapshotTransfer.DIRECTORY;
+  static final String QUARANTINE_REFUSAL = Quarantine.REFUSAL;
+
+  private ReplicaTestAccess() {}
+
+  /** Applies an entry as if another node had proposed it. */
+  static void apply(ReplicatedStore store, TermIndex termIndex, RaftEntry entry) {
+    store.apply(termIndex, entry, null);
+  }
+
+  static void installSnapshot(ReplicatedStore store) {
+    store.takeCopy();
+  }
+
+  /** Creates a snapshot as Ratis does for a member that is far behind. */
+  static List<FileInfo> createSnapshot(ReplicatedStore store) {
+    return store.copies().at(store.position().flushed()).getFiles();
+  }
+}
