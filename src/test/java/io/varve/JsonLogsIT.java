@@ -3,7 +3,7 @@ package io.varve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.tracing.RequestSpans;
+import io.varve.tracing.TracingFilter;
 import io.varve.web.Api;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,7 +38,7 @@ final class JsonLogsIT {
             "--varve.tracing.endpoint=http://127.0.0.1:1/v1/traces",
             "--varve.tracing.sampling=1")) {
       Api.Answer get = server.api().get("/v1/limits");
-      String response = get.header(RequestSpans.TRACE_RESPONSE);
+      String response = get.header(TracingFilter.TRACE_RESPONSE);
       await().atMost(ServerProcess.PATIENCE).until(() -> server.log().contains(FAILED));
       server.terminate();
       assertThat(server.awaitExit()).isZero();

@@ -8,7 +8,7 @@ import io.varve.cluster.ReplicatedStore;
 import io.varve.metrics.ClusterMeters;
 import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
-import io.varve.web.gate.ClusterHttpSettings;
+import io.varve.web.forward.ClusterHttpSettings;
 import io.varve.web.watch.ReadinessMonitor;
 import java.time.Duration;
 import org.springframework.beans.factory.annotation.Qualifier;

@@ -1,6 +1,6 @@
 package io.varve.config;
 
-import io.varve.web.limits.CallerLimits;
+import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.ConcurrencySettings;
 import io.varve.web.limits.PoolSettings;
 import io.varve.web.limits.WebLimits;
@@ -67,8 +67,8 @@ public record LimitsProperties(
       @Nullable @MinSize("16KB") DataSize bytesPerSecond,
       @NotNull @DurationMin(seconds = 1) @DurationMax(hours = 1) @DefaultValue("2s")
           Duration burst) {
-    CallerLimits toLimits() {
-      return new CallerLimits(
+    CallerRateLimits toLimits() {
+      return new CallerRateLimits(
           requestsPerSecond, bytesPerSecond == null ? null : bytesPerSecond.toBytes(), burst);
     }
   }

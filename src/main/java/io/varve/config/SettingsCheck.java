@@ -3,7 +3,7 @@ package io.varve.config;
 import io.varve.security.SecurityProperties;
 import io.varve.settings.KnownSettings;
 import io.varve.settings.WrittenSetting;
-import io.varve.web.http.Fields;
+import io.varve.web.http.FieldValidation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +132,7 @@ final class SettingsCheck implements EnvironmentPostProcessor {
 
   private static boolean isTooLong(String duration) {
     try {
-      return DurationStyle.detectAndParse(duration).compareTo(Fields.LONGEST) > 0;
+      return DurationStyle.detectAndParse(duration).compareTo(FieldValidation.LONGEST) > 0;
     } catch (IllegalArgumentException _) {
       return false; // binding reports what is no duration
     }

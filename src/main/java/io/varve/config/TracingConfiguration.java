@@ -3,9 +3,9 @@ package io.varve.config;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;
 import io.varve.tracing.ExemplarContext;
-import io.varve.tracing.RequestSpans;
 import io.varve.tracing.SpanExport;
 import io.varve.tracing.Tracing;
+import io.varve.tracing.TracingFilter;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -45,8 +45,8 @@ final class TracingConfiguration {
 
   /** Runs outside of all filters but the gate, so that requests are timed within their spans. */
   @Bean
-  FilterRegistrationBean<RequestSpans> requestSpans(ObservationRegistry observations) {
-    var registration = new FilterRegistrationBean<>(new RequestSpans(observations));
+  FilterRegistrationBean<TracingFilter> requestSpans(ObservationRegistry observations) {
+    var registration = new FilterRegistrationBean<>(new TracingFilter(observations));
     registration.addUrlPatterns("/v1/*"); // probes and scrapes would be most of all traces
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
     return registration;

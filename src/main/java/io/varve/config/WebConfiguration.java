@@ -8,9 +8,9 @@ import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
 import io.varve.session.StoreManager;
 import io.varve.txn.options.TransactionLimits;
-import io.varve.web.data.PageTokens;
-import io.varve.web.gate.EdgeSettings;
-import io.varve.web.limits.CallerLimits;
+import io.varve.web.data.scan.PageTokenCodec;
+import io.varve.web.filter.FilterSettings;
+import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.watch.WatchSettings;
 import io.varve.web.watch.WatcherLimit;
@@ -35,14 +35,14 @@ final class WebConfiguration {
   }
 
   @Bean
-  CallerLimits callerLimits(LimitsProperties limits) {
+  CallerRateLimits callerLimits(LimitsProperties limits) {
     return limits.perCaller().toLimits();
   }
 
   @Bean
-  EdgeSettings edgeSettings(AccessRules rules, LimitsProperties limits) {
+  FilterSettings edgeSettings(AccessRules rules, LimitsProperties limits) {
     SecurityProperties security = rules.security();
-    return new EdgeSettings(
+    return new FilterSettings(
         security.mode() == Mode.NONE && !security.allowAnonymous(),
         security.allowedOrigins(),
         limits.requestBodyTimeout());
@@ -77,8 +77,8 @@ final class WebConfiguration {
 
   /** Page tokens stay valid across a restart, since their secret is in the store. */
   @Bean
-  PageTokens pageTokens(StoreManager sessions) {
-    return new PageTokens(() -> sessions.latest().pageSecret());
+  PageTokenCodec pageTokens(StoreManager sessions) {
+    return new PageTokenCodec(() -> sessions.latest().pageSecret());
   }
 
   @Bean

@@ -14,7 +14,7 @@ import org.springframework.web.servlet.HandlerMapping;
 
 /** Makes the span of a request. It never holds the path, which contains the key, nor a header. */
 final class RequestSpanHandler
-    extends PropagatingReceiverTracingObservationHandler<RequestContext> {
+    extends PropagatingReceiverTracingObservationHandler<RequestObservationContext> {
   private static final int FIRST_SERVER_ERROR = 500;
   private static final Set<String> METHODS =
       Set.of("GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS", "TRACE");
@@ -25,12 +25,12 @@ final class RequestSpanHandler
 
   @Override
   public boolean supportsContext(Observation.Context context) {
-    return context instanceof RequestContext;
+    return context instanceof RequestObservationContext;
   }
 
   /** Names and tags the span by OpenTelemetry's conventions for a server's HTTP spans. */
   @Override
-  public void customizeReceiverSpan(RequestContext context, Span span) {
+  public void customizeReceiverSpan(RequestObservationContext context, Span span) {
     HttpServletRequest request = Objects.requireNonNull(context.getCarrier());
     HttpServletResponse response = context.getResponse();
     int status = response == null ? FIRST_SERVER_ERROR : response.getStatus();

@@ -32,7 +32,8 @@ public final class Tracing {
         .observationConfig()
         .observationPredicate(
             (_, context) ->
-                context instanceof RequestContext || context instanceof TransactionContext)
+                context instanceof RequestObservationContext
+                    || context instanceof TransactionObservationContext)
         .observationHandler(
             new FirstMatchingCompositeObservationHandler(
                 new RequestSpanHandler(tracer, propagator), new TransactionSpanHandler(tracer)))

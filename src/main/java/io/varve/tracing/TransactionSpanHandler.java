@@ -13,19 +13,19 @@ final class TransactionSpanHandler extends DefaultTracingObservationHandler {
 
   @Override
   public boolean supportsContext(Observation.Context context) {
-    return context instanceof TransactionContext;
+    return context instanceof TransactionObservationContext;
   }
 
   @Override
   public void tagSpan(Observation.Context context, Span span) {
-    var transaction = (TransactionContext) context;
-    TransactionContext.Committed done = transaction.committed();
+    var transaction = (TransactionObservationContext) context;
+    TransactionObservationContext.Committed done = transaction.committed();
     if (done != null) {
       span.tag("varve.transaction.outcome", done.wrote() ? "COMMITTED" : "READ_ONLY");
       span.tag("varve.transaction.attempts", done.attempts());
       span.tag("varve.revision", done.revision());
     }
-    TransactionContext.Refused refused = transaction.refused();
+    TransactionObservationContext.Refused refused = transaction.refused();
     if (refused != null) {
       span.tag("varve.transaction.outcome", refused.code());
       if (refused.isFault()) {

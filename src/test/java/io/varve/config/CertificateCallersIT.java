@@ -8,7 +8,7 @@ import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
 import io.varve.security.AccessRules;
 import io.varve.security.KnownTokens;
-import io.varve.web.GateProbe;
+import io.varve.web.TokenFixture;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -96,7 +96,7 @@ final class CertificateCallersIT {
         tokens + "billing.prefixes=orders/",
         tokens + "node.certificate-subject=CN=node",
         tokens + "node.roles=writer,admin",
-        tokens + "app.sha256=" + GateProbe.sha256("of-app"),
+        tokens + "app.sha256=" + TokenFixture.sha256("of-app"),
         tokens + "app.roles=writer");
   }
 

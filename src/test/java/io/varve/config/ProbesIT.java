@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.varve.VarveApplication;
-import io.varve.web.GateProbe;
+import io.varve.web.TokenFixture;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -40,7 +40,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class ProbesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String HOST = " HTTP/1.1\r\nHost: localhost\r\n";
-  private static final String TOKEN = "Authorization: Bearer " + GateProbe.TOKEN + "\r\n";
+  private static final String TOKEN = "Authorization: Bearer " + TokenFixture.TOKEN + "\r\n";
   private static final String FORM =
       "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: 9\r\n\r\n";
 
@@ -61,7 +61,7 @@ final class ProbesIT {
     tls = TestCertificate.client(certificate, null).getSocketFactory();
     service =
         new SpringApplicationBuilder(VarveApplication.class)
-            .initializers(new GateProbe.TokensNeeded())
+            .initializers(new TokenFixture.TokensNeeded())
             .run(
                 "--varve.data-dir=" + temp.resolve("data"),
                 "--server.port=0",

@@ -25,7 +25,7 @@ import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.gate.EdgeSettings;
+import io.varve.web.filter.FilterSettings;
 import io.varve.web.limits.ConcurrencySettings;
 import io.varve.web.limits.PoolSettings;
 import io.varve.web.limits.WebLimits;
@@ -366,16 +366,16 @@ final class PropertiesTest {
 
   @Test
   void edge_knowsWhatIsAskedOfARequest() {
-    assertThat(edge()).isEqualTo(new EdgeSettings(true, List.of(), Duration.ofSeconds(30)));
+    assertThat(edge()).isEqualTo(new FilterSettings(true, List.of(), Duration.ofSeconds(30)));
     assertThat(
             edge(
                 "varve.limits.request-body-timeout", "1s",
                 "varve.security.allow-anonymous", "true"))
-        .isEqualTo(new EdgeSettings(false, List.of(), Duration.ofSeconds(1)));
+        .isEqualTo(new FilterSettings(false, List.of(), Duration.ofSeconds(1)));
     assertThat(edge("varve.security.mode", "token").loopbackOnly()).isFalse();
   }
 
-  private EdgeSettings edge(String... set) {
+  private FilterSettings edge(String... set) {
     return webBeans.edgeSettings(
         new AccessRules(
             bind(SecurityProperties.class, "varve.security", set),

@@ -87,7 +87,7 @@ public final class Api {
     }
 
     /** This answer as it was before the server compressed it, if it did. */
-    Answer decoded() {
+    public Answer decoded() {
       if (!header("Content-Encoding").equals("gzip") || bytes.length == 0) {
         return this;
       }

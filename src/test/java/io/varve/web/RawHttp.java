@@ -32,7 +32,7 @@ public final class RawHttp {
   }
 
   /** Sends these bytes and no more, and reads what comes until the server closes, if it does. */
-  static void sendAndHangUp(int port, String bytes) throws IOException {
+  public static void sendAndHangUp(int port, String bytes) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));

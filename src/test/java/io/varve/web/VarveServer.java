@@ -1,6 +1,6 @@
 package io.varve.web;
 
-import io.varve.web.data.TestFaults;
+import io.varve.web.data.scan.TestFaults;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

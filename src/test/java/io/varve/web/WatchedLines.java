@@ -72,7 +72,7 @@ public final class WatchedLines implements AutoCloseable {
   }
 
   /** The next line; null where the stream has ended, in good order or not. */
-  @Nullable String lineIfAny() {
+  public @Nullable String lineIfAny() {
     try {
       return lines.readLine();
     } catch (IOException _) {

@@ -13,12 +13,12 @@ import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
-import io.varve.web.gate.LeaderRoutingFilter;
-import io.varve.web.gate.Requires;
+import io.varve.web.auth.Requires;
+import io.varve.web.forward.LeaderRoutingFilter;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.ResponseHeader;
+import io.varve.web.openapi.ApiResponseHeaders;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
@@ -76,9 +76,9 @@ final class CheckpointsController {
       description =
           "Copies the newest state of the store into a new directory, and verifies the copy if the"
               + " settings require it. Reads and writes continue meanwhile.")
-  @Errors({ErrorCode.JOB_RUNNING, ErrorCode.CHECKPOINT_DAMAGED, ErrorCode.DISK_FULL})
+  @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.CHECKPOINT_DAMAGED, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "201", description = "The checkpoint was created.")
-  @ResponseHeader("Location")
+  @ApiResponseHeaders("Location")
   @Requires(Requires.By.OPERATE)
   @PostMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   ResponseEntity<CheckpointJson.One> createCheckpoint(HttpServletRequest request) {
@@ -99,7 +99,7 @@ final class CheckpointsController {
 
   @Operation(summary = "Delete a checkpoint")
   @ApiParams.CheckpointId
-  @Errors(ErrorCode.JOB_RUNNING)
+  @ApiErrors(ErrorCode.JOB_RUNNING)
   @ApiResponse(responseCode = "204", description = "The checkpoint was deleted.")
   @DeleteMapping(path = PATH + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
@@ -117,7 +117,7 @@ final class CheckpointsController {
           "Reads every byte of the checkpoint and compares it with the checksums from its creation."
               + " Changes nothing.")
   @ApiParams.CheckpointId
-  @Errors({ErrorCode.JOB_RUNNING, ErrorCode.UNKNOWN_FORMAT})
+  @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.UNKNOWN_FORMAT})
   @ApiResponse(
       responseCode = "200",
       description = "The result. Damage is reported here, not as an error.")
@@ -142,7 +142,7 @@ final class CheckpointsController {
       description =
           "The id of the open store, in quotes. Required unless the body contains the id.",
       example = "\"\\\"3f2a9c01d4e5b678\\\"\"")
-  @Errors({
+  @ApiErrors({
     ErrorCode.CHECKPOINT_DAMAGED,
     ErrorCode.UNKNOWN_FORMAT,
     ErrorCode.JOB_RUNNING,
@@ -158,7 +158,7 @@ final class CheckpointsController {
   CheckpointJson.Restored restoreCheckpoint(
       HttpServletRequest request,
       @PathVariable String id,
-      @RequestBody(required = false) ReplacedStore.@Nullable Body body) {
+      @RequestBody(required = false) RestorePrecondition.@Nullable Body body) {
     if (group.getIfAvailable() != null) {
       throw StoreErrors.of(
           ErrorCode.FORBIDDEN,
@@ -166,7 +166,7 @@ final class CheckpointsController {
               + " store. Restore it on a node without a group, and begin a new group there: see"
               + " docs/operate/cluster.md.");
     }
-    ReplacedStore replaced = ReplacedStore.of(request, body);
+    RestorePrecondition replaced = RestorePrecondition.of(request, body);
     return CheckpointJson.Restored.of(
         pools.job(
             () ->

@@ -13,8 +13,8 @@ import io.varve.cluster.Member;
 import io.varve.cluster.MemberState;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.web.gate.Requires;
-import io.varve.web.openapi.Errors;
+import io.varve.web.auth.Requires;
+import io.varve.web.openapi.ApiErrors;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +74,7 @@ final class ClusterController {
           "The node must be running and in no group. The call waits until the node has a copy of"
               + " the store. It also adds a former member again that has lost its disk.")
   @ApiResponse(responseCode = "204", description = "The node is a member.")
-  @Errors(ErrorCode.NOT_FOUND)
+  @ApiErrors(ErrorCode.NOT_FOUND)
   @PostMapping(path = MEMBERS, consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void addMember(@RequestBody NewMember added) {
@@ -113,7 +113,7 @@ final class ClusterController {
       description = "The id of the node.",
       example = "n3")
   @ApiResponse(responseCode = "204", description = "The node is no longer a member.")
-  @Errors(ErrorCode.NOT_FOUND)
+  @ApiErrors(ErrorCode.NOT_FOUND)
   @DeleteMapping(path = MEMBERS + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void removeMember(@PathVariable String id) {
@@ -124,7 +124,7 @@ final class ClusterController {
       summary = "Transfer the leadership to another node",
       description = "A node that is stopped transfers its leadership automatically.")
   @ApiResponse(responseCode = "204", description = "Another node leads the group.")
-  @Errors(ErrorCode.NOT_FOUND)
+  @ApiErrors(ErrorCode.NOT_FOUND)
   @Requires(Requires.By.OPERATE)
   @PostMapping(path = "/v1/admin/cluster/transfer", consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)

@@ -12,11 +12,11 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.Holds;
 import io.varve.session.StoreManager;
-import io.varve.web.gate.Requires;
-import io.varve.web.http.Fields;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.FieldValidation;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.ResponseHeader;
+import io.varve.web.openapi.ApiResponseHeaders;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Duration;
@@ -62,9 +62,9 @@ final class HoldsController {
           "Keeps the revision readable until the hold expires or is released, regardless of prune"
               + " and across restarts. With the write-ahead log off, a crash that loses the"
               + " revision ends the hold.")
-  @Errors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
+  @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
   @ApiResponse(responseCode = "201", description = "The revision is held.")
-  @ResponseHeader("Location")
+  @ApiResponseHeaders("Location")
   @PostMapping(
       path = PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -73,7 +73,8 @@ final class HoldsController {
     Duration ttl = ttl(body.ttl());
     String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     HoldJson made =
-        HoldJson.of(holds().add(id, body.revisionOrNull(), ttl, Fields.label(body.label())));
+        HoldJson.of(
+            holds().add(id, body.revisionOrNull(), ttl, FieldValidation.label(body.label())));
     return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + made.id()))
         .body(made);
   }
@@ -121,7 +122,7 @@ final class HoldsController {
     if (text == null) {
       throw StoreErrors.malformed("ttl", "This field is required; for instance PT6H.");
     }
-    return Fields.duration("ttl", text, "PT6H");
+    return FieldValidation.duration("ttl", text, "PT6H");
   }
 
   @Schema(name = "Hold", description = "A hold: it keeps a revision readable for a limited time.")
@@ -167,10 +168,10 @@ final class HoldsController {
       @Schema(
               description = "A label for the hold.",
               example = "nightly export",
-              maxLength = Fields.MAX_LABEL)
+              maxLength = FieldValidation.MAX_LABEL)
           @Nullable String label) {
     @Nullable Revision revisionOrNull() {
-      return revision == null ? null : Fields.revision("revision", revision);
+      return revision == null ? null : FieldValidation.revision("revision", revision);
     }
   }
 

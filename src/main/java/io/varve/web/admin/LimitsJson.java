@@ -5,9 +5,9 @@ import io.varve.model.HoldLimits;
 import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.web.data.StoredResponse;
-import io.varve.web.gate.IdempotencyKey;
-import io.varve.web.http.Fields;
-import io.varve.web.limits.CallerLimits;
+import io.varve.web.http.FieldValidation;
+import io.varve.web.idempotency.IdempotencyKey;
+import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.ConcurrencySettings;
 import io.varve.web.limits.PoolSettings;
 import io.varve.web.limits.WebLimits;
@@ -141,7 +141,7 @@ record LimitsJson(
       HoldLimits holds,
       WatchSettings watch,
       WebLimits web,
-      CallerLimits callers) {
+      CallerRateLimits callers) {
     return new LimitsJson(
         transactions.maxKeyBytes(),
         transactions.maxValueBytes(),
@@ -161,7 +161,7 @@ record LimitsJson(
         IdempotencyKey.MAX_LENGTH,
         web.idempotencyKeep(),
         StoredResponse.MAX_BODY_BYTES,
-        Fields.MAX_LABEL,
+        FieldValidation.MAX_LABEL,
         web.bytesInFlight(),
         holds.maxCount(),
         holds.maxTtl(),

@@ -11,9 +11,9 @@ import io.varve.mirror.MirrorState;
 import io.varve.mirror.MirrorStatus;
 import io.varve.model.ErrorCode;
 import io.varve.model.MirrorPosition;
-import io.varve.web.gate.Requires;
-import io.varve.web.http.Bytes;
-import io.varve.web.openapi.Errors;
+import io.varve.web.auth.Requires;
+import io.varve.web.json.Bytes;
+import io.varve.web.openapi.ApiErrors;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +170,7 @@ final class MirrorsController {
       description = "The name of the follower.",
       example = "settings")
   @ApiResponse(responseCode = "204", description = "The call took effect.")
-  @Errors(ErrorCode.NOT_FOUND)
+  @ApiErrors(ErrorCode.NOT_FOUND)
   @java.lang.annotation.Target(java.lang.annotation.ElementType.METHOD)
   @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)
   private @interface FollowerName {}

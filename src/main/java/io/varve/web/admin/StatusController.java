@@ -14,8 +14,8 @@ import io.varve.model.StoreStatus;
 import io.varve.session.StoreManager;
 import io.varve.txn.event.TransactionRates;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.gate.Requires;
-import io.varve.web.limits.CallerLimits;
+import io.varve.web.auth.Requires;
+import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.watch.WatchSettings;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class StatusController {
       HoldLimits holds,
       WatchSettings watch,
       WebLimits limits,
-      CallerLimits callers,
+      CallerRateLimits callers,
       InstantSource clock,
       ObjectProvider<BuildProperties> build) {
     this.sessions = sessions;
@@ -117,7 +117,7 @@ final class StatusController {
         store.engine().totalSstBytes(),
         store.logBytes(),
         store.engine().diskFreeBytes(),
-        RatesJson.of(rates.get()),
+        TransactionRatesJson.of(rates.get()),
         sessions.transactions().activeTransactions(),
         store.snapshots().open(),
         store.snapshots().oldest().value(),
@@ -205,7 +205,8 @@ final class StatusController {
               description = "The free space on the file system of the store, in bytes.",
               example = "50000000000")
           long diskFreeBytes,
-      @Schema(description = "The rates of transactions in the last minute.") RatesJson transactions,
+      @Schema(description = "The rates of transactions in the last minute.")
+          TransactionRatesJson transactions,
       @Schema(description = "The number of open transactions.", example = "2")
           int activeTransactions,
       @Schema(description = "The number of revisions that are in use.", example = "1")

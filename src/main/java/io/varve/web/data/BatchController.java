@@ -11,14 +11,14 @@ import io.varve.model.StoreErrors;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.options.TransactionOptions;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest.OperationJson;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
-import io.varve.web.http.Fields;
+import io.varve.web.http.FieldValidation;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
-import io.varve.web.openapi.Errors;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.Idempotent;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -63,7 +63,7 @@ final class BatchController {
           "Applies puts, deletes and range deletes in one commit, without conditions. If several"
               + " concern the same key, the last one counts.")
   @Idempotent
-  @Errors({ErrorCode.KEY_TOO_LARGE, ErrorCode.VALUE_TOO_LARGE})
+  @ApiErrors({ErrorCode.KEY_TOO_LARGE, ErrorCode.VALUE_TOO_LARGE})
   @ApiResponse(
       responseCode = "200",
       description = "The writes are committed.",
@@ -79,7 +79,7 @@ final class BatchController {
     writes.run(
         request,
         response,
-        options.labelled(Fields.label(body.label())),
+        options.labelled(FieldValidation.label(body.label())),
         view -> apply(operations, view),
         (keys, revision, durable) ->
             WriteExecutor.Answer.ok(
@@ -87,7 +87,7 @@ final class BatchController {
                     revision,
                     durable,
                     operations.size(),
-                    keys.isEmpty() ? null : AppendedKey.of(keys))),
+                    keys.isEmpty() ? null : GeneratedKeyJson.of(keys))),
         WorkPools.isLarge(request, operations));
   }
 
@@ -112,13 +112,13 @@ final class BatchController {
         throw StoreErrors.malformed(
             "operations[" + i + "]",
             "A batch takes put, delete and deleteRange. Send other operations to "
-                + TxnHandler.PATH
+                + TxnFastPathHandler.PATH
                 + ".");
       }
       if (operations.get(i) instanceof Operation.DeleteRange delete && delete.countAll()) {
         throw StoreErrors.malformed(
             "operations[" + i + "].deleteRange.countAll",
-            "A batch does not count keys. Send the operation to " + TxnHandler.PATH + ".");
+            "A batch does not count keys. Send the operation to " + TxnFastPathHandler.PATH + ".");
       }
     }
   }
@@ -148,7 +148,7 @@ final class BatchController {
       @Schema(
               description = "A label for the commit, which conflicts show to other clients.",
               example = "billing",
-              maxLength = Fields.MAX_LABEL)
+              maxLength = FieldValidation.MAX_LABEL)
           @Nullable String label) {}
 
   @Schema(description = "The result of a batch.")
@@ -158,10 +158,10 @@ final class BatchController {
                   "The revision of the commit, or the revision that was read if the batch was"
                       + " empty.",
               example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
       @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long durableRevision,
       @Schema(description = "The number of operations.", example = "2") int operations,
       @ArraySchema(
@@ -172,5 +172,5 @@ final class BatchController {
                               + " none."),
               schema =
                   @Schema(implementation = String.class, example = "log/0000000000000913-000000"))
-          @Nullable List<AppendedKey> generatedKeys) {}
+          @Nullable List<GeneratedKeyJson> generatedKeys) {}
 }

@@ -9,8 +9,8 @@ import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
@@ -83,10 +83,10 @@ final class DeleteRangeController {
                   "The revision of the commit, or the revision that was read if the range was"
                       + " empty.",
               example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
       @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long durableRevision,
       @Schema(
               description = "The number of deleted keys, as far as they were counted.",

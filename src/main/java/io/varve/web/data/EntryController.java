@@ -9,14 +9,14 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
 import io.varve.web.http.KeyConverter;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.Errors;
-import io.varve.web.openapi.ResponseHeader;
+import io.varve.web.openapi.ApiResponseHeaders;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -59,8 +59,8 @@ final class EntryController {
       responseCode = "304",
       description = "The entry has one of the tags in `If-None-Match`.",
       content = @Content)
-  @ResponseHeader({"ETag", "Varve-Expires"})
-  @Errors(ErrorCode.KEY_NOT_FOUND)
+  @ApiResponseHeaders({"ETag", "Varve-Expires"})
+  @ApiErrors(ErrorCode.KEY_NOT_FOUND)
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   void getEntry(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);

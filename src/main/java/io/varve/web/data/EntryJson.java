@@ -4,8 +4,8 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.Change;
 import io.varve.model.Entry;
 import io.varve.model.Value;
-import io.varve.web.http.Bytes;
-import io.varve.web.http.Expires;
+import io.varve.web.http.ExpiryConverter;
+import io.varve.web.json.Bytes;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonSerialize;
@@ -28,7 +28,7 @@ public record EntryJson(
                 "The revision that wrote the entry; 0 for an uncommitted write of the same"
                     + " transaction.",
             example = "913")
-        @JsonSerialize(using = PendingRevision.Writer.class)
+        @JsonSerialize(using = RevisionPlaceholder.Writer.class)
         long revision,
     @Schema(
             description =
@@ -46,13 +46,13 @@ public record EntryJson(
         Bytes.of(entry.key()),
         keysOnly ? null : Bytes.of(entry.value()),
         keysOnly ? null : entry.value().contentType(),
-        keysOnly ? null : Expires.shown(entry.value()),
+        keysOnly ? null : ExpiryConverter.shown(entry.value()),
         written == 0 ? commit : written,
         null);
   }
 
   /** A key that was put or deleted, as it is now. */
-  static EntryJson of(Change change, boolean keysOnly) {
+  public static EntryJson of(Change change, boolean keysOnly) {
     Value value = change.value();
     long revision = change.revision().value();
     return value == null

@@ -9,14 +9,14 @@ import io.varve.model.StoreId;
 import io.varve.session.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.web.gate.RevisionHeaders;
-import io.varve.web.gate.SecurityHeaders;
 import io.varve.web.http.EntityTags;
-import io.varve.web.http.Expires;
-import io.varve.web.http.JsonOutput;
-import io.varve.web.http.NdjsonOutput;
+import io.varve.web.http.ExpiryConverter;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.http.SecurityHeaders;
+import io.varve.web.json.JsonOutput;
+import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
@@ -105,9 +105,9 @@ public final class EntryResponseWriter {
       response.setHeader(HttpHeaders.CACHE_CONTROL, SecurityHeaders.KEPT_IF_IT_HOLDS);
     }
     response.addHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
-    Instant expiresAt = Expires.shown(entry.value());
+    Instant expiresAt = ExpiryConverter.shown(entry.value());
     if (expiresAt != null) {
-      response.setHeader(Expires.HEADER, expiresAt.toString());
+      response.setHeader(ExpiryConverter.HEADER, expiresAt.toString());
     }
     if (notModified) {
       response.setStatus(NOT_MODIFIED);

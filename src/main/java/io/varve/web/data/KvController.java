@@ -11,14 +11,14 @@ import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
 import io.varve.web.http.KeyConverter;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.openapi.Idempotent;
-import io.varve.web.openapi.ResponseHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -42,14 +42,14 @@ final class KvController {
   private final StoreManager sessions;
   private final TransactionOptions options;
   private final EntryResponseWriter answers;
-  private final ValueBody values;
+  private final ValueBodyReader values;
   private final WriteExecutor writes;
 
   KvController(
       StoreManager sessions,
       TransactionOptions options,
       EntryResponseWriter answers,
-      ValueBody values,
+      ValueBodyReader values,
       WriteExecutor writes) {
     this.sessions = sessions;
     this.options = options;
@@ -61,7 +61,7 @@ final class KvController {
   @Operation(summary = "Read a key")
   @ApiParams.ReadPoint
   @ApiParams.Key
-  @EntryResponse
+  @ApiEntryResponses
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   void getKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
@@ -83,7 +83,7 @@ final class KvController {
       responseCode = "201",
       description = "The key was created.",
       content = @Content(schema = @Schema(implementation = PutAnswer.class)))
-  @ResponseHeader("ETag")
+  @ApiResponseHeaders("ETag")
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   void putKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
@@ -137,7 +137,7 @@ final class KvController {
   @Schema(description = "The result of a PUT.")
   record PutAnswer(
       @Schema(description = "The revision of the commit.", example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
       @Schema(description = "Whether the key was created.", example = "true") boolean created) {}
 
@@ -148,7 +148,7 @@ final class KvController {
                   "The revision of the commit, or the revision that was read if the key did not"
                       + " exist.",
               example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
       @Schema(description = "Whether the key existed.", example = "true") boolean deleted) {}
 }

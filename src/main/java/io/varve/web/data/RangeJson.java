@@ -5,7 +5,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.web.http.Bytes;
+import io.varve.web.json.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -30,7 +30,7 @@ public record ResultJson(
   /**
    * The results of operations that were carried out.
    *
-   * @param revision the revision of their commit, {@link PendingRevision#VALUE} or {@link
+   * @param revision the revision of their commit, {@link RevisionPlaceholder#VALUE} or {@link
    *     #BUFFERED}
    */
   public static List<ResultJson> of(
@@ -55,7 +55,7 @@ public record ResultJson(
           of(
               revision == BUFFERED
                   ? PutResult.BUFFERED
-                  : new PutResult(revision, null, new AppendedKey(appended.pending())));
+                  : new PutResult(revision, null, new GeneratedKeyJson(appended.pending())));
       case OperationResult.Deleted deleted -> of(new DeleteResult(deleted.existed()));
       case OperationResult.Scanned scanned -> {
         boolean keysOnly =
@@ -122,7 +122,7 @@ public record ResultJson(
   @Schema(description = "The result of a put. It has either `revision` or `buffered`.")
   record PutResult(
       @Schema(description = "The revision of the commit.", example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           @Nullable Long revision,
       @Schema(description = "True if the write is buffered until the commit.", example = "true")
           @Nullable Boolean buffered,
@@ -130,7 +130,7 @@ public record ResultJson(
               description = "The key, if it was generated from the revision; otherwise omitted.",
               implementation = String.class,
               example = "log/0000000000000913-000000")
-          @Nullable AppendedKey key) {
+          @Nullable GeneratedKeyJson key) {
     static final PutResult BUFFERED = new PutResult(null, true, null);
   }
 

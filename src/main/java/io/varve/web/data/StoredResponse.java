@@ -5,8 +5,8 @@ import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
-import io.varve.web.gate.RequestFingerprint;
-import io.varve.web.http.JsonOutput;
+import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.json.JsonOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param readRevision the revision that was read, where nothing was written; 0 for that of the
  *     commit
  * @param fingerprint the fingerprint of the request, {@link RequestFingerprint#BYTES} long
- * @param template the body, see {@link PendingRevision}
+ * @param template the body, see {@link RevisionPlaceholder}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record StoredResponse(

@@ -10,15 +10,15 @@ import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest.CompareJson;
 import io.varve.web.data.TxnRequest.OperationJson;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
-import io.varve.web.http.Fields;
+import io.varve.web.http.FieldValidation;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
-import io.varve.web.openapi.Errors;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.Idempotent;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -57,7 +57,7 @@ final class TxnController {
           "Evaluates the conditions and then runs one of two lists of operations, atomically. Reads"
               + " see the writes before them in the list. A list without writes creates no"
               + " revision.")
-  @Errors({
+  @ApiErrors({
     ErrorCode.NOT_A_NUMBER,
     ErrorCode.NUMBER_OUT_OF_RANGE,
     ErrorCode.KEY_TOO_LARGE,
@@ -72,7 +72,7 @@ final class TxnController {
       description = "One of the lists has run; `succeeded` tells which one.",
       content = @Content(schema = @Schema(implementation = TxnAnswer.class)))
   @PostMapping(
-      path = TxnHandler.PATH,
+      path = TxnFastPathHandler.PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
   void runTransaction(
@@ -88,7 +88,7 @@ final class TxnController {
     run(
         request,
         response,
-        options.labelled(Fields.label(body.label())),
+        options.labelled(FieldValidation.label(body.label())),
         conditions,
         success,
         failure,
@@ -160,10 +160,10 @@ final class TxnController {
                   "The revision of the commit, or the revision that was read if the transaction"
                       + " wrote nothing.",
               example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
       @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long durableRevision,
       @Schema(description = "The results, one per operation of the list that has run.")
           List<ResultJson> results) {}
@@ -209,10 +209,10 @@ final class TxnController {
                   "The revision of the commit, or the revision that was read if the range was"
                       + " empty.",
               example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
       @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = PendingRevision.Writer.class)
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long durableRevision,
       @Schema(description = "The removed entries, in the order of keys.") List<EntryJson> entries,
       @Schema(

@@ -11,9 +11,9 @@ import io.varve.model.Value;
 import io.varve.txn.ops.Comparison;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
-import io.varve.web.http.Bytes;
-import io.varve.web.http.Expires;
-import io.varve.web.http.Fields;
+import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.FieldValidation;
+import io.varve.web.json.Bytes;
 import io.varve.web.limits.WebLimits;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -79,7 +79,8 @@ public record TxnRequest(
             ? count.toCount(field + ".count", subject)
             : new Condition.Unchanged(
                 subject,
-                Fields.revision(field + ".unchangedSince", Objects.requireNonNull(unchangedSince)));
+                FieldValidation.revision(
+                    field + ".unchangedSince", Objects.requireNonNull(unchangedSince)));
       }
       requireNone(field, "These fields require a range, not a key.", count, unchangedSince);
       requireOne(field, "exists, revision, value and number", exists, revision, value, number);
@@ -269,14 +270,14 @@ public record TxnRequest(
   }
 
   @Schema(name = "KeyOperand", description = "The key of a get or a delete.")
-  record KeyJson(
+  public record KeyJson(
       @Schema(description = "The key.", example = "users/42", requiredMode = REQUIRED)
           @Nullable Bytes key) {}
 
   @Schema(name = "Put", description = "A write of one key.")
-  record PutJson(
+  public record PutJson(
       @Schema(description = "The key.", example = "users/42", requiredMode = REQUIRED)
-          @Nullable PutKey key,
+          @Nullable PutKeyJson key,
       @Schema(description = "The value.", example = "Ada", requiredMode = REQUIRED)
           @Nullable Bytes value,
       @Schema(
@@ -294,7 +295,7 @@ public record TxnRequest(
               format = "date-time",
               example = "2030-01-01T00:00:00Z")
           @Nullable String expiresAt) {
-    Operation toOperation(String field, InstantSource clock) {
+    public Operation toOperation(String field, InstantSource clock) {
       if (contentType != null && !Value.isContentType(contentType)) {
         throw StoreErrors.malformed(
             field + ".contentType",
@@ -304,8 +305,8 @@ public record TxnRequest(
       }
       Bytes bytes = required(field + ".value", value);
       Value stored =
-          bytes.toValue(contentType).expiringAt(Expires.of(field, ttl, expiresAt, clock));
-      PutKey given = required(field + ".key", key);
+          bytes.toValue(contentType).expiringAt(ExpiryConverter.of(field, ttl, expiresAt, clock));
+      PutKeyJson given = required(field + ".key", key);
       Key known = given.toKey(field + ".key");
       return given.isPrefix()
           ? new Operation.Append(known, stored)
@@ -329,7 +330,8 @@ public record TxnRequest(
               example = "2030-01-01T00:00:00Z")
           @Nullable String expiresAt) {
     Operation.Touch toOperation(String field, InstantSource clock) {
-      return new Operation.Touch(keyOf(field, key), Expires.of(field, ttl, expiresAt, clock));
+      return new Operation.Touch(
+          keyOf(field, key), ExpiryConverter.of(field, ttl, expiresAt, clock));
     }
   }
 
@@ -457,7 +459,7 @@ public record TxnRequest(
     }
   }
 
-  static Key keyOf(String field, @Nullable Bytes key) {
+  public static Key keyOf(String field, @Nullable Bytes key) {
     return required(field + ".key", key).toKey(field + ".key");
   }
 
@@ -468,7 +470,7 @@ public record TxnRequest(
     return given;
   }
 
-  static void requireOne(String field, String names, @Nullable Object... given) {
+  public static void requireOne(String field, String names, @Nullable Object... given) {
     int count = 0;
     for (Object one : given) {
       count += one == null ? 0 : 1;

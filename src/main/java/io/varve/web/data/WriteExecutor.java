@@ -15,12 +15,13 @@ import io.varve.txn.IdempotentRequests;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.gate.IdempotencyKey;
-import io.varve.web.gate.RequestFingerprint;
-import io.varve.web.gate.RevisionHeaders;
+import io.varve.web.auth.Caller;
 import io.varve.web.http.EntityTags;
-import io.varve.web.http.JsonOutput;
-import io.varve.web.http.NdjsonOutput;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.idempotency.IdempotencyKey;
+import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.json.JsonOutput;
+import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
@@ -52,7 +53,7 @@ public final class WriteExecutor {
   private final WebLimits limits;
   private final Bulkheads admission;
   private final WorkPools pools;
-  private final TransactionSpans spans;
+  private final TransactionTracer spans;
   private final RevisionHeaders headers;
   private final JsonMapper json;
   private final ObjectWriter writer;
@@ -62,7 +63,7 @@ public final class WriteExecutor {
       WebLimits limits,
       Bulkheads admission,
       WorkPools pools,
-      TransactionSpans spans,
+      TransactionTracer spans,
       RevisionHeaders headers,
       JsonMapper json) {
     this.sessions = sessions;
@@ -90,7 +91,7 @@ public final class WriteExecutor {
    * @param <T> the result of the write
    */
   public interface Answering<T> {
-    /** Returns the answer. Both revisions may be {@link PendingRevision#VALUE}. */
+    /** Returns the answer. Both revisions may be {@link RevisionPlaceholder#VALUE}. */
     Answer answer(T result, long revision, long durableRevision);
   }
 
@@ -155,7 +156,7 @@ public final class WriteExecutor {
       throws IOException {
     // One session throughout: a key that is claimed in one store must not run a write in another.
     StoreSession session = sessions.current();
-    IdempotencyId id = IdempotencyKey.of(request);
+    IdempotencyId id = IdempotencyKey.of(request, Caller.of(request).principal().id());
     if (id == null) {
       respond(request, response, answering, write(session, execution, _ -> List.of()));
       return;
@@ -228,7 +229,7 @@ public final class WriteExecutor {
 
     List<IdempotencyRecord> keep(Executed<T> ahead) {
       long read = ahead.wrote() ? 0 : ahead.revision().value();
-      long revision = ahead.wrote() ? PendingRevision.VALUE : read;
+      long revision = ahead.wrote() ? RevisionPlaceholder.VALUE : read;
       long durable =
           session.store().durability() == Durability.SYNC_ON_COMMIT
               ? revision
@@ -280,7 +281,7 @@ public final class WriteExecutor {
   private void send(
       HttpServletResponse response, StoredResponse stored, long revision, List<Key> generated)
       throws IOException {
-    byte[] body = PendingRevision.fill(stored.template(), revision, generated);
+    byte[] body = RevisionPlaceholder.fill(stored.template(), revision, generated);
     setHead(response, stored.status(), stored.tagged(), new Revision(revision));
     response.setContentLength(body.length);
     response.getOutputStream().write(body);
@@ -327,7 +328,7 @@ public final class WriteExecutor {
 
   private static OutputStream filling(OutputStream out, Executed<?> done) {
     List<Key> keys = done.generatedKeys();
-    return keys.isEmpty() ? out : PendingRevision.filling(out, done.revision().value(), keys);
+    return keys.isEmpty() ? out : RevisionPlaceholder.filling(out, done.revision().value(), keys);
   }
 
   private void setHead(

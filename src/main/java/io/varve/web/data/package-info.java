@@ -1,8 +1,8 @@
 /**
- * The calls that read and write keys: one controller per resource, which translates and does not
- * decide. The public types are the requests and answers that {@code web.transactions} shares.
+ * The endpoints that read and write keys: one controller per resource, which translates and does
+ * not decide. The public types are the requests and responses that other endpoints share.
  *
- * <p>Begin at {@code KvController} for single keys, and at {@code TxnController} for transactions
+ * <p>Start at {@code KvController} for single keys, and at {@code TxnController} for transactions
  * in one request.
  */
 @NullMarked

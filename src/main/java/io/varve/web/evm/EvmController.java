@@ -11,11 +11,11 @@ import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
-import io.varve.web.gate.BodyLimit;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
-import io.varve.web.gate.RevisionHeaders;
-import io.varve.web.http.Bytes;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.input.BodySizeLimit;
+import io.varve.web.json.Bytes;
 import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -42,7 +42,7 @@ final class EvmController {
   private final ChainSettings settings;
   private final KeyRange keys;
   private final JsonRpc rpc;
-  private final BodyLimit limit;
+  private final BodySizeLimit limit;
   private final EvmPools pools;
   private final RevisionHeaders headers;
   private final StoreManager sessions;
@@ -57,7 +57,7 @@ final class EvmController {
     this.keys = KeyRange.prefix(settings.prefix());
     this.rpc = rpc;
     this.limit =
-        new BodyLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", rpc.limits().maxRequestBytes());
+        new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", rpc.limits().maxRequestBytes());
     this.pools = pools;
     this.headers = headers;
     this.sessions = sessions;

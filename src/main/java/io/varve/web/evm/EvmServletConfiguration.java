@@ -1,7 +1,7 @@
 package io.varve.web.evm;
 
 import io.varve.evm.ChainSettings;
-import io.varve.web.gate.ProblemAdvice;
+import io.varve.web.problem.ProblemAdvice;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
@@ -13,9 +13,10 @@ import org.springframework.web.context.support.HttpRequestHandlerServlet;
 @ConditionalOnBooleanProperty("varve.evm.enabled")
 final class EvmServletConfiguration {
 
-  @Bean(EvmHandler.NAME)
-  EvmHandler evmHandler(ChainSettings chain, EvmController controller, ProblemAdvice problems) {
-    return new EvmHandler(chain.name(), controller, problems);
+  @Bean(EvmFastPathHandler.NAME)
+  EvmFastPathHandler evmHandler(
+      ChainSettings chain, EvmController controller, ProblemAdvice problems) {
+    return new EvmFastPathHandler(chain.name(), controller, problems);
   }
 
   @Bean
@@ -23,7 +24,7 @@ final class EvmServletConfiguration {
     var servlet =
         new ServletRegistrationBean<>(
             new HttpRequestHandlerServlet(), EvmController.PATH + "/" + chain.name());
-    servlet.setName(EvmHandler.NAME);
+    servlet.setName(EvmFastPathHandler.NAME);
     return servlet;
   }
 }

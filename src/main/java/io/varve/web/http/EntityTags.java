@@ -48,7 +48,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
    * Turns the strong {@code tag} of an answer into that of its compressed form. A weak tag is for
    * both forms and stays.
    */
-  static String gzipped(String tag) {
+  public static String gzipped(String tag) {
     return tag.startsWith("\"") ? tag.substring(0, tag.length() - 1) + "-gzip\"" : tag;
   }
 
@@ -92,7 +92,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
   }
 
   /** Whether one of the tags is the one within the quotes of {@code tag}, weak or not. */
-  boolean names(String tag) {
+  public boolean names(String tag) {
     return tags.stream().anyMatch(own -> tag.equals('"' + own.opaque() + '"'));
   }
 

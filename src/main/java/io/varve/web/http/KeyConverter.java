@@ -30,12 +30,12 @@ public final class KeyConverter {
 
   /** The key that the path of a single-key request names. */
   public static Key fromPath(HttpServletRequest request) {
-    return fromPath(RawPath.of(request), SLASHES_BEFORE_KEY);
+    return fromPath(RawRequestPath.of(request), SLASHES_BEFORE_KEY);
   }
 
   /** The key that the path of a request to a key inside of a transaction names. */
   public static Key fromTransactionPath(HttpServletRequest request) {
-    return fromPath(RawPath.of(request), SLASHES_BEFORE_KEY_IN_TRANSACTION);
+    return fromPath(RawRequestPath.of(request), SLASHES_BEFORE_KEY_IN_TRANSACTION);
   }
 
   /** The key in {@code /v1/kv/{key}}, {@code /v1/entries/{key}}, or those in base64url. */

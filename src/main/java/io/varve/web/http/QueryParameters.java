@@ -192,7 +192,7 @@ public final class QueryParameters {
   private @Nullable Instant instant(String name) {
     String text = values.get(name);
     // A plus sign that was not encoded has become a space.
-    return text == null ? null : Fields.time(name, text.replace(' ', '+'));
+    return text == null ? null : FieldValidation.time(name, text.replace(' ', '+'));
   }
 
   /** The range given by prefix, or by start and end. */

@@ -1,6 +1,6 @@
 /**
- * The forms of HTTP that all calls share: paths, parameters, keys and values as text, entity tags,
- * NDJSON, content codings and status codes.
+ * The parts of HTTP that all endpoints share: paths, query parameters, keys as text, entity tags,
+ * content negotiation, common headers and status codes.
  */
 @NullMarked
 package io.varve.web.http;

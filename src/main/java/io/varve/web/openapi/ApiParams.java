@@ -22,7 +22,7 @@ public final class ApiParams {
       required = true,
       description = "The id from the answer of `POST /v1/transactions`.",
       example = "0b6d1c5e7f20a4d3863f2a9c01d4e5b6")
-  @Errors(ErrorCode.TRANSACTION_NOT_FOUND)
+  @ApiErrors(ErrorCode.TRANSACTION_NOT_FOUND)
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   public @interface TransactionId {}
@@ -34,7 +34,7 @@ public final class ApiParams {
       required = true,
       description = "The id from the answer of `POST /v1/admin/holds`.",
       example = "3f2a9c01d4e5b678")
-  @Errors(ErrorCode.HOLD_NOT_FOUND)
+  @ApiErrors(ErrorCode.HOLD_NOT_FOUND)
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   public @interface HoldId {}
@@ -46,7 +46,7 @@ public final class ApiParams {
       required = true,
       description = "The id from the answer of `POST /v1/admin/checkpoints`.",
       example = "20261124T104500Z-r913")
-  @Errors(ErrorCode.CHECKPOINT_NOT_FOUND)
+  @ApiErrors(ErrorCode.CHECKPOINT_NOT_FOUND)
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   public @interface CheckpointId {}
@@ -67,7 +67,7 @@ public final class ApiParams {
       description = "The end of the range, exclusive. By default, the range ends at the last key.",
       example = "users/20")
   @KeyEncoding
-  @Errors(ErrorCode.KEY_TOO_LARGE)
+  @ApiErrors(ErrorCode.KEY_TOO_LARGE)
   @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Range {}
@@ -105,7 +105,7 @@ public final class ApiParams {
       description =
           "The `nextPageToken` of the previous page. It keeps all parameters of the scan, so they"
               + " may be omitted. Only `limit` and `keysOnly` may be changed.")
-  @Errors({ErrorCode.INVALID_PAGE_TOKEN, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
+  @ApiErrors({ErrorCode.INVALID_PAGE_TOKEN, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Page {}
@@ -148,7 +148,7 @@ public final class ApiParams {
               + " otherwise the leader does. So a client sees its own writes on every node.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "905")
-  @Errors({
+  @ApiErrors({
     ErrorCode.REVISION_IN_FUTURE,
     ErrorCode.REVISION_PRUNED,
     ErrorCode.REVISION_LOST,
@@ -176,7 +176,7 @@ public final class ApiParams {
           "Applies the request only if the entry has none of these tags; `*` requires that no entry"
               + " exists. Otherwise a read gets 304 and a write 412.",
       example = "*")
-  @Errors({ErrorCode.KEY_NOT_PATH_SAFE, ErrorCode.KEY_TOO_LARGE, ErrorCode.PRECONDITION_FAILED})
+  @ApiErrors({ErrorCode.KEY_NOT_PATH_SAFE, ErrorCode.KEY_TOO_LARGE, ErrorCode.PRECONDITION_FAILED})
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Key {}
@@ -198,7 +198,11 @@ public final class ApiParams {
       description =
           "When the key expires: a duration from now, or a time. By default, it does not expire.",
       example = "PT30M")
-  @Errors({ErrorCode.REQUEST_TIMEOUT, ErrorCode.UNSUPPORTED_MEDIA_TYPE, ErrorCode.VALUE_TOO_LARGE})
+  @ApiErrors({
+    ErrorCode.REQUEST_TIMEOUT,
+    ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+    ErrorCode.VALUE_TOO_LARGE
+  })
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Value {}

@@ -23,7 +23,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.method.HandlerMethod;
 
-/** Gives every operation the answers that its {@link Errors} name, one for each status. */
+/** Gives every operation the answers that its {@link ApiErrors} name, one for each status. */
 @Component
 final class ErrorResponses implements OperationCustomizer {
   static final String PROBLEM_JSON = "application/problem+json";
@@ -62,7 +62,7 @@ final class ErrorResponses implements OperationCustomizer {
         .forEach(
             (status, codes) ->
                 operation.getResponses().addApiResponse(Integer.toString(status), answer(codes)));
-    MergedAnnotations.from(handler.getMethod()).stream(ResponseHeader.class)
+    MergedAnnotations.from(handler.getMethod()).stream(ApiResponseHeaders.class)
         .flatMap(headers -> Stream.of(headers.getStringArray("value")))
         .forEach(name -> addHeader(operation, name));
     return operation;
@@ -80,7 +80,7 @@ final class ErrorResponses implements OperationCustomizer {
     if (Stream.of(method.getParameters()).anyMatch(ErrorResponses::isJsonBody)) {
       codes.addAll(OF_JSON_BODY);
     }
-    MergedAnnotations.from(method).stream(Errors.class)
+    MergedAnnotations.from(method).stream(ApiErrors.class)
         .forEach(errors -> codes.addAll(List.of(errors.getEnumArray("value", ErrorCode.class))));
     return codes;
   }

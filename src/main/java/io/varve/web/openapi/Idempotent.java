@@ -21,8 +21,8 @@ import java.lang.annotation.Target;
             + " `Idempotency-Replayed: true`.",
     schema = @Schema(type = "string", minLength = 1, maxLength = 128, pattern = "^[\\x21-\\x7E]+$"),
     example = "order-4711")
-@ResponseHeader("Idempotency-Replayed")
-@Errors({
+@ApiResponseHeaders("Idempotency-Replayed")
+@ApiErrors({
   ErrorCode.TRANSACTION_CONFLICT,
   ErrorCode.TRANSACTION_EXPIRED,
   ErrorCode.TRANSACTION_TOO_LARGE,

@@ -5,7 +5,7 @@ import io.varve.model.StoreErrors;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.http.Fields;
+import io.varve.web.http.FieldValidation;
 import org.jspecify.annotations.Nullable;
 
 @Schema(description = "The options of a transaction. The settings supply the defaults.")
@@ -21,7 +21,7 @@ record BeginRequest(
     @Schema(
             description = "A label for the transaction, which conflicts show to other clients.",
             example = "billing",
-            maxLength = Fields.MAX_LABEL)
+            maxLength = FieldValidation.MAX_LABEL)
         @Nullable String label,
     @Schema(
             description =
@@ -33,8 +33,10 @@ record BeginRequest(
 
   TransactionOptions options(TransactionOptions defaults) {
     TransactionOptions chosen =
-        defaults.with(chosenIsolation(defaults)).labelled(Fields.label(label));
-    return timeout == null ? chosen : chosen.with(Fields.duration("timeout", timeout, "PT10S"));
+        defaults.with(chosenIsolation(defaults)).labelled(FieldValidation.label(label));
+    return timeout == null
+        ? chosen
+        : chosen.with(FieldValidation.duration("timeout", timeout, "PT10S"));
   }
 
   private Isolation chosenIsolation(TransactionOptions defaults) {
@@ -50,6 +52,6 @@ record BeginRequest(
   ReadPoint point() {
     return revision == null
         ? ReadPoint.LATEST
-        : new ReadPoint.AtRevision(Fields.revision("revision", revision));
+        : new ReadPoint.AtRevision(FieldValidation.revision("revision", revision));
   }
 }

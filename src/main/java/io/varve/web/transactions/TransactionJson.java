@@ -7,8 +7,8 @@ import io.varve.txn.TransactionState;
 import io.varve.txn.interactive.CommittedTransaction;
 import io.varve.txn.interactive.TransactionStatus;
 import io.varve.txn.options.Isolation;
-import io.varve.web.data.AppendedKey;
-import io.varve.web.data.PendingRevision;
+import io.varve.web.data.GeneratedKeyJson;
+import io.varve.web.data.RevisionPlaceholder;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,14 +46,14 @@ record TransactionJson(
                 "The revision of the commit, or the revision that was read if nothing was written;"
                     + " omitted unless the transaction is committed.",
             example = "913")
-        @JsonSerialize(using = PendingRevision.Writer.class)
+        @JsonSerialize(using = RevisionPlaceholder.Writer.class)
         @Nullable Long revision,
     @Schema(
             description =
                 "The newest revision that survived a power failure at the time of the commit;"
                     + " omitted unless the transaction is committed.",
             example = "913")
-        @JsonSerialize(using = PendingRevision.Writer.class)
+        @JsonSerialize(using = RevisionPlaceholder.Writer.class)
         @Nullable Long durableRevision,
     @ArraySchema(
             arraySchema =
@@ -63,7 +63,7 @@ record TransactionJson(
                             + " the response to a commit that generated some."),
             schema =
                 @Schema(implementation = String.class, example = "log/0000000000000913-000000"))
-        @Nullable List<AppendedKey> generatedKeys) {
+        @Nullable List<GeneratedKeyJson> generatedKeys) {
   /** The state of a transaction. */
   enum State {
     /** It takes calls. */
@@ -112,7 +112,8 @@ record TransactionJson(
 
   static TransactionJson committed(
       String id, long revision, long durableRevision, List<Key> generatedKeys) {
-    List<AppendedKey> keys = generatedKeys.isEmpty() ? null : AppendedKey.of(generatedKeys);
+    List<GeneratedKeyJson> keys =
+        generatedKeys.isEmpty() ? null : GeneratedKeyJson.of(generatedKeys);
     return new TransactionJson(
         id, State.COMMITTED, null, null, null, null, null, revision, durableRevision, keys);
   }

@@ -11,19 +11,19 @@ import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.WriteView;
-import io.varve.web.data.EntryResponse;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
+import io.varve.web.data.ApiEntryResponses;
 import io.varve.web.data.EntryResponseWriter;
 import io.varve.web.data.Preconditions;
-import io.varve.web.data.ValueBody;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
-import io.varve.web.gate.RevisionHeaders;
+import io.varve.web.data.ValueBodyReader;
 import io.varve.web.http.KeyConverter;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
+import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.Bulkheads;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.Errors;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -58,14 +58,14 @@ final class TransactionKeysController {
   private final Bulkheads admission;
   private final RevisionHeaders headers;
   private final EntryResponseWriter answers;
-  private final ValueBody values;
+  private final ValueBodyReader values;
 
   TransactionKeysController(
       StoreManager sessions,
       Bulkheads admission,
       RevisionHeaders headers,
       EntryResponseWriter answers,
-      ValueBody values) {
+      ValueBodyReader values) {
     this.sessions = sessions;
     this.admission = admission;
     this.headers = headers;
@@ -76,8 +76,8 @@ final class TransactionKeysController {
   @Operation(summary = "Read a key in a transaction")
   @ApiParams.TransactionId
   @ApiParams.Key
-  @EntryResponse
-  @Errors.InTransaction
+  @ApiEntryResponses
+  @ApiErrors.InTransaction
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   void getKeyInTransaction(
       HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
@@ -95,8 +95,8 @@ final class TransactionKeysController {
   @ApiParams.TransactionId
   @ApiParams.Value
   @ApiParams.Key
-  @Errors.InTransaction
-  @Errors(ErrorCode.TRANSACTION_TOO_LARGE)
+  @ApiErrors.InTransaction
+  @ApiErrors(ErrorCode.TRANSACTION_TOO_LARGE)
   @ApiResponse(responseCode = "202", description = "The write is buffered until the commit.")
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
@@ -109,8 +109,8 @@ final class TransactionKeysController {
   @Operation(summary = "Delete a key in a transaction")
   @ApiParams.TransactionId
   @ApiParams.Key
-  @Errors.InTransaction
-  @Errors(ErrorCode.TRANSACTION_TOO_LARGE)
+  @ApiErrors.InTransaction
+  @ApiErrors(ErrorCode.TRANSACTION_TOO_LARGE)
   @ApiResponse(responseCode = "202", description = "The delete is buffered until the commit.")
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
@@ -122,7 +122,10 @@ final class TransactionKeysController {
 
   /** Buffers a put of the value that {@code body} reads, or a delete if there is no body. */
   private BufferedAnswer write(
-      HttpServletRequest request, HttpServletResponse response, String id, @Nullable ValueBody body)
+      HttpServletRequest request,
+      HttpServletResponse response,
+      String id,
+      @Nullable ValueBodyReader body)
       throws IOException {
     Key key = KeyConverter.fromTransactionPath(request);
     Caller caller = Caller.of(request);

@@ -8,21 +8,21 @@ import io.varve.session.StoreManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
-import io.varve.web.data.EntryPages;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
 import io.varve.web.data.ResultJson;
-import io.varve.web.data.ScanRequest;
 import io.varve.web.data.TxnRequest.OperationJson;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
-import io.varve.web.gate.RevisionHeaders;
-import io.varve.web.http.PooledResponse;
+import io.varve.web.data.scan.EntryPageReader;
+import io.varve.web.data.scan.ScanRequest;
 import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.Errors;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.InstantSource;
@@ -49,7 +49,7 @@ final class TransactionOperationsController {
   private final RevisionHeaders headers;
   private final WebLimits limits;
   private final InstantSource clock;
-  private final EntryPages pages;
+  private final EntryPageReader pages;
   private final WorkPools pools;
 
   TransactionOperationsController(
@@ -57,7 +57,7 @@ final class TransactionOperationsController {
       Bulkheads admission,
       RevisionHeaders headers,
       WebLimits limits,
-      EntryPages pages,
+      EntryPageReader pages,
       WorkPools pools,
       InstantSource clock) {
     this.sessions = sessions;
@@ -74,16 +74,16 @@ final class TransactionOperationsController {
   @ApiParams.TransactionId
   @ApiParams.Range
   @ApiParams.Page
-  @Errors.InTransaction
+  @ApiErrors.InTransaction
   @ApiResponse(responseCode = "200", description = "A page.")
   @GetMapping(path = "/v1/transactions/{id}/entries", produces = MediaType.APPLICATION_JSON_VALUE)
-  EntryPages.EntriesAnswer getEntriesInTransaction(
+  EntryPageReader.EntriesAnswer getEntriesInTransaction(
       HttpServletRequest request, HttpServletResponse response, @PathVariable String id) {
     QueryParameters query = QueryParameters.of(request);
     int limit = pages.limit(request, query);
     ScanRequest scan = pages.scan(request, query, id);
     Caller caller = Caller.of(request);
-    Function<WriteView, EntryPages.EntriesAnswer> read =
+    Function<WriteView, EntryPageReader.EntriesAnswer> read =
         view -> {
           headers.set(response, view.readRevision());
           return pages.page(request, view, scan, limit, id);
@@ -96,8 +96,8 @@ final class TransactionOperationsController {
       summary = "Run operations in a transaction",
       description = "Either all operations run or none.")
   @ApiParams.TransactionId
-  @Errors.InTransaction
-  @Errors({
+  @ApiErrors.InTransaction
+  @ApiErrors({
     ErrorCode.NOT_A_NUMBER,
     ErrorCode.NUMBER_OUT_OF_RANGE,
     ErrorCode.KEY_TOO_LARGE,
@@ -147,7 +147,7 @@ final class TransactionOperationsController {
   @Schema(description = "The results of operations in a transaction.")
   record OperationsAnswer(
       @Schema(description = "The results, one per operation.") List<ResultJson> results)
-      implements PooledResponse {
+      implements OffloadableResponse {
     @Override
     public int itemCount() {
       return results.size();

@@ -16,15 +16,15 @@ import io.varve.txn.interactive.CommittedTransaction;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionStatus;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.data.PendingRevision;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
+import io.varve.web.data.RevisionPlaceholder;
 import io.varve.web.data.WriteExecutor;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
-import io.varve.web.gate.RevisionHeaders;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.Errors;
+import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.openapi.Idempotent;
-import io.varve.web.openapi.ResponseHeader;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -74,14 +74,14 @@ final class TransactionsController {
   @Operation(
       summary = "Begin a transaction",
       description = "The transaction reads one revision and buffers its writes until it commits.")
-  @Errors({
+  @ApiErrors({
     ErrorCode.TOO_MANY_TRANSACTIONS,
     ErrorCode.REVISION_IN_FUTURE,
     ErrorCode.REVISION_PRUNED,
     ErrorCode.REVISION_LOST
   })
   @ApiResponse(responseCode = "201", description = "The transaction has begun.")
-  @ResponseHeader("Location")
+  @ApiResponseHeaders("Location")
   @PostMapping(
       path = PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -117,7 +117,7 @@ final class TransactionsController {
       summary = "Commit a transaction",
       description = "A repeated commit gets the same answer.")
   @ApiParams.TransactionId
-  @Errors.InTransaction
+  @ApiErrors.InTransaction
   @Idempotent
   @ApiResponse(
       responseCode = "200",
@@ -159,14 +159,14 @@ final class TransactionsController {
    * Returns the durable revision at the time of the commit, so that a repeated answer is the same.
    */
   private static long durable(CommittedTransaction done, long byNow) {
-    return byNow == PendingRevision.VALUE ? byNow : done.durable().value();
+    return byNow == RevisionPlaceholder.VALUE ? byNow : done.durable().value();
   }
 
   @Operation(
       summary = "Roll back a transaction",
       description = "A repeated rollback has no effect.")
   @ApiParams.TransactionId
-  @Errors.InTransaction
+  @ApiErrors.InTransaction
   @ApiResponse(responseCode = "200", description = "The transaction is rolled back.")
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson rollbackTransaction(HttpServletRequest request, @PathVariable String id)
@@ -177,8 +177,8 @@ final class TransactionsController {
 
   @Operation(summary = "Create a savepoint in a transaction")
   @ApiParams.TransactionId
-  @Errors.InTransaction
-  @Errors(ErrorCode.TRANSACTION_TOO_LARGE)
+  @ApiErrors.InTransaction
+  @ApiErrors(ErrorCode.TRANSACTION_TOO_LARGE)
   @ApiResponse(responseCode = "201", description = "The savepoint was created.")
   @PostMapping(path = SAVEPOINTS, produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.CREATED)
@@ -200,8 +200,8 @@ final class TransactionsController {
       description = "The number of the savepoint.",
       schema = @Schema(type = "integer", format = "int32", minimum = "1"),
       example = "1")
-  @Errors.InTransaction
-  @Errors(ErrorCode.NOT_FOUND)
+  @ApiErrors.InTransaction
+  @ApiErrors(ErrorCode.NOT_FOUND)
   @ApiResponse(responseCode = "200", description = "The writes since the savepoint were undone.")
   @PostMapping(
       path = SAVEPOINTS + "/{savepoint}/rollback",

@@ -14,12 +14,12 @@ import io.varve.security.AuthenticationMode;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.web.gate.Caller;
-import io.varve.web.gate.Requires;
-import io.varve.web.gate.StreamCredentials;
-import io.varve.web.http.NdjsonOutput;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
+import io.varve.web.auth.StreamCredentials;
+import io.varve.web.json.NdjsonOutput;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.Errors;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class WatchController {
   private final StoreManager sessions;
   private final AuthenticationMode identification;
   private final WatcherLimit places;
-  private final WatchStreams streams;
+  private final WatchStreamer streams;
   private final WatchMeters meters;
   private final ObjectWriter writer;
 
@@ -55,7 +55,7 @@ final class WatchController {
       StoreManager sessions,
       AuthenticationMode identification,
       WatcherLimit places,
-      WatchStreams streams,
+      WatchStreamer streams,
       WatchMeters meters,
       JsonMapper json) {
     this.sessions = sessions;
@@ -134,7 +134,7 @@ final class WatchController {
           "The position at which a browser resumes. It takes precedence over `after` and"
               + " `snapshot`.",
       example = "3f2a9c01d4e5b678-913")
-  @Errors({
+  @ApiErrors({
     ErrorCode.RANGE_IS_MIRRORED,
     ErrorCode.RANGE_NOT_WHOLE,
     ErrorCode.KEY_TOO_LARGE,

@@ -15,9 +15,9 @@ import io.varve.txn.KeyExpiry;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.txn.StoreTransactionManager;
-import io.varve.web.http.BoundsJson;
-import io.varve.web.http.Bytes;
-import io.varve.web.http.Expires;
+import io.varve.web.http.ExpiryConverter;
+import io.varve.web.json.BoundsJson;
+import io.varve.web.json.Bytes;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.watch.WatchJson.Change;
 import io.varve.web.watch.WatchJson.Previous;
@@ -224,14 +224,15 @@ final class WatchEncoder {
       return new Change(Bytes.of(key), null, null, null, true, expired, previous);
     }
     if (value.isRenewal()) {
-      return new Change(Bytes.of(key), null, null, Expires.shown(value), null, null, previous);
+      return new Change(
+          Bytes.of(key), null, null, ExpiryConverter.shown(value), null, null, previous);
     }
     return request.values()
         ? new Change(
             Bytes.of(key),
             Bytes.of(value),
             value.contentType(),
-            Expires.shown(value),
+            ExpiryConverter.shown(value),
             null,
             null,
             previous)

@@ -4,10 +4,10 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.feed.FeedEnd;
 import io.varve.model.Entry;
 import io.varve.web.data.EntryJson;
-import io.varve.web.gate.ProblemJson;
-import io.varve.web.http.BoundsJson;
-import io.varve.web.http.Bytes;
-import io.varve.web.http.Expires;
+import io.varve.web.http.ExpiryConverter;
+import io.varve.web.json.BoundsJson;
+import io.varve.web.json.Bytes;
+import io.varve.web.problem.ProblemJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -128,7 +128,7 @@ sealed interface WatchJson {
       return new Previous(
           values ? Bytes.of(entry.value()) : null,
           values ? entry.value().contentType() : null,
-          Expires.shown(entry.value()),
+          ExpiryConverter.shown(entry.value()),
           entry.revision().value(),
           null);
     }

@@ -1,8 +1,8 @@
 package io.varve.web.watch;
 
 import io.varve.model.StoreId;
-import io.varve.web.http.CodedResponse;
-import io.varve.web.http.JsonOutput;
+import io.varve.web.compression.CodedResponse;
+import io.varve.web.json.JsonOutput;
 import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;

@@ -5,7 +5,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
-import io.varve.web.http.Fields;
+import io.varve.web.http.FieldValidation;
 import io.varve.web.http.QueryParameters;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
@@ -128,7 +128,7 @@ record WatchRequest(
     if (text == null) {
       return PROGRESS;
     }
-    Duration progress = Fields.duration("progress", text, "PT10S");
+    Duration progress = FieldValidation.duration("progress", text, "PT10S");
     if (progress.compareTo(SHORTEST_PROGRESS) < 0 || progress.compareTo(LONGEST_PROGRESS) > 0) {
       throw StoreErrors.malformed("progress", "This must be PT1S to PT5M.");
     }

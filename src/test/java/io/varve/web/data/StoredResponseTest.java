@@ -8,7 +8,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.StoreException;
-import io.varve.web.gate.RequestFingerprint;
+import io.varve.web.idempotency.RequestFingerprint;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -61,7 +61,8 @@ final class StoredResponseTest {
     assertThat(answer.isOf(new RequestFingerprint(FINGERPRINT, other))).isTrue();
     assertThat(answer.isOf(new RequestFingerprint(other, FINGERPRINT))).as("earlier").isTrue();
     assertThat(answer.isOf(new RequestFingerprint(other, other))).isFalse();
-    assertThat(PendingRevision.fill(answer.template(), 7, List.of())).isEqualTo(utf8("{\"r\":7}"));
+    assertThat(RevisionPlaceholder.fill(answer.template(), 7, List.of()))
+        .isEqualTo(utf8("{\"r\":7}"));
   }
 
   @Test
@@ -72,9 +73,9 @@ final class StoredResponseTest {
 
   @Test
   void fill_everyPlace() {
-    assertThat(PendingRevision.fill(utf8("\0,\0,x"), 1234, List.of()))
+    assertThat(RevisionPlaceholder.fill(utf8("\0,\0,x"), 1234, List.of()))
         .isEqualTo(utf8("1234,1234,x"));
-    assertThat(PendingRevision.fill(utf8("{}"), 1, List.of())).isEqualTo(utf8("{}"));
+    assertThat(RevisionPlaceholder.fill(utf8("{}"), 1, List.of())).isEqualTo(utf8("{}"));
   }
 
   @Test

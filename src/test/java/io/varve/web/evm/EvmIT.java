@@ -14,7 +14,7 @@ import io.varve.evm.model.Word;
 import io.varve.evm.rpc.MethodKind;
 import io.varve.evm.rpc.TestRpc;
 import io.varve.web.Api;
-import io.varve.web.GateProbe;
+import io.varve.web.TokenFixture;
 import io.varve.web.VarveServer;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
@@ -79,7 +79,7 @@ final class EvmIT {
   private static void addToken(
       DynamicPropertyRegistry settings, String name, String roles, String prefix) {
     String token = "varve.security.tokens." + name;
-    settings.add(token + ".sha256", () -> GateProbe.sha256(name));
+    settings.add(token + ".sha256", () -> TokenFixture.sha256(name));
     settings.add(token + ".roles", () -> roles);
     settings.add(token + ".prefixes", () -> prefix);
   }

@@ -7,8 +7,8 @@ import io.varve.RawMessage;
 import io.varve.session.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.Api.Answer;
+import io.varve.web.HeldPermits;
 import io.varve.web.OpenConnection;
-import io.varve.web.TestHolds;
 import io.varve.web.VarveServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /** Who asks for too much, or is too slow, is refused or given up, and the others go on. */
 @VarveServer
-@Import(TestHolds.class)
+@Import(HeldPermits.class)
 @TestPropertySource(
     properties = {
       "varve.limits.concurrency.reads=2",
@@ -46,14 +46,14 @@ final class BackpressureIT {
   private static final int BUDGET = 4 * MEBIBYTE;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private final TestHolds holds;
+  private final HeldPermits holds;
   private final ByteBudget budget;
   private final StoreManager sessions;
   @LocalServerPort private int port;
   private Api api = new Api(0);
 
   @Autowired
-  BackpressureIT(TestHolds holds, ByteBudget budget, StoreManager sessions) {
+  BackpressureIT(HeldPermits holds, ByteBudget budget, StoreManager sessions) {
     this.holds = holds;
     this.budget = budget;
     this.sessions = sessions;

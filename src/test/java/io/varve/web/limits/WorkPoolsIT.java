@@ -30,7 +30,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /** Who waits for whom: short calls and probes for nothing that is long. */
 @VarveServer
-@Import(SocketWatch.class)
+@Import(SocketUseMonitor.class)
 @TestPropertySource(
     properties = {
       "varve.limits.threads.work=1",
@@ -43,14 +43,14 @@ final class WorkPoolsIT {
   private static final int LARGE = 100_000;
 
   private final WorkPools pools;
-  private final SocketWatch watch;
+  private final SocketUseMonitor watch;
   private final CountDownLatch letGo = new CountDownLatch(1);
   private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
   @LocalServerPort private int port;
   private Api api = new Api(0);
 
   @Autowired
-  WorkPoolsIT(WorkPools pools, SocketWatch watch) {
+  WorkPoolsIT(WorkPools pools, SocketUseMonitor watch) {
     this.pools = pools;
     this.watch = watch;
   }

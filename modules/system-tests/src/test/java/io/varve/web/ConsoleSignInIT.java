@@ -9,7 +9,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /** The console shows what a token may see, and nothing without one. */
 @VarveServer
-@ContextConfiguration(initializers = {EmptyStore.class, GateProbe.TokensNeeded.class})
+@ContextConfiguration(initializers = {EmptyStore.class, TokenFixture.TokensNeeded.class})
 @TestPropertySource(
     properties = {
       "varve.evm.enabled=true",
@@ -32,7 +32,7 @@ final class ConsoleSignInIT {
   void eachRole_seesWhatItMay() {
     Api api = new Api(port);
     for (String key : new String[] {"orders/1", "salaries/1"}) {
-      String[] token = {"Authorization", "Bearer " + GateProbe.TOKEN};
+      String[] token = {"Authorization", "Bearer " + TokenFixture.TOKEN};
       assertThat(api.put("/v1/kv/" + key, "value of " + key, token).status()).isEqualTo(201);
     }
     try (Browser browser = Browser.start()) {
@@ -67,7 +67,7 @@ final class ConsoleSignInIT {
 
       browser.click("Access");
       browser.click("Sign out");
-      signIn(browser, GateProbe.TOKEN);
+      signIn(browser, TokenFixture.TOKEN);
       browser.awaitText("Audit log");
       browser.awaitText("GET /v1/admin/checkpoints");
 

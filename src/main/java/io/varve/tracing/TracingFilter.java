@@ -1,0 +1,53 @@
+package io.varve.tracing;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+
+/**
+ * Gives each request a span, and names it in the response. Its parent is the span of the caller, if
+ * {@code traceparent} names one.
+ */
+public final class TracingFilter implements Filter {
+  /**
+   * The response header that names the trace. It is a proposal of the W3C with the fields of {@code
+   * traceparent}, which is for requests only.
+   */
+  public static final String TRACE_RESPONSE = "traceresponse";
+
+  private final ObservationRegistry observations;
+
+  public TracingFilter(ObservationRegistry observations) {
+    this.observations = observations;
+  }
+
+  @Override
+  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    var context = new RequestObservationContext((HttpServletRequest) request);
+    var answer = (HttpServletResponse) response;
+    Observation observation = Observation.start("varve.request", () -> context, observations);
+    try (Observation.Scope _ = observation.openScope()) {
+      SpanContext span = Span.current().getSpanContext();
+      RequestTraceId.note(request, span.getTraceId());
+      answer.setHeader(TRACE_RESPONSE, traceResponse(span));
+      chain.doFilter(request, response);
+      context.setResponse(answer);
+    } finally {
+      observation.stop();
+    }
+  }
+
+  private static String traceResponse(SpanContext span) {
+    return "00-" + span.getTraceId() + '-' + span.getSpanId() + '-' + span.getTraceFlags().asHex();
+  }
+}

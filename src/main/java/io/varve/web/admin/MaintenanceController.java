@@ -1,0 +1,135 @@
+package io.varve.web.admin;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.jobs.CompactJob;
+import io.varve.jobs.JobRunner;
+import io.varve.jobs.JobTotals;
+import io.varve.jobs.PruneJob;
+import io.varve.model.ErrorCode;
+import io.varve.model.Retention;
+import io.varve.model.StoreErrors;
+import io.varve.mvcc.FlushResult;
+import io.varve.mvcc.PruneResult;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.FieldValidation;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import jakarta.servlet.http.HttpServletRequest;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Runs upkeep on demand, with the same jobs as the timers. */
+@RestController
+@Requires(Requires.By.OPERATE)
+@Tag(name = "Admin", description = "Maintenance, statistics and limits.")
+final class MaintenanceController {
+  private final JobRunner<FlushResult> flush;
+  private final JobRunner<PruneResult> prune;
+  private final JobRunner<Long> compact;
+  private final PruneJob pruneJob;
+  private final Retention retention;
+  private final WorkPools pools;
+
+  MaintenanceController(
+      JobRunner<FlushResult> flush,
+      JobRunner<PruneResult> prune,
+      JobRunner<Long> compact,
+      PruneJob pruneJob,
+      Retention retention,
+      WorkPools pools) {
+    this.flush = flush;
+    this.prune = prune;
+    this.compact = compact;
+    this.pruneJob = pruneJob;
+    this.retention = retention;
+    this.pools = pools;
+  }
+
+  @Operation(summary = "Write unflushed data to sorted files")
+  @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
+  @ApiResponse(responseCode = "200", description = "The result of this flush.")
+  @PostMapping(path = "/v1/admin/flush", produces = MediaType.APPLICATION_JSON_VALUE)
+  JobJson.Flush flush() {
+    return JobJson.Flush.of(JobTotals.of(pools.job(flush::runNow)));
+  }
+
+  @Operation(
+      summary = "Remove old versions",
+      description =
+          "Removes versions that are neither retained nor held. The body and all of its fields are"
+              + " optional; the settings supply the defaults. Other values require the role"
+              + " `admin`, except in a dry run.")
+  @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
+  @ApiResponse(responseCode = "200", description = "The result of this prune.")
+  @PostMapping(
+      path = "/v1/admin/prune",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  JobJson.Prune prune(
+      HttpServletRequest request, @RequestBody(required = false) @Nullable PruneRequest body) {
+    Retention rule = body == null ? null : body.rule(retention);
+    boolean dryRun = body != null && Boolean.TRUE.equals(body.dryRun());
+    if (rule != null && !dryRun) {
+      Caller.of(request).requireAdmin(); // it may remove history that the settings retain
+    }
+    return JobJson.Prune.of(
+        JobTotals.of(pools.job(() -> prune.runNow(() -> pruneJob.runOnce(rule, dryRun)))));
+  }
+
+  /**
+   * Begins to rewrite all sorted files, which may take long. The thread is a daemon: closing the
+   * store ends a compaction early.
+   */
+  @Operation(
+      summary = "Compact the sorted files",
+      description =
+          "Starts to rewrite all sorted files, which frees the space of pruned versions. The job"
+              + " continues after the answer.")
+  @ApiErrors(ErrorCode.JOB_RUNNING)
+  @ApiResponse(responseCode = "202", description = "The compaction has started.")
+  @PostMapping(path = "/v1/admin/compact", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ResponseStatus(HttpStatus.ACCEPTED)
+  JobJson.Started compact() {
+    compact.start(CompactJob.THREAD);
+    return JobJson.Started.RUNNING;
+  }
+
+  @Schema(description = "Which versions a prune removes. The settings supply the defaults.")
+  record PruneRequest(
+      @Schema(
+              description = "The number of newest versions of each key that are always kept.",
+              example = "3",
+              minimum = "1")
+          @Nullable Integer keepVersions,
+      @Schema(
+              description =
+                  "How long a version is kept after it was superseded, as an ISO 8601 duration.",
+              example = "PT1H")
+          @Nullable String keepAge,
+      @Schema(description = "Counts the versions without removing them.", example = "true")
+          @Nullable Boolean dryRun) {
+    /** The rule to prune by, or null for that of the settings. */
+    @Nullable Retention rule(Retention settings) {
+      if (keepVersions == null && keepAge == null) {
+        return null;
+      }
+      if (keepVersions != null && keepVersions < 1) {
+        throw StoreErrors.malformed("keepVersions", "This must be 1 or more.");
+      }
+      return new Retention(
+          keepVersions == null ? settings.keepVersions() : keepVersions,
+          keepAge == null
+              ? settings.keepAge()
+              : FieldValidation.duration("keepAge", keepAge, "PT1H"));
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.varve.web.auth;
+
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.web.json.BoundsJson;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+@Schema(
+    description =
+        "A line of the audit log: a call that requires the role `operator` or `admin`, or one that"
+            + " was refused.")
+record AuditLine(
+    @Schema(
+            description = "The reason for the line: `admin` or `refused`.",
+            example = "refused",
+            allowableValues = {"admin", "refused"})
+        String audit,
+    @Schema(
+            description = "The time when the answer was ready.",
+            example = "2026-11-24T12:00:00.123Z")
+        Instant time,
+    @Schema(description = "The caller; omitted for unauthenticated requests.", example = "billing")
+        @Nullable String who,
+    @Schema(description = "The address of the peer.", example = "10.0.0.7") @Nullable String from,
+    @Schema(description = "The HTTP method.", example = "POST") @Nullable String method,
+    @Schema(description = "The path as sent, without the query.", example = "/v1/admin/flush")
+        @Nullable String path,
+    @Schema(
+            description =
+                "The action that was refused, or else `operate` or `administer`; omitted if the"
+                    + " call failed before it was authorized.",
+            example = "administer")
+        @Nullable String action,
+    @Schema(
+            description =
+                "The first range that was refused; omitted if the refusal concerned all keys or"
+                    + " none.")
+        @Nullable BoundsJson keys,
+    @Schema(description = "The revision in the headers of the answer.", example = "913")
+        @Nullable String revision,
+    @Schema(description = "The HTTP status of the answer.", example = "403") int status,
+    @Schema(description = "The code of the error.", example = "FORBIDDEN") @Nullable String code,
+    @Schema(
+            description = "The id of the trace, if there is one.",
+            example = "4bf92f3577b34da6a3ce929d0e0e4736")
+        @Nullable String traceId) {}

@@ -1,0 +1,176 @@
+package io.varve.web.auth;
+
+import io.varve.clock.StoreClock;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.security.access.Action;
+import io.varve.tracing.RequestTraceId;
+import io.varve.web.http.HttpStatuses;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.BoundsJson;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.http.HttpStatus;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Logs every administrative call and every refused call as a line of JSON to the logger {@value
+ * #LOGGER}. It wraps all filters that may refuse a request, so their refusals are logged too. A
+ * line has neither the query nor the headers nor the body of a request, and so no value and no
+ * token.
+ */
+@Component
+public final class AuditLog {
+  /** The logger of the audit lines, which nothing else writes to. */
+  static final String LOGGER = "varve.audit";
+
+  private static final Logger log = LoggerFactory.getLogger(LOGGER);
+
+  /** Limit for a path or a method. The path of the longest key, all percent-encoded, is cut. */
+  private static final int MAX_CHARACTERS = 1024;
+
+  private static final String CODE = AuditLog.class.getName() + ".code";
+  private static final String SEEN = AuditLog.class.getName() + ".seen";
+  private static final String WRITTEN = AuditLog.class.getName() + ".written";
+
+  /** W3C Trace Context, section 3.2: version, trace id, parent id, flags. */
+  private static final Pattern TRACE_PARENT =
+      Pattern.compile("[0-9a-f]{2}-([0-9a-f]{32})-[0-9a-f]{16}-[0-9a-f]{2}(?:-.*)?");
+
+  private static final int RECENT_LINES = 200;
+
+  private final ObjectWriter json;
+  private final InstantSource clock;
+  private final Deque<AuditLine> recent = new ArrayDeque<>();
+
+  AuditLog(JsonMapper json, StoreClock clock) {
+    this.json = json.writerFor(AuditLine.class);
+    this.clock = clock.system();
+  }
+
+  /** Remembers the code of an error that is reported within an answer. */
+  public static void noteCode(ServletRequest request, ErrorCode code) {
+    request.setAttribute(CODE, code.name());
+  }
+
+  /**
+   * Logs a request that ends in an error, before its client gets the answer. Requests that the
+   * server could not parse have not passed this filter and are not logged.
+   */
+  public void failed(HttpServletRequest request, HttpServletResponse response, ErrorCode code) {
+    noteCode(request, code);
+    if (request.getAttribute(SEEN) != null) {
+      write(request, response, HttpStatuses.of(code).value());
+    }
+  }
+
+  /**
+   * Logs the request after the rest of the chain. This class does not implement {@code Filter},
+   * since Spring Boot would register such a bean a second time.
+   */
+  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+      throws ServletException, IOException {
+    request.setAttribute(SEEN, true);
+    boolean isDone = false;
+    try {
+      chain.doFilter(request, response);
+      isDone = true;
+    } finally {
+      var answered = (HttpServletResponse) response;
+      int status = isDone ? answered.getStatus() : HttpStatus.INTERNAL_SERVER_ERROR.value();
+      write((HttpServletRequest) request, answered, status);
+    }
+  }
+
+  private void write(HttpServletRequest request, HttpServletResponse response, int status) {
+    Caller caller = Caller.orNull(request);
+    boolean isRefused = isRefused(request, caller, status);
+    boolean isOfAdmin = caller != null && caller.administration() != null;
+    if ((!isRefused && !isOfAdmin) || request.getAttribute(WRITTEN) != null) {
+      return;
+    }
+    request.setAttribute(WRITTEN, true);
+    Caller.Refusal refusal = caller == null ? null : caller.refusal();
+    AuditLine line =
+        new AuditLine(
+            isRefused ? "refused" : "admin",
+            clock.instant(),
+            caller == null ? null : caller.name(),
+            request.getRemoteAddr(),
+            limited(request.getMethod()),
+            limited(request.getRequestURI()),
+            action(caller, refusal),
+            refusal == null || refusal.range().equals(KeyRange.ALL)
+                ? null
+                : BoundsJson.of(refusal.range()),
+            response.getHeader(RevisionHeaders.REVISION),
+            status,
+            (String) request.getAttribute(CODE),
+            traceId(request));
+    log.info(json.writeValueAsString(line));
+    synchronized (recent) {
+      recent.addFirst(line);
+      if (recent.size() > RECENT_LINES) {
+        recent.removeLast();
+      }
+    }
+  }
+
+  /** The last lines since the start, the newest first. */
+  List<AuditLine> recent() {
+    synchronized (recent) {
+      return List.copyOf(recent);
+    }
+  }
+
+  /** Whether the request, or a part of it, was refused. */
+  private static boolean isRefused(
+      HttpServletRequest request, @Nullable Caller caller, int status) {
+    if (status == HttpStatus.UNAUTHORIZED.value() || status == HttpStatus.FORBIDDEN.value()) {
+      return true;
+    }
+    return caller == null ? !RawRequestPath.area(request).isOpen() : caller.refusal() != null;
+  }
+
+  private static @Nullable String action(
+      @Nullable Caller caller, Caller.@Nullable Refusal refused) {
+    Action action = refused == null ? null : refused.action();
+    if (action == null && caller != null) {
+      action = caller.administration();
+    }
+    return action == null ? null : action.verb();
+  }
+
+  private static @Nullable String traceId(HttpServletRequest request) {
+    String traced = RequestTraceId.idOf(request);
+    String sent = request.getHeader("traceparent");
+    if (traced != null || sent == null) {
+      return traced;
+    }
+    Matcher parent = TRACE_PARENT.matcher(sent);
+    return parent.matches() ? parent.group(1) : null;
+  }
+
+  private static @Nullable String limited(@Nullable String text) {
+    return text == null || text.length() <= MAX_CHARACTERS
+        ? text
+        : text.substring(0, MAX_CHARACTERS) + "…";
+  }
+}

@@ -1,0 +1,108 @@
+package io.varve.web.auth;
+
+import io.varve.model.AccessErrors;
+import io.varve.model.StoreException;
+import io.varve.security.AuthenticationMode;
+import io.varve.security.CallerAuthentication;
+import io.varve.security.CertificateCallers;
+import io.varve.security.ClientCertificate;
+import io.varve.security.access.Action;
+import io.varve.security.access.Principal;
+import io.varve.web.http.HttpMethods;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.idempotency.IdempotencyKey;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.core.context.SecurityContextHolder;
+
+/**
+ * Refuses unauthenticated requests before the service handles them: no body is read, no trace is
+ * begun, nothing of the store is touched. An admitted request has a {@link Caller}. Access to paths
+ * outside of the API is decided here; the methods of the API decide for themselves.
+ */
+public final class AuthenticationFilter implements Filter {
+  private final AuthenticationMode identification;
+  private final ErrorWriter errors;
+
+  /** Writes the error response to a request that is refused. */
+  public interface ErrorWriter {
+    void write(HttpServletRequest request, HttpServletResponse response, StoreException error)
+        throws IOException;
+  }
+
+  public AuthenticationFilter(AuthenticationMode identification, ErrorWriter errors) {
+    this.identification = identification;
+    this.errors = errors;
+  }
+
+  @Override
+  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+      throws ServletException, IOException {
+    var asked = (HttpServletRequest) request;
+    RawRequestPath.Area area = RawRequestPath.area(asked);
+    Caller caller = area.isOpen() ? null : identify(asked);
+    if (area.isOpen()) {
+      chain.doFilter(request, response);
+    } else if (caller == null) {
+      errors.write(asked, (HttpServletResponse) response, AccessErrors.unauthenticated());
+    } else {
+      admit(asked, (HttpServletResponse) response, caller, area, chain);
+    }
+  }
+
+  private void admit(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      Caller caller,
+      RawRequestPath.Area area,
+      FilterChain chain)
+      throws ServletException, IOException {
+    caller.attach(request);
+    try {
+      requireForArea(caller, request, area);
+      if (area != RawRequestPath.Area.API) {
+        IdempotencyKey.refuseUnlessRead(request); // the Actuator keeps no answers under keys
+      }
+    } catch (StoreException e) {
+      errors.write(request, response, e);
+      return;
+    }
+    boolean decides = area == RawRequestPath.Area.API;
+    chain.doFilter(request, decides ? new AuthorizedResponse(response, caller) : response);
+  }
+
+  private static void requireForArea(
+      Caller caller, HttpServletRequest request, RawRequestPath.Area area) {
+    switch (area) {
+      case HEALTH, CONSOLE, DOCUMENT, API -> {}
+      case METRICS ->
+          caller.require(HttpMethods.isRead(request) ? Action.OBSERVE : Action.ADMINISTER);
+      case OTHER -> caller.require(Action.ADMINISTER);
+    }
+  }
+
+  /** Returns the authenticated caller, or null where authentication is required and missing. */
+  private @Nullable Caller identify(HttpServletRequest request) {
+    if (!identification.isNeeded()) {
+      return new Caller(Principal.ANONYMOUS);
+    }
+    if (SecurityContextHolder.getContext().getAuthentication()
+        instanceof CallerAuthentication known) {
+      return new Caller(known.caller());
+    }
+    CertificateCallers callers = identification.certificates();
+    if (callers == null) {
+      return null;
+    }
+    ClientCertificate certificate = ClientCertificateResolver.of(request, callers);
+    Principal owner = certificate == null ? null : callers.owner(certificate);
+    return owner == null ? null : new Caller(owner, certificate);
+  }
+}

@@ -1,0 +1,77 @@
+package io.varve.web.auth;
+
+import io.varve.web.http.RawRequestPath;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Enumeration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.security.oauth2.server.resource.web.BearerTokenResolver;
+
+/** Reads the bearer token of a request, from the {@code Authorization} header only. */
+public final class BearerTokenParser implements BearerTokenResolver {
+  private static final String SCHEME = "Bearer ";
+
+  /** Characters of a token besides letters and digits (RFC 6750, section 2.1). */
+  private static final String MARKS = "._~+/-";
+
+  /**
+   * Returns the token, or null where there is none or more than one header: it is ambiguous which
+   * one counts. Open paths ignore tokens, so an invalid one is not refused there.
+   */
+  @Override
+  public @Nullable String resolve(HttpServletRequest request) {
+    if (RawRequestPath.area(request).isOpen()) {
+      return null;
+    }
+    Enumeration<String> all = request.getHeaders(HttpHeaders.AUTHORIZATION);
+    if (!all.hasMoreElements()) {
+      return null;
+    }
+    String token = tokenOf(all.nextElement());
+    return all.hasMoreElements() ? null : token;
+  }
+
+  /**
+   * Returns the token of a header, or null where the header is malformed. The scheme is
+   * case-insensitive (RFC 9110, section 11.1). Parsed by hand, since a regular expression takes
+   * longer than all the rest.
+   */
+  static @Nullable String tokenOf(String header) {
+    if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+      return null;
+    }
+    String token = trimSpaces(header, SCHEME.length());
+    int end = 0;
+    while (end < token.length() && isOfTokens(token.charAt(end))) {
+      end++;
+    }
+    boolean isSome = end > 0;
+    while (end < token.length() && token.charAt(end) == '=') {
+      end++;
+    }
+    return isSome && end == token.length() ? token : null;
+  }
+
+  /**
+   * Returns {@code text} from {@code start} on, without spaces at both ends. Other white space
+   * stays.
+   */
+  private static String trimSpaces(String text, int start) {
+    int begin = start;
+    int end = text.length();
+    while (begin < end && text.charAt(begin) == ' ') {
+      begin++;
+    }
+    while (end > begin && text.charAt(end - 1) == ' ') {
+      end--;
+    }
+    return text.substring(begin, end);
+  }
+
+  private static boolean isOfTokens(char c) {
+    return (c >= 'a' && c <= 'z')
+        || (c >= 'A' && c <= 'Z')
+        || (c >= '0' && c <= '9')
+        || MARKS.indexOf(c) >= 0;
+  }
+}

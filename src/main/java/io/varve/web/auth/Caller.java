@@ -1,0 +1,195 @@
+package io.varve.web.auth;
+
+import io.varve.model.AccessErrors;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.StoreErrors;
+import io.varve.security.ClientCertificate;
+import io.varve.security.access.Action;
+import io.varve.security.access.Principal;
+import io.varve.txn.interactive.TransactionRef;
+import io.varve.txn.ops.Condition;
+import io.varve.txn.ops.Operation;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The caller of a request, with their rights. Used by the thread of the request alone. */
+public final class Caller {
+  /*
+   * A forbidden request is refused before the store is read. So the answer, and how long it takes,
+   * depends on nothing but the request and the grants.
+   */
+  private static final String ATTRIBUTE = Caller.class.getName();
+
+  private final Principal principal;
+  private final @Nullable ClientCertificate certificate;
+  private boolean decided;
+  private @Nullable Action administration;
+  private @Nullable Refusal refusal;
+
+  /**
+   * What was refused.
+   *
+   * @param action what was to be done
+   * @param range the keys it was about; all keys where the action is not about keys
+   */
+  record Refusal(Action action, KeyRange range) {}
+
+  Caller(Principal principal) {
+    this(principal, null);
+  }
+
+  Caller(Principal principal, @Nullable ClientCertificate certificate) {
+    this.principal = principal;
+    this.certificate = certificate;
+  }
+
+  /** Makes this the caller of {@code request}. */
+  void attach(HttpServletRequest request) {
+    request.setAttribute(ATTRIBUTE, this);
+  }
+
+  /** Returns the caller of a request that {@link AuthenticationFilter} has admitted. */
+  public static Caller of(HttpServletRequest request) {
+    if (request.getAttribute(ATTRIBUTE) instanceof Caller caller) {
+      return caller;
+    }
+    throw StoreErrors.internal("identify the caller", null);
+  }
+
+  /** Returns the caller of a request, or null if it was not admitted or its path is open to all. */
+  public static @Nullable Caller orNull(HttpServletRequest request) {
+    return request.getAttribute(ATTRIBUTE) instanceof Caller caller ? caller : null;
+  }
+
+  /** The name of the caller in the audit log. */
+  String name() {
+    return principal.id().isEmpty() ? "anonymous" : principal.id();
+  }
+
+  /** The certificate that has identified the caller, or null. */
+  public @Nullable ClientCertificate certificate() {
+    return certificate;
+  }
+
+  public Principal principal() {
+    return principal;
+  }
+
+  /** Throws FORBIDDEN unless the caller may do this with this key. */
+  public void require(Action action, Key key) {
+    require(action, KeyRange.single(key));
+  }
+
+  /** Throws FORBIDDEN unless the caller may do this with every key of the range. */
+  public void require(Action action, KeyRange range) {
+    decided = true;
+    if (!principal.allows(action, range)) {
+      refuse(action, range);
+      throw AccessErrors.forbidden(action.verb(), range);
+    }
+  }
+
+  /** Throws FORBIDDEN unless the caller may do this with the service as a whole. */
+  void require(Action action) {
+    decided = true;
+    if (action == Action.OPERATE || action == Action.ADMINISTER) {
+      administration = action;
+    }
+    if (!principal.allows(action, KeyRange.ALL)) {
+      refuse(action, KeyRange.ALL);
+      throw AccessErrors.forbidden(action.verb());
+    }
+  }
+
+  /** Throws FORBIDDEN unless the caller may administer the service. */
+  public void requireAdmin() {
+    require(Action.ADMINISTER);
+  }
+
+  /** Throws FORBIDDEN unless there are keys with which the caller may do this. */
+  public void requireSome(Action action) {
+    decided = true;
+    if (!principal.allowsSome(action)) {
+      refuse(action, KeyRange.ALL);
+      throw AccessErrors.forbidden(action.verb());
+    }
+  }
+
+  /** Throws FORBIDDEN unless there are keys of {@code range} with which the caller may do this. */
+  public void requireSome(Action action, KeyRange range) {
+    decided = true;
+    if (!principal.allowsSome(action, range)) {
+      refuse(action, range);
+      throw AccessErrors.forbidden(action.verb(), range);
+    }
+  }
+
+  /** Throws FORBIDDEN unless the caller may read all keys of these conditions. */
+  public void requireConditions(List<Condition> conditions) {
+    decided = true;
+    for (Condition condition : conditions) {
+      require(Action.READ, condition.range());
+    }
+  }
+
+  /** Throws FORBIDDEN unless the caller may do all of these operations. */
+  public void requireOperations(List<Operation> operations) {
+    decided = true;
+    for (Operation operation : operations) {
+      switch (operation) {
+        case Operation.Get get -> require(Action.READ, get.key());
+        case Operation.Scan scan -> require(Action.READ, scan.range());
+        case Operation.Put put -> require(Action.WRITE, put.key());
+        case Operation.Append append -> require(Action.WRITE, KeyRange.prefix(append.prefix()));
+        case Operation.Delete delete -> require(Action.WRITE, delete.key());
+        case Operation.Touch touch -> require(Action.WRITE, touch.key());
+        case Operation.Add add -> require(Action.WRITE, add.key());
+        case Operation.Count count -> require(Action.READ, count.range());
+        case Operation.DeleteRange delete -> require(Action.WRITE, delete.range());
+        case Operation.Pop pop -> {
+          require(Action.READ, pop.range());
+          require(Action.WRITE, pop.range());
+        }
+      }
+    }
+  }
+
+  /**
+   * Refers to a transaction of this caller: that of another caller with the same id is not found.
+   */
+  public TransactionRef transaction(String id) {
+    decided = true;
+    return new TransactionRef(principal.id(), id);
+  }
+
+  /** Records the first refusal, which ends the request. */
+  private void refuse(Action action, KeyRange range) {
+    if (refusal == null) {
+      refusal = new Refusal(action, range);
+    }
+  }
+
+  /** Marks the request as authorized, since it requires no right. */
+  public void needsNothing() {
+    decided = true;
+  }
+
+  /** Throws INTERNAL_ERROR unless authorization was checked. */
+  void requireDecided() {
+    if (!decided) {
+      throw StoreErrors.internal("authorize the caller", null);
+    }
+  }
+
+  /** The administrative action that the caller asked for, or null. */
+  @Nullable Action administration() {
+    return administration;
+  }
+
+  /** What was refused, or null. */
+  @Nullable Refusal refusal() {
+    return refusal;
+  }
+}

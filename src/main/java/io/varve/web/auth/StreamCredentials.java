@@ -1,0 +1,71 @@
+package io.varve.web.auth;
+
+import io.varve.security.AuthenticationMode;
+import io.varve.security.CallerAuthentication;
+import io.varve.security.ClientCertificate;
+import io.varve.security.access.Principal;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.authentication.AuthenticationManager;
+import org.springframework.security.authentication.AuthenticationServiceException;
+import org.springframework.security.core.AuthenticationException;
+import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
+
+/**
+ * The caller of a request that may outlast the token or its rights. Used by one thread at a time.
+ */
+public final class StreamCredentials {
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Principal principal;
+  private final AuthenticationMode identification;
+  private final @Nullable String token;
+  private final @Nullable ClientCertificate certificate;
+  private long checkedNanos = System.nanoTime();
+
+  private StreamCredentials(
+      Caller caller, AuthenticationMode identification, @Nullable String token) {
+    this.principal = caller.principal();
+    this.identification = identification;
+    this.token = token;
+    this.certificate = caller.certificate();
+  }
+
+  /** Returns the caller of {@code request}, which was admitted just now. */
+  public static StreamCredentials of(
+      HttpServletRequest request, AuthenticationMode identification) {
+    return new StreamCredentials(
+        Caller.of(request), identification, new BearerTokenParser().resolve(request));
+  }
+
+  /** The caller, with the rights that {@link #isUnchanged} compares with. */
+  public Principal principal() {
+    return principal;
+  }
+
+  /** Whether the credentials still give the same rights, as of a second ago at the most. */
+  public boolean isUnchanged() {
+    long now = System.nanoTime();
+    AuthenticationManager manager = identification.manager();
+    if (manager == null || now - checkedNanos < FRESH_NANOS) {
+      return true;
+    }
+    checkedNanos = now;
+    if (certificate != null) {
+      Principal owner = Objects.requireNonNull(identification.certificates()).owner(certificate);
+      return owner != null && principal.hasRightsOf(owner);
+    }
+    try {
+      return token != null
+          && manager.authenticate(new BearerTokenAuthenticationToken(token))
+              instanceof CallerAuthentication known
+          && principal.hasRightsOf(known.caller());
+    } catch (AuthenticationServiceException _) {
+      return true; // the issuer does not answer; an expired token is refused without it
+    } catch (AuthenticationException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.varve.web.compression;
+
+import io.varve.model.StoreException;
+import io.varve.web.http.DelegatingServletInputStream;
+import io.varve.web.limits.WorkPools;
+import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Enumeration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+
+/**
+ * A request whose compressed body is decoded as it is read, so its length is unknown. An unknown
+ * coding is refused when the body is read. Used by one thread.
+ */
+final class DecompressedRequest extends HttpServletRequestWrapper implements AutoCloseable {
+  private final HttpServletResponse response;
+  private final WorkPools pools;
+  private final Deque<InflatingStream> open = new ArrayDeque<>();
+  private @Nullable ServletInputStream body;
+
+  DecompressedRequest(HttpServletRequest request, HttpServletResponse response, WorkPools pools) {
+    super(request);
+    this.response = response;
+    this.pools = pools;
+  }
+
+  /** Whether {@code request} has a {@code Content-Encoding}. */
+  static boolean isNeeded(HttpServletRequest request) {
+    return request.getHeader(HttpHeaders.CONTENT_ENCODING) != null;
+  }
+
+  @Override
+  public ServletInputStream getInputStream() throws IOException {
+    if (body == null) {
+      body = decoded();
+    }
+    return body;
+  }
+
+  private ServletInputStream decoded() throws IOException {
+    List<ContentCoding> codings = codings();
+    ServletInputStream received = super.getInputStream();
+    InputStream decoded = received;
+    long announced = super.getContentLengthLong();
+    for (ContentCoding coding : codings.reversed()) {
+      InflatingStream inflating = new InflatingStream(decoded, coding, announced, pools);
+      open.add(inflating);
+      decoded = inflating;
+      announced = -1;
+    }
+    return new DelegatingServletInputStream(decoded);
+  }
+
+  private List<ContentCoding> codings() {
+    try {
+      return ContentCoding.parse(super.getHeaders(HttpHeaders.CONTENT_ENCODING));
+    } catch (StoreException e) {
+      // Names the codings that are supported (RFC 9110, section 15.5.16).
+      response.setHeader(HttpHeaders.ACCEPT_ENCODING, ContentCoding.KNOWN);
+      throw e;
+    }
+  }
+
+  @Override
+  public BufferedReader getReader() {
+    throw new IllegalStateException("bodies are read as bytes");
+  }
+
+  @Override
+  public int getContentLength() {
+    return -1;
+  }
+
+  @Override
+  public long getContentLengthLong() {
+    return -1;
+  }
+
+  @Override
+  public @Nullable String getHeader(String name) {
+    return isHidden(name) ? null : super.getHeader(name);
+  }
+
+  @Override
+  public Enumeration<String> getHeaders(String name) {
+    return isHidden(name) ? Collections.emptyEnumeration() : super.getHeaders(name);
+  }
+
+  @Override
+  public int getIntHeader(String name) {
+    return isHidden(name) ? -1 : super.getIntHeader(name);
+  }
+
+  @Override
+  public Enumeration<String> getHeaderNames() {
+    List<String> names = Collections.list(super.getHeaderNames());
+    return Collections.enumeration(names.stream().filter(name -> !isHidden(name)).toList());
+  }
+
+  /** Whether a header describes only the body as it was sent. */
+  private static boolean isHidden(String name) {
+    return name.equalsIgnoreCase(HttpHeaders.CONTENT_ENCODING)
+        || name.equalsIgnoreCase(HttpHeaders.CONTENT_LENGTH);
+  }
+
+  /** Frees the decoders; the body cannot be read after that. */
+  @Override
+  public void close() {
+    open.forEach(InflatingStream::close);
+  }
+}

@@ -1,0 +1,51 @@
+package io.varve.web.console;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.io.Resource;
+import org.springframework.http.CacheControl;
+import org.springframework.util.DigestUtils;
+import org.springframework.web.servlet.config.annotation.ResourceHandlerRegistry;
+import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import org.springframework.web.servlet.resource.LiteWebJarsResourceResolver;
+
+/** Serves the console: its own files, and those of the libraries that it uses. */
+@Configuration(proxyBeanMethods = false)
+final class ConsoleResourceConfiguration implements WebMvcConfigurer {
+  private static final String LIBRARIES = "/console/lib/{library:lit-html|uplot|diff}/**";
+
+  @Override
+  public void addViewControllers(ViewControllerRegistry registry) {
+    registry.addRedirectViewController("/console", "/console/");
+    registry.addViewController("/console/").setViewName("forward:/console/index.html");
+  }
+
+  @Override
+  public void addResourceHandlers(ResourceHandlerRegistry registry) {
+    registry
+        .addResourceHandler("/console/*")
+        .addResourceLocations("classpath:/console/")
+        .setCacheControl(CacheControl.noCache())
+        .setUseLastModified(false)
+        .setEtagGenerator(ConsoleResourceConfiguration::tag);
+    registry
+        .addResourceHandler(LIBRARIES)
+        .addResourceLocations("classpath:/META-INF/resources/webjars/")
+        .setCacheControl(CacheControl.noCache())
+        .setUseLastModified(false)
+        .setEtagGenerator(ConsoleResourceConfiguration::tag)
+        .resourceChain(true)
+        .addResolver(new LiteWebJarsResourceResolver());
+  }
+
+  /** Computes a tag from the content: files of two versions may have the same time. */
+  private static String tag(Resource file) {
+    try {
+      return DigestUtils.md5DigestAsHex(file.getContentAsByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

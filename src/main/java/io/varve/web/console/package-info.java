@@ -1,0 +1,5 @@
+/** Serves the static files of the web console. */
+@NullMarked
+package io.varve.web.console;
+
+import org.jspecify.annotations.NullMarked;

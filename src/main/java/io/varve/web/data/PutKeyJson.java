@@ -1,0 +1,75 @@
+package io.varve.web.data;
+
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.Key;
+import io.varve.model.StoreErrors;
+import io.varve.web.json.Bytes;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+
+/** The key of a put: a known one, or one that is made of the revision of the commit. Immutable. */
+@Schema(
+    name = "PutKey",
+    description =
+        "A key, or the prefix of a key that is generated from the revision of its commit.",
+    oneOf = {String.class, Bytes.Encoded.class, PutKeyJson.OfRevision.class},
+    example = "users/42")
+@JsonDeserialize(using = PutKeyJson.Reader.class)
+final class PutKeyJson {
+  private final Bytes bytes;
+  private final boolean isPrefix;
+
+  private PutKeyJson(Bytes bytes, boolean isPrefix) {
+    this.bytes = bytes;
+    this.isPrefix = isPrefix;
+  }
+
+  /** Returns the key or its prefix; errors name {@code field}. */
+  Key toKey(String field) {
+    return bytes.toKey(field);
+  }
+
+  /** Whether this is a prefix, which the revision follows. */
+  boolean isPrefix() {
+    return isPrefix;
+  }
+
+  /** The form of a key that is made of the revision, for the OpenAPI document. */
+  @Schema(
+      name = "RevisionKey",
+      description =
+          "A key that is generated from its prefix, 16 digits of the revision, and 6 digits that"
+              + " number the generated keys of the commit.")
+  record OfRevision(
+      @Schema(description = "The prefix of the key.", example = "log/") String prefix,
+      @Schema(description = "Always true.", example = "true") boolean revision) {}
+
+  static final class Reader extends ValueDeserializer<PutKeyJson> {
+    private static final Bytes.Reader BYTES = new Bytes.Reader();
+
+    @Override
+    public PutKeyJson deserialize(JsonParser json, DeserializationContext context) {
+      if (json.currentToken() != JsonToken.START_OBJECT) {
+        return new PutKeyJson(BYTES.deserialize(json, context), false);
+      }
+      JsonNode object = context.readTree(json);
+      boolean isPrefix = object.has("prefix") || object.has("revision");
+      if (isPrefix
+          && !(object.size() == 2
+              && object.path("prefix").isString()
+              && object.path("revision").isBoolean()
+              && object.path("revision").booleanValue())) {
+        throw StoreErrors.malformed(
+            "", "A key from the revision has the form {\"prefix\": a string, \"revision\": true}.");
+      }
+      try (JsonParser bytes = (isPrefix ? object.path("prefix") : object).traverse(context)) {
+        bytes.nextToken();
+        return new PutKeyJson(BYTES.deserialize(bytes, context), isPrefix);
+      }
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.varve.web.data;
+
+import io.varve.model.Key;
+import io.varve.model.RevisionKey;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+
+/**
+ * The revision of a commit in an answer that is written before the commit has one.
+ *
+ * <p>An answer is kept with its commit, so its text is made before the commit. A zero byte stands
+ * for the revision, and a byte of 1 for the revision in a key. JSON has these bytes nowhere else:
+ * in a string they would be escaped. Once the revision is known, its digits replace them.
+ */
+public final class RevisionPlaceholder {
+  /** Stands for the revision in the records that become JSON. */
+  public static final long VALUE = -1;
+
+  /** Stands for the revision in a key, see {@link RevisionKey#digits}. */
+  static final char KEY_PLACE = 1;
+
+  /** What follows {@link #KEY_PLACE}: the number of the key in its commit. */
+  private static final int NUMBER_BYTES = "-000000".length();
+
+  private static final byte PLACE = 0;
+  private static final String PLACE_TEXT = "\0";
+
+  private RevisionPlaceholder() {}
+
+  /**
+   * Returns the response with the revision and the generated keys filled in.
+   *
+   * @param keys the generated keys; may be empty if all of them end with the revision
+   */
+  static byte[] fill(byte[] template, long revision, List<Key> keys) {
+    var filled = new ByteArrayOutputStream(template.length);
+    try {
+      filling(filled, revision, keys).write(template);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return filled.toByteArray();
+  }
+
+  /** Returns a stream that does what {@link #fill} does, for a response of any length. */
+  static OutputStream filling(OutputStream out, long revision, List<Key> keys) {
+    return new Filling(out, revision, keys);
+  }
+
+  private static final class Filling extends FilterOutputStream {
+    private final long revision;
+    private final List<Key> keys;
+
+    /** What has been written of the number of a generated key; null outside of one. */
+    private @Nullable StringBuilder number;
+
+    Filling(OutputStream out, long revision, List<Key> keys) {
+      super(out);
+      this.revision = revision;
+      this.keys = keys;
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int count) throws IOException {
+      int plainFrom = offset;
+      for (int at = offset; at < offset + count; at++) {
+        if (number != null || bytes[at] == PLACE || bytes[at] == KEY_PLACE) {
+          out.write(bytes, plainFrom, at - plainFrom);
+          write(bytes[at]);
+          plainFrom = at + 1;
+        }
+      }
+      out.write(bytes, plainFrom, offset + count - plainFrom);
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      if (number != null) {
+        if (number.append((char) one).length() == NUMBER_BYTES) {
+          byte[] key = keys.get(Integer.parseInt(number.substring(1))).array();
+          out.write(key, key.length - RevisionKey.SUFFIX_BYTES, RevisionKey.SUFFIX_BYTES);
+          number = null;
+        }
+      } else if (one == PLACE) {
+        out.write(Long.toString(revision).getBytes(StandardCharsets.US_ASCII));
+      } else if (one != KEY_PLACE) {
+        out.write(one);
+      } else if (keys.isEmpty()) {
+        out.write(RevisionKey.digits(revision).getBytes(StandardCharsets.US_ASCII));
+      } else {
+        number = new StringBuilder();
+      }
+    }
+  }
+
+  /** Writes a revision, or the byte that stands for it. */
+  public static final class Writer extends ValueSerializer<Long> {
+    @Override
+    public void serialize(Long revision, JsonGenerator json, SerializationContext context) {
+      if (revision == VALUE) {
+        json.writeRawValue(PLACE_TEXT);
+      } else {
+        json.writeNumber(revision);
+      }
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.varve.web.data;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.Value;
+import io.varve.session.StoreManager;
+import io.varve.web.http.ExpiryConverter;
+import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.input.BodySizeLimit;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.stereotype.Component;
+
+/** Reads a value that is the body of a request. */
+@Component
+public final class ValueBodyReader {
+  private final BodySizeLimit limit;
+  private final WorkPools pools;
+  private final InstantSource clock;
+
+  ValueBodyReader(StoreManager sessions, WorkPools pools, InstantSource clock) {
+    this.pools = pools;
+    this.clock = clock;
+    this.limit =
+        new BodySizeLimit(
+            ErrorCode.VALUE_TOO_LARGE,
+            "The value",
+            sessions.transactions().limits().maxValueBytes());
+  }
+
+  /** Reads all of the body, with its content type and expiry. Throws {@code VALUE_TOO_LARGE}. */
+  public Value read(HttpServletRequest request) throws IOException {
+    String contentType = contentType(request);
+    RequestFingerprint.noteStoredType(request, contentType);
+    byte[] bytes =
+        limit.readAll(
+            request.getInputStream(), request.getContentLengthLong(), ByteBudget.of(request));
+    pools.workIf(
+        bytes.length > WorkPools.LARGE_BYTES,
+        () -> {
+          RequestFingerprint.digest(request, bytes);
+          return true;
+        });
+    return ExpiryConverter.apply(request, Value.wrap(bytes, contentType), clock);
+  }
+
+  private static @Nullable String contentType(HttpServletRequest request) {
+    if (Collections.list(request.getHeaders(HttpHeaders.CONTENT_TYPE)).size() > 1) {
+      throw StoreErrors.malformed(HttpHeaders.CONTENT_TYPE, "This header is given twice.");
+    }
+    String contentType = request.getContentType();
+    if (contentType != null && !Value.isContentType(contentType)) {
+      throw StoreErrors.malformed(
+          HttpHeaders.CONTENT_TYPE,
+          "This header must be at most "
+              + Value.MAX_CONTENT_TYPE_LENGTH
+              + " printable ASCII characters.");
+    }
+    return contentType;
+  }
+}

@@ -1,0 +1,278 @@
+package io.varve.web.data.bulk;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.parameters.RequestBody;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.txn.bulk.AdaptiveBatchReport;
+import io.varve.web.auth.AuditLog;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
+import io.varve.web.compression.InflatingStream;
+import io.varve.web.http.FieldValidation;
+import io.varve.web.http.HttpStatuses;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.json.NdjsonOutput;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.problem.ProblemWriter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.InstantSource;
+import java.util.Map;
+import org.apache.catalina.connector.ClientAbortException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Accepts bulk loads of any length: one operation per line, committed in chunks as they arrive. */
+@RestController
+@Requires(Requires.By.OPERATION)
+@Tag(name = "Batch and bulk", description = "Many writes in one request.")
+final class BulkController {
+
+  private final StoreManager sessions;
+  private final WebLimits limits;
+  private final InstantSource clock;
+  private final Bulkheads admission;
+  private final ObjectReader reader;
+  private final ObjectWriter writer;
+
+  BulkController(
+      StoreManager sessions,
+      WebLimits limits,
+      Bulkheads admission,
+      JsonMapper json,
+      InstantSource clock) {
+    this.sessions = sessions;
+    this.limits = limits;
+    this.clock = clock;
+    this.admission = admission;
+    this.reader = json.readerFor(BulkLine.class);
+    this.writer = NdjsonOutput.writer(json);
+  }
+
+  /**
+   * Reads the body to its end or to the first bad line. The answer has a line for each chunk and a
+   * last one about the end; the status says only that the load has begun. A client should read
+   * while it sends.
+   */
+  @Operation(
+      summary = "Load any number of writes",
+      description =
+          "Reads one put or delete per line and commits them in chunks as they arrive. The answer"
+              + " has a line for each committed chunk (in a long load, one line for several) and a"
+              + " final line. If the load ended early, the final line contains the problem.")
+  @Parameter(
+      name = "label",
+      description = "A label for all commits of the load.",
+      schema = @Schema(type = "string", maxLength = 128),
+      example = "import")
+  @Parameter(
+      name = "expected",
+      description =
+          "The number of operations in the body. A load with fewer ends with a problem, since its"
+              + " source was cut off. It also determines the size of the first chunk.",
+      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      example = "1000000")
+  @RequestBody(
+      description = "One put or delete per line.",
+      required = true,
+      content =
+          @Content(
+              mediaType = MediaType.APPLICATION_NDJSON_VALUE,
+              schema = @Schema(implementation = BulkLine.class)))
+  @ApiErrors({
+    ErrorCode.REQUEST_TIMEOUT,
+    ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+    ErrorCode.WRITE_STALL,
+    ErrorCode.DISK_FULL
+  })
+  @ApiResponse(
+      responseCode = "200",
+      description = "The load has started. The lines of the answer report its progress.",
+      content =
+          @Content(
+              mediaType = MediaType.APPLICATION_NDJSON_VALUE,
+              schema =
+                  @Schema(
+                      oneOf = {
+                        BulkResponse.Chunk.class,
+                        BulkResponse.Done.class,
+                        BulkResponse.Ended.class
+                      })))
+  @PostMapping(
+      path = "/v1/bulk",
+      consumes = {MediaType.APPLICATION_NDJSON_VALUE, MediaType.APPLICATION_OCTET_STREAM_VALUE},
+      // Generated Java clients accept problems alone where an operation has no answer in plain
+      // JSON.
+      produces = {MediaType.APPLICATION_NDJSON_VALUE, MediaType.APPLICATION_PROBLEM_JSON_VALUE})
+  void bulkLoad(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    QueryParameters query = QueryParameters.of(request);
+    Caller.of(request).requireSome(Action.WRITE);
+    String label = FieldValidation.label(query.text("label"));
+    long expected = query.number("expected", 0);
+    sessions.transactions().requireWritable();
+    ByteBudget.of(request).add(BulkLoad.OPEN_BYTES);
+    load(request, response, label, expected);
+  }
+
+  private void load(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      @Nullable String label,
+      long expected)
+      throws IOException {
+    var growth = new LineGrowth(ByteBudget.of(request));
+    var lines =
+        new LineReader(
+            request.getInputStream(),
+            request.getContentLengthLong(),
+            limits.requestBytes(),
+            growth::add);
+    awaitFirst(lines);
+    var _ = admission.bulkLoad(() -> true); // a refusal here still sets the status
+    BulkResponse answer = BulkResponse.begin(NdjsonOutput.to(response, writer));
+    Outcome outcome;
+    try (answer) {
+      BulkLoad load =
+          new BulkLoad(
+              admission,
+              ByteBudget.of(request),
+              Caller.of(request),
+              clock,
+              reader,
+              answer,
+              sessions.transactions().bulkWriter(expected, label, answer::add),
+              growth.bytes);
+      growth.load = load;
+      outcome = run(load, lines, expected);
+    }
+    StoreException failure = answer.failure();
+    switch (failure == null ? outcome : new Outcome.Failed(failure, null)) {
+      case Outcome.Done done -> answer.writeDone(done.report());
+      case Outcome.Failed failed -> answer.writeProblem(problem(request, failed));
+    }
+  }
+
+  /** Bytes of long lines, which the load accounts for once it runs. Used by one thread. */
+  private static final class LineGrowth {
+    private final ByteBudget.Share share;
+    private long bytes;
+    private @Nullable BulkLoad load;
+
+    LineGrowth(ByteBudget.Share share) {
+      this.share = share;
+    }
+
+    void add(long more) {
+      if (load != null) {
+        load.growLine(more);
+      } else {
+        share.add(more);
+        bytes += more;
+      }
+    }
+  }
+
+  /** How the reading of a body ended. */
+  private sealed interface Outcome {
+    /** Everything is committed. */
+    record Done(AdaptiveBatchReport report) implements Outcome {}
+
+    /**
+     * It ended early.
+     *
+     * @param problem why
+     * @param line the line that is to blame, or null
+     */
+    record Failed(StoreException problem, @Nullable Long line) implements Outcome {}
+  }
+
+  private static Outcome run(BulkLoad load, LineReader lines, long expected) {
+    try {
+      AdaptiveBatchReport report = load.run(lines);
+      return report.entries() < expected
+          ? new Outcome.Failed(cutOff(report.entries(), expected), null)
+          : new Outcome.Done(report);
+    } catch (StoreException e) {
+      // The chunk in the making is dropped; the answer waits for the one that is on its way.
+      boolean isBadLine =
+          HttpStatuses.of(e.code()).is4xxClientError() && !InflatingStream.hasRefused(e);
+      return new Outcome.Failed(e, isBadLine ? lines.number() : null);
+    } catch (IOException e) {
+      return stopped(load, e);
+    } finally {
+      load.giveUp();
+    }
+  }
+
+  private static StoreException cutOff(long operations, long expected) {
+    return StoreErrors.malformed(
+        "expected",
+        "The body ended after "
+            + operations
+            + " of "
+            + expected
+            + " operations, which are committed. Send the rest in a new load.");
+  }
+
+  /**
+   * Ends a load whose body stopped. A silent client has sent whole lines, which are committed; the
+   * last line of a body that was cut off may be incomplete.
+   */
+  private static Outcome stopped(BulkLoad load, IOException e) {
+    boolean isSilent = isTimeout(e);
+    if (isSilent) {
+      try {
+        var _ = load.finish();
+      } catch (StoreException failure) {
+        return new Outcome.Failed(failure, null);
+      }
+    }
+    return new Outcome.Failed(StoreErrors.loadStopped(isSilent), null);
+  }
+
+  private static boolean isTimeout(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof SocketTimeoutException || isTimeout(failure.getCause()));
+  }
+
+  private static Map<String, Object> problem(HttpServletRequest request, Outcome.Failed failed) {
+    Map<String, Object> problem = ProblemWriter.body(request, failed.problem());
+    AuditLog.noteCode(request, failed.problem().code());
+    if (failed.line() != null) {
+      problem.put("line", failed.line());
+    }
+    return problem;
+  }
+
+  private static void awaitFirst(LineReader lines) throws IOException {
+    try {
+      lines.awaitFirst();
+    } catch (IOException e) {
+      throw aborted(e);
+    }
+  }
+
+  /** The error for a body without its end: the client is gone, or has given up. */
+  private static IOException aborted(IOException e) {
+    return e instanceof ClientAbortException ? e : new ClientAbortException(e);
+  }
+}

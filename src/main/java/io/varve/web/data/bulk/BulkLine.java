@@ -1,0 +1,70 @@
+package io.varve.web.data.bulk;
+
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.Key;
+import io.varve.model.StoreErrors;
+import io.varve.security.access.Action;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.txn.ops.Operation;
+import io.varve.web.auth.Caller;
+import io.varve.web.data.TxnRequest;
+import io.varve.web.data.TxnRequest.KeyJson;
+import io.varve.web.data.TxnRequest.PutJson;
+import io.varve.web.json.JsonErrorTranslator;
+import io.varve.web.limits.ByteBudget;
+import java.io.IOException;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectReader;
+
+@Schema(
+    description = "A line of a bulk load. Exactly one field must be set.",
+    minProperties = 1,
+    maxProperties = 1)
+record BulkLine(
+    @Schema(description = "Write a key.") @Nullable PutJson put,
+    @Schema(description = "Delete a key.") @Nullable KeyJson delete) {
+  private static final String LINE = "body";
+
+  /** Parses the current line of {@code lines}. */
+  static BulkLine read(LineReader lines, ObjectReader json, ByteBudget.Share share)
+      throws IOException {
+    BulkLine line;
+    try {
+      line = lines.read(json, BulkLine.class, share);
+    } catch (JacksonException e) {
+      if (lines.hasSecondValue(json)) {
+        throw StoreErrors.malformed(
+            LINE,
+            "There is more than one JSON value on this line. Write one per line. With curl, use"
+                + " --data-binary, since -d removes the line ends of a file.");
+      }
+      throw JsonErrorTranslator.ofLine(e);
+    }
+    if (line == null) {
+      throw StoreErrors.malformed(LINE, "This must be an object.");
+    }
+    return line;
+  }
+
+  /**
+   * Adds the operation to {@code writer}. Throws FORBIDDEN where {@code caller} may not write the
+   * key.
+   */
+  void writeTo(AdaptiveBatchWriter writer, Caller caller, InstantSource clock) {
+    TxnRequest.requireOne(LINE, "put and delete", put, delete);
+    if (put != null) {
+      if (!(put.toOperation("put", clock) instanceof Operation.Put operation)) {
+        throw StoreErrors.malformed(
+            "put.key", "A bulk load cannot generate keys from the revision. Use /v1/batch.");
+      }
+      caller.require(Action.WRITE, operation.key());
+      writer.put(operation.key(), operation.value());
+    } else if (delete != null) {
+      Key key = TxnRequest.keyOf("delete", delete.key());
+      caller.require(Action.WRITE, key);
+      writer.delete(key);
+    }
+  }
+}

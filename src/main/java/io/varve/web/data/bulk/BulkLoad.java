@@ -1,0 +1,205 @@
+package io.varve.web.data.bulk;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
+import io.varve.txn.bulk.AdaptiveBatchReport;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.web.auth.Caller;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectReader;
+
+/** One bulk load while it runs: its lines, and the chunk in the making. */
+final class BulkLoad {
+  /*
+   * The thread of the request reads. It processes the lines that have arrived in one step, under a
+   * permit of Admission. While it waits for more lines it holds no permit, so a load whose client
+   * pauses does not block other loads. When a chunk has been in the making for long enough, another
+   * thread commits it as it is, whether or not a line comes.
+   *
+   * A thread that works takes the permit first and then the lock, never the other way round:
+   * otherwise a thread with the lock might wait for the permit of one that waits for the lock.
+   */
+  /** Approximate bytes that an open load holds besides its long lines and its chunks. */
+  static final long OPEN_BYTES = 512 << 10;
+
+  /** Chunks held at a time: one may be on its way into the log while the next is made. */
+  private static final int CHUNKS_HELD = 2;
+
+  private final Bulkheads admission;
+  private final ByteBudget.Share share;
+  private final Caller caller;
+  private final InstantSource clock;
+  private final ObjectReader reader;
+  private final BulkResponse answer;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final AdaptiveBatchWriter writer;
+
+  @GuardedBy("lock")
+  private long lineBytes;
+
+  /** Whether a task waits for the chunk in the making to be due. */
+  @GuardedBy("lock")
+  private boolean isArmed;
+
+  @GuardedBy("lock")
+  private boolean isOver;
+
+  /** Why a chunk that was due could not be committed. */
+  @GuardedBy("lock")
+  private @Nullable StoreException failure;
+
+  /** Begins a load whose lines already take {@code lineBytes} of {@code share}. */
+  BulkLoad(
+      Bulkheads admission,
+      ByteBudget.Share share,
+      Caller caller,
+      InstantSource clock,
+      ObjectReader reader,
+      BulkResponse answer,
+      AdaptiveBatchWriter writer,
+      long lineBytes) {
+    this.admission = admission;
+    this.share = share;
+    this.caller = caller;
+    this.clock = clock;
+    this.reader = reader;
+    this.answer = answer;
+    this.writer = writer;
+    this.lineBytes = lineBytes;
+  }
+
+  /** Reads and writes all lines. Throws {@link IOException} where the body ends early. */
+  AdaptiveBatchReport run(LineReader lines) throws IOException {
+    while (lines.next()) {
+      answer.requireReader();
+      admission.bulkStep(() -> step(lines));
+    }
+    return finish();
+  }
+
+  /** Processes the current line of {@code lines}, and the next ones that have been received. */
+  private boolean step(LineReader lines) throws IOException {
+    lock.lock();
+    try {
+      requireUnbroken();
+      while (true) {
+        if (!lines.isBlank()) {
+          BulkLine.read(lines, reader, share).writeTo(writer, caller, clock);
+        }
+        if (!lines.hasNext()) {
+          break;
+        }
+        var _ = lines.next();
+      }
+      account();
+      arm();
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void requireUnbroken() {
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  /** Adjusts the share to what the load takes. If that is refused, the chunk is committed early. */
+  @GuardedBy("lock")
+  private void account() {
+    long open = OPEN_BYTES + lineBytes;
+    try {
+      long more = open + CHUNKS_HELD * writer.pendingBytes() - share.bytes();
+      if (more > 0) {
+        share.add(more);
+      } else {
+        share.resize(share.bytes() + more);
+      }
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.TOO_MANY_REQUESTS) {
+        throw e;
+      }
+      writer.commitEarly();
+      share.resize(Math.min(open, share.bytes()));
+    }
+  }
+
+  @GuardedBy("lock")
+  private void arm() {
+    long nanos = writer.nanosLeft();
+    if (!isArmed && nanos != Long.MAX_VALUE) {
+      isArmed = true;
+      CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+          .execute(() -> admission.bulkStep(this::commitDue));
+    }
+  }
+
+  private boolean commitDue() {
+    lock.lock();
+    try {
+      isArmed = false;
+      if (!isOver) {
+        if (writer.nanosLeft() == 0) {
+          writer.commitEarly();
+          account();
+        }
+        arm();
+      }
+      return true;
+    } catch (StoreException e) {
+      failure = e; // for the thread of the request, once it has a line
+      isOver = true;
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Adds the heap bytes of a long line to the share. */
+  void growLine(long bytes) {
+    lock.lock();
+    try {
+      share.add(bytes);
+      lineBytes += bytes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Commits what was received and is not committed yet; nothing is committed after it. */
+  AdaptiveBatchReport finish() {
+    return admission.bulkStep(
+        () -> {
+          lock.lock();
+          try {
+            requireUnbroken();
+            isOver = true;
+            return writer.finish();
+          } finally {
+            lock.unlock();
+          }
+        });
+  }
+
+  /** Drops the chunk in the making, if there is one. */
+  void giveUp() {
+    lock.lock();
+    try {
+      isOver = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,314 @@
+package io.varve.web.data.bulk;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.txn.bulk.AdaptiveBatchChunk;
+import io.varve.txn.bulk.AdaptiveBatchReport;
+import io.varve.web.json.NdjsonOutput;
+import io.varve.web.problem.ProblemJson;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** The answer to a bulk load, which is written while the load goes on. */
+final class BulkResponse implements AutoCloseable {
+  /*
+   * A thread of its own waits for each chunk and writes its line, so that a client hears of a
+   * chunk as soon as it is committed, even while the load waits for the next line.
+   *
+   * Many clients send everything before they read anything. So all lines of a load of any length
+   * must fit into the buffers between the two ends: a write that waits for such a client would be
+   * given up after the timeout of the connection, and the load with it. The first chunks have a
+   * line each; then one line stands for two chunks, for four, and so on, so that the lines grow
+   * with the logarithm of the chunks. The operations of all lines still add up.
+   *
+   * A client that takes nothing at all, or a network that does not, holds up only this thread and
+   * not the load: chunks wait here, and beyond a bound two of them become one.
+   *
+   * The response belongs to this thread until close() has returned, and then to the caller again.
+   */
+  static final int MAX_WAITING = 256;
+
+  /** Chunks that have a line of their own. */
+  static final int SINGLE_LINES = 64;
+
+  /** After this many further lines, each line stands for twice as many chunks. */
+  static final int LINES_PER_DOUBLING = 16;
+
+  private static final double RSD_STEPS = 10_000;
+
+  private final NdjsonOutput out;
+  private final Thread thread = Thread.ofVirtual().name("varve-bulk-answer").unstarted(this::run);
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  @GuardedBy("lock")
+  private final Deque<AdaptiveBatchChunk> waiting = new ArrayDeque<>();
+
+  @GuardedBy("lock")
+  private boolean ended;
+
+  /** What was committed. Written by the thread alone, and read after {@link #close}. */
+  private long operations;
+
+  private int chunks;
+  private @Nullable Revision revision;
+  private @Nullable StoreException failure;
+
+  /** Committed chunks that no line has reported yet, merged into one. Used by the thread alone. */
+  private @Nullable AdaptiveBatchChunk untold;
+
+  private int lines;
+  private int chunksOfLine;
+
+  /** Why nothing can be written any more. */
+  private volatile @Nullable IOException gone;
+
+  private BulkResponse(NdjsonOutput out) {
+    this.out = out;
+  }
+
+  /** Sends the headers of the answer and starts its thread. */
+  static BulkResponse begin(NdjsonOutput out) throws IOException {
+    out.flush();
+    BulkResponse answer = new BulkResponse(out);
+    answer.thread.start();
+    return answer;
+  }
+
+  /** Adds a chunk that is on its way into the log; all earlier chunks are committed. */
+  void add(AdaptiveBatchChunk chunk) {
+    lock.lock();
+    try {
+      if (waiting.size() >= MAX_WAITING) {
+        AdaptiveBatchChunk last = waiting.removeLast();
+        waiting.addLast(merge(waiting.removeLast(), last));
+      }
+      waiting.addLast(chunk);
+      changed.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static AdaptiveBatchChunk merge(AdaptiveBatchChunk first, AdaptiveBatchChunk second) {
+    return new AdaptiveBatchChunk(
+        second.number(),
+        first.entries() + second.entries(),
+        second.rate(),
+        second.rsd(),
+        second.revision());
+  }
+
+  /** Throws if the client is known not to read the answer. */
+  void requireReader() throws IOException {
+    IOException why = gone;
+    if (why != null) {
+      throw why;
+    }
+  }
+
+  private void run() {
+    try {
+      for (AdaptiveBatchChunk chunk = take(); chunk != null; chunk = take()) {
+        write(chunk, chunk.revision().get());
+      }
+    } catch (StoreException e) {
+      failure = e;
+    } catch (RuntimeException e) {
+      failure = StoreErrors.internal("answer", e);
+    } finally {
+      writeUntold();
+    }
+  }
+
+  /** The next chunk, or null once there is none to come. */
+  private @Nullable AdaptiveBatchChunk take() {
+    lock.lock();
+    try {
+      while (waiting.isEmpty() && !ended) {
+        changed.awaitUninterruptibly();
+      }
+      return waiting.pollFirst();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void write(AdaptiveBatchChunk chunk, Revision at) {
+    operations += chunk.entries();
+    chunks = chunk.number();
+    revision = at;
+    untold = untold == null ? chunk : merge(untold, chunk);
+    chunksOfLine++;
+    if (chunksOfLine >= chunksPerLine(lines)) {
+      writeUntold();
+    }
+  }
+
+  private static long chunksPerLine(int linesBefore) {
+    return linesBefore < SINGLE_LINES
+        ? 1
+        : 2L << ((linesBefore - SINGLE_LINES) / LINES_PER_DOUBLING);
+  }
+
+  private void writeUntold() {
+    AdaptiveBatchChunk chunk = untold;
+    if (chunk == null || gone != null) {
+      return;
+    }
+    untold = null;
+    chunksOfLine = 0;
+    lines++;
+    try {
+      out.line(
+          new Chunk(
+              chunk.number(),
+              chunk.entries(),
+              chunk.revision().get().value(),
+              Math.round(chunk.rate()),
+              rounded(chunk.rsd())));
+      out.flush();
+    } catch (IOException e) {
+      gone = e;
+    }
+  }
+
+  private static double rounded(double rsd) {
+    return Math.round(rsd * RSD_STEPS) / RSD_STEPS;
+  }
+
+  /**
+   * Waits until every chunk is committed or has failed, its line is sent, and the thread has ended.
+   */
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      ended = true;
+      changed.signal();
+    } finally {
+      lock.unlock();
+    }
+    boolean interrupted = false;
+    while (true) {
+      try {
+        thread.join();
+        break;
+      } catch (InterruptedException _) {
+        interrupted = true; // the response must not go back while the thread has it
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns why a chunk was not committed, or null if all were. Call this after {@link #close}. */
+  @Nullable StoreException failure() {
+    return failure;
+  }
+
+  /** Writes the last line of a load that is done. Call this after {@link #close}. */
+  void writeDone(AdaptiveBatchReport report) throws IOException {
+    writeLast(
+        new Done(
+            true,
+            operations,
+            chunks,
+            report.finalChunk(),
+            Math.round(report.averageRate()),
+            Math.round(report.bestRate()),
+            rounded(report.rsd()),
+            lastRevision()));
+  }
+
+  /** Writes the last line of a load that ended early. Call this after {@link #close}. */
+  void writeProblem(Map<String, Object> problem) throws IOException {
+    writeLast(new Ended(false, operations, chunks, lastRevision(), problem));
+  }
+
+  private void writeLast(Object line) throws IOException {
+    requireReader();
+    out.line(line);
+    out.flush();
+  }
+
+  private @Nullable Long lastRevision() {
+    return revision == null ? null : revision.value();
+  }
+
+  @Schema(
+      name = "BulkChunk",
+      description = "The progress of a bulk load: one committed chunk, or several in a long load.")
+  record Chunk(
+      @Schema(
+              description = "The number of the chunk, from 1; of several, that of the last.",
+              example = "1")
+          int chunk,
+      @Schema(
+              description = "The number of lines committed since the previous report.",
+              example = "12500")
+          long operations,
+      @Schema(description = "The revision of the commit.", example = "913") long revision,
+      @Schema(
+              description = "The throughput of the chunk, in operations per second.",
+              example = "210000")
+          long opsPerSecond,
+      @Schema(
+              description =
+                  "Relative standard deviation of the throughput over the last chunks; 0.08 is 8"
+                      + " %.",
+              example = "0.0512")
+          double rsd) {}
+
+  @Schema(name = "BulkDone", description = "The last line of a complete bulk load.")
+  record Done(
+      @Schema(description = "Always true.", example = "true") boolean done,
+      @Schema(description = "The number of committed lines.", example = "1000000") long operations,
+      @Schema(description = "The number of commits.", example = "62") int chunks,
+      @Schema(description = "The size that the next chunk would have had.", example = "23000")
+          int finalChunk,
+      @Schema(description = "The mean throughput, in operations per second.", example = "205000")
+          long averageOpsPerSecond,
+      @Schema(
+              description = "The throughput of the fastest chunk, in operations per second.",
+              example = "260000")
+          long bestOpsPerSecond,
+      @Schema(
+              description =
+                  "Relative standard deviation of the throughput over the last chunks; 0.08 is 8"
+                      + " %.",
+              example = "0.0512")
+          double rsd,
+      @Schema(
+              description = "The revision of the last commit; omitted if there was none.",
+              example = "975")
+          @Nullable Long revision) {}
+
+  @Schema(name = "BulkEnded", description = "The last line of a bulk load that ended early.")
+  record Ended(
+      @Schema(description = "Always false.", example = "false") boolean done,
+      @Schema(
+              description = "The number of committed lines. A new load can continue after them.",
+              example = "25000")
+          long operations,
+      @Schema(description = "The number of commits.", example = "2") int chunks,
+      @Schema(
+              description = "The revision of the last commit; omitted if there was none.",
+              example = "915")
+          @Nullable Long revision,
+      @Schema(
+              description =
+                  "The problem that ended the load, with the number of the invalid line as `line`,"
+                      + " if there is one.",
+              implementation = ProblemJson.class)
+          Map<String, Object> problem) {}
+}

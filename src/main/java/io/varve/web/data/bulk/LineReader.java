@@ -1,0 +1,186 @@
+package io.varve.web.data.bulk;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.LimitErrors;
+import io.varve.web.json.JsonInput;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.ObjectReader;
+
+/**
+ * Splits a body into lines, which end in LF or CR LF; the last line may end in neither. Holds one
+ * line at a time, of a bounded length, however long the body is. Used by one thread.
+ */
+final class LineReader {
+  static final int INITIAL_BYTES = 64 << 10;
+  private static final int TERMINATOR_BYTES = 2;
+
+  private final InputStream body;
+  private final long announced;
+  private final int maxBytes;
+  private final LongConsumer growth;
+
+  /** Holds the line and what was read after it. */
+  private byte[] buffer = new byte[INITIAL_BYTES];
+
+  /** The line: where it begins, and its length without the line end. */
+  private int start;
+
+  private int length;
+
+  /** Where the next line begins, and where what was read ends. */
+  private int next;
+
+  private int end;
+
+  private long bytesRead;
+  private long number;
+
+  /**
+   * @param announced the announced length of the body, or -1 if none was announced
+   * @param maxBytes the maximum length of a line
+   * @param growth called with the heap bytes that a long line takes; may throw
+   */
+  LineReader(InputStream body, long announced, long maxBytes, LongConsumer growth) {
+    this.growth = growth;
+    this.body = body;
+    this.announced = announced;
+    this.maxBytes = (int) Math.min(maxBytes, Integer.MAX_VALUE - (1 << 10));
+  }
+
+  /** Waits for the first bytes of the body. A client that waits for 100 Continue gets it then. */
+  void awaitFirst() throws IOException {
+    var _ = fill();
+  }
+
+  /**
+   * Moves to the next line; false after the last. Throws REQUEST_TOO_LARGE for a line over the
+   * bound, and {@link IOException} where the body ends early.
+   */
+  boolean next() throws IOException {
+    start = next;
+    int from = start;
+    while (true) {
+      int newline = find((byte) '\n', from);
+      if (newline >= 0) {
+        take(newline, newline + 1);
+        return true;
+      }
+      if (end - start >= maxBytes + TERMINATOR_BYTES) {
+        number++;
+        throw tooLong(maxBytes + 1L); // or longer still: it has no end yet
+      }
+      from = end - start;
+      if (!fill()) {
+        return takeLast();
+      }
+    }
+  }
+
+  /** Whether {@link #next} has a line without further reading. */
+  boolean hasNext() {
+    return find((byte) '\n', next) >= 0;
+  }
+
+  private boolean takeLast() throws EOFException {
+    if (announced >= 0 && bytesRead < announced) {
+      throw new EOFException("The body ended before its announced length.");
+    }
+    if (start == end) {
+      length = 0;
+      return false;
+    }
+    take(end, end);
+    return true;
+  }
+
+  private void take(int lineEnd, int nextLine) {
+    number++;
+    next = nextLine;
+    length = lineEnd - start;
+    if (length > 0 && buffer[lineEnd - 1] == '\r') {
+      length--;
+    }
+    if (length > maxBytes) {
+      throw tooLong(length);
+    }
+  }
+
+  private RuntimeException tooLong(long bytes) {
+    return LimitErrors.tooLarge(ErrorCode.REQUEST_TOO_LARGE, "The line", "bytes", maxBytes, bytes);
+  }
+
+  private int find(byte wanted, int from) {
+    for (int i = from; i < end; i++) {
+      if (buffer[i] == wanted) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /** Moves the line that has begun to the front and reads on; false at the end of the body. */
+  private boolean fill() throws IOException {
+    System.arraycopy(buffer, start, buffer, 0, end - start);
+    end -= start;
+    start = 0;
+    next = 0;
+    if (end == buffer.length) {
+      long larger = Math.min(2L * buffer.length, (long) maxBytes + TERMINATOR_BYTES);
+      growth.accept(larger - buffer.length);
+      buffer = Arrays.copyOf(buffer, (int) larger);
+    }
+    int read = body.read(buffer, end, buffer.length - end);
+    if (read < 0) {
+      return false;
+    }
+    end += read;
+    bytesRead += read;
+    return true;
+  }
+
+  /** Which line this is, or which was too long; the first is 1. */
+  long number() {
+    return number;
+  }
+
+  /** Whether there is nothing but white space in the line. */
+  boolean isBlank() {
+    for (int i = start; i < start + length; i++) {
+      if (buffer[i] != ' ' && buffer[i] != '\t' && buffer[i] != '\r') {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether another JSON value follows the first one on the line. */
+  boolean hasSecondValue(ObjectReader json) {
+    try (JsonParser parser = json.createParser(buffer, start, length)) {
+      parser.nextToken();
+      parser.skipChildren();
+      return parser.nextToken() != null;
+    } catch (JacksonException _) {
+      return false;
+    }
+  }
+
+  /** Parses the line as {@link JsonInput#parse} does. */
+  <T> @Nullable T read(ObjectReader json, Class<T> type, ByteBudget.Share share)
+      throws IOException {
+    return type.cast(
+        length <= WorkPools.LARGE_BYTES
+            ? json.<@Nullable Object>readValue(buffer, start, length)
+            : JsonInput.parse(
+                json, new ByteArrayInputStream(buffer, start, length), null, share, maxBytes));
+  }
+}

@@ -1,0 +1,224 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.KeyCount;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.ReadView;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
+import io.varve.web.data.EntryJson;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiParams;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.function.Function;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Reads ranges of keys, page by page or as one stream, and counts their keys. */
+@RestController
+@Requires(Requires.By.OPERATION)
+@Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
+final class EntriesController {
+  private static final String PATH = "/v1/entries";
+
+  /** Keys that are counted in one turn on a pool; other scans get their turns in between. */
+  private static final long STEP_KEYS = 50_000;
+
+  private final StoreManager sessions;
+  private final Bulkheads admission;
+  private final WorkPools work;
+  private final RevisionHeaders headers;
+  private final EntryPageReader pages;
+  private final EntryStreamWriter stream;
+
+  EntriesController(
+      StoreManager sessions,
+      Bulkheads admission,
+      WorkPools work,
+      RevisionHeaders headers,
+      EntryPageReader pages,
+      EntryStreamWriter stream) {
+    this.sessions = sessions;
+    this.admission = admission;
+    this.work = work;
+    this.headers = headers;
+    this.pages = pages;
+    this.stream = stream;
+  }
+
+  @Operation(
+      operationId = "getEntries",
+      summary = "Read a range",
+      description =
+          "A page ends at `limit` entries, or at the number of bytes in `GET /v1/limits`. With"
+              + " `Accept: application/x-ndjson` the answer is one stream with an entry per line,"
+              + " and `limit` applies to the whole stream. It is complete only if it ends with"
+              + " `{\"done\":true,\"entries\":…}`. If the stream fails midway, its last"
+              + " line is `{\"problem\":…}` and the connection is aborted.")
+  @ApiParams.Range
+  @ApiParams.Page
+  @ApiParams.ReadPoint
+  @Parameter(
+      name = EntryPageReader.CHANGED_SINCE,
+      description =
+          "Returns only keys that were put or deleted after this revision, deleted keys included."
+              + " Not available for `application/x-ndjson`.",
+      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      example = "905")
+  @ApiResponse(
+      responseCode = "200",
+      description = "A page, or all entries with one per line.",
+      content = {
+        @Content(
+            mediaType = MediaType.APPLICATION_JSON_VALUE,
+            schema = @Schema(implementation = EntryPageReader.EntriesAnswer.class)),
+        @Content(
+            mediaType = MediaType.APPLICATION_NDJSON_VALUE,
+            schema =
+                @Schema(
+                    oneOf = {
+                      EntryJson.class,
+                      EntryStreamWriter.Done.class,
+                      EntryStreamWriter.Broken.class
+                    }))
+      })
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  EntryPageReader.EntriesAnswer page(HttpServletRequest request, HttpServletResponse response) {
+    QueryParameters query = QueryParameters.of(request);
+    int limit = pages.limit(request, query);
+    Revision since = pages.changedSince(request, query);
+    if (since != null) {
+      return changes(request, response, query, since, limit);
+    }
+    ScanRequest scan = pages.scan(request, query, PageToken.NO_TRANSACTION);
+    Function<ReadView, EntryPageReader.EntriesAnswer> read =
+        view -> {
+          headers.set(response, view.readRevision());
+          requireState(query, scan.whole(), view.readRevision());
+          return renewed(pages.page(request, view, scan, limit, PageToken.NO_TRANSACTION));
+        };
+    return admission.scan(() -> work.work(() -> pages.read(scan, read)));
+  }
+
+  private EntryPageReader.EntriesAnswer changes(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      QueryParameters query,
+      Revision since,
+      int limit) {
+    String scope = PageToken.changesSince(since);
+    ScanRequest scan = pages.scan(request, query, scope);
+    return admission.scan(
+        () ->
+            work.work(
+                () -> {
+                  EntryPageReader.EntriesAnswer page =
+                      pages.changes(request, scan, since, limit, scope);
+                  Revision read = new Revision(page.revision());
+                  headers.set(response, read);
+                  requireState(query, scan.whole(), read);
+                  return renewed(page);
+                }));
+  }
+
+  /** Renews the lease on the revision of a page if another page may follow. */
+  private EntryPageReader.EntriesAnswer renewed(EntryPageReader.EntriesAnswer page) {
+    if (page.nextPageToken() != null) {
+      sessions.leases().renew(new Revision(page.revision()));
+    }
+    return page;
+  }
+
+  /** Checks what the query demands of the state that is read. */
+  private void requireState(QueryParameters query, KeyRange range, Revision read) {
+    query.requireAtLeast(read);
+    if (query.flag("whole")) {
+      sessions.transactions().mirrors().requireWhole(range, read);
+    }
+  }
+
+  /** Streams the entries, one per line. The revision is held for as long as the client reads. */
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
+  void stream(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    QueryParameters query = QueryParameters.of(request);
+    if (pages.changedSince(request, query) != null) {
+      throw StoreErrors.malformed(
+          EntryPageReader.CHANGED_SINCE,
+          "Changes are read in pages. Send Accept: application/json.");
+    }
+    long limit =
+        query.has("limit")
+            ? query.count("limit", Integer.MAX_VALUE, Integer.MAX_VALUE)
+            : Long.MAX_VALUE;
+    ScanRequest scan = pages.scan(request, query, PageToken.NO_TRANSACTION);
+    try {
+      admission.stream(
+          () ->
+              pages.read(
+                  scan,
+                  view -> {
+                    headers.set(response, view.readRevision());
+                    requireState(query, scan.whole(), view.readRevision());
+                    stream.write(view, scan, limit, request, response);
+                    return true;
+                  }));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  @Operation(
+      summary = "Count the keys of a range",
+      description = "The number is exact for the revision that is read.")
+  @ApiParams.Range
+  @ApiParams.ReadPoint
+  @ApiResponse(responseCode = "200", description = "The number of keys.")
+  @GetMapping(path = "/v1/count", produces = MediaType.APPLICATION_JSON_VALUE)
+  CountAnswer countKeys(HttpServletRequest request, HttpServletResponse response) {
+    QueryParameters query = QueryParameters.of(request);
+    KeyRange range = query.range();
+    ReadPoint point = query.readPoint();
+
+    Caller.of(request).require(Action.READ, range);
+    Function<ReadView, CountAnswer> read =
+        view -> {
+          headers.set(response, view.readRevision());
+          requireState(query, range, view.readRevision());
+          return new CountAnswer(view.readRevision().value(), count(view, range));
+        };
+    return admission.scan(() -> sessions.transactions().read(point, read));
+  }
+
+  private long count(ReadView view, KeyRange range) {
+    KeyCount part = work.work(() -> view.count(range, STEP_KEYS));
+    long keys = part.keys();
+    while (part.rest() != null) {
+      KeyRange rest = part.rest();
+      part = work.next(() -> view.count(rest, STEP_KEYS));
+      keys += part.keys();
+    }
+    return keys;
+  }
+
+  @Schema(description = "The number of keys in a range.")
+  record CountAnswer(
+      @Schema(description = "The revision that was read.", example = "913") long revision,
+      @Schema(description = "The number of keys.", example = "12") long keys) {}
+}

@@ -1,0 +1,187 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.ChangePage;
+import io.varve.model.Entry;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.ReadView;
+import io.varve.web.auth.Caller;
+import io.varve.web.data.EntryJson;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.json.OffloadableResponse;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WebLimits;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** Reads ranges page by page, in the store or inside of a transaction. */
+@Component
+public final class EntryPageReader {
+
+  static final String CHANGED_SINCE = "changedSince";
+
+  private final PageTokenCodec tokens;
+  private final StoreManager sessions;
+  private final WebLimits limits;
+
+  EntryPageReader(PageTokenCodec tokens, StoreManager sessions, WebLimits limits) {
+    this.tokens = tokens;
+    this.sessions = sessions;
+    this.limits = limits;
+  }
+
+  /**
+   * Reads the scan that a request asks for; its page token must be of {@code scope}. Throws
+   * FORBIDDEN, even with a page token: grants may have changed since it was issued.
+   */
+  public ScanRequest scan(HttpServletRequest request, QueryParameters query, String scope) {
+    Caller caller = Caller.of(request);
+    ScanRequest scan = ScanRequest.of(query, tokens, sessions.storeId(), scope, caller);
+    caller.require(Action.READ, scan.whole());
+    if (query.has("pageToken") && query.readPoint() instanceof ReadPoint.AtTime time) {
+      requireState(time, scan);
+    }
+    return scan;
+  }
+
+  /** Checks a time that is sent with a page token: it must still name the state of the scan. */
+  private void requireState(ReadPoint.AtTime time, ScanRequest scan) {
+    Revision then = sessions.transactions().read(time, ReadView::readRevision);
+    if (!(scan.point() instanceof ReadPoint.AtRevision at && at.revision().equals(then))) {
+      throw ScanRequest.ofAnotherScan();
+    }
+  }
+
+  /**
+   * Runs {@code work} on the state of a scan. Throws REVISION_PRUNED; for a page that is asked for
+   * too late, the message says what to do.
+   */
+  <T> T read(ScanRequest scan, Function<ReadView, T> work) {
+    try {
+      return sessions.transactions().read(scan.point(), work);
+    } catch (StoreException e) {
+      if (e.code() == ErrorCode.REVISION_PRUNED && scan.goesOn()) {
+        throw StoreErrors.pageTooLate(e);
+      }
+      throw e;
+    }
+  }
+
+  /** Returns how many entries a request wants on a page; by default as many as its token says. */
+  public int limit(HttpServletRequest request, QueryParameters query) {
+    PageToken token = token(request, query);
+    int otherwise =
+        token == null || token.limit() == 0
+            ? limits.pageEntriesDefault()
+            : Math.min(token.limit(), limits.pageEntries());
+    return query.count("limit", otherwise, limits.pageEntries());
+  }
+
+  /** Returns the {@code changedSince} of a request, or else that of its token, or null. */
+  @Nullable Revision changedSince(HttpServletRequest request, QueryParameters query) {
+    if (query.has(CHANGED_SINCE)) {
+      return query.revision(CHANGED_SINCE);
+    }
+    PageToken token = token(request, query);
+    return token == null ? null : token.changedSince();
+  }
+
+  private @Nullable PageToken token(HttpServletRequest request, QueryParameters query) {
+    String text = query.text("pageToken");
+    return text == null ? null : tokens.decode(text, Caller.of(request).principal().id());
+  }
+
+  /** Reads a page, and adds its bytes to the share of the request. */
+  public EntriesAnswer page(
+      HttpServletRequest request, ReadView view, ScanRequest scan, int limit, String scope) {
+    ByteBudget.Share share = ByteBudget.of(request);
+    share.add(limits.pageBytes());
+    ScanPage page =
+        view.scan(
+            scan.rest(),
+            new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly()));
+    share.resize(page.heapBytes());
+    List<EntryJson> entries =
+        page.entries().stream().map(entry -> EntryJson.of(entry, 0, scan.keysOnly())).toList();
+    return answer(request, view.readPoint(), scan, limit, scope, page.rest(), entries);
+  }
+
+  /** Reads a page of the keys that were put or deleted after {@code since}. */
+  EntriesAnswer changes(
+      HttpServletRequest request, ScanRequest scan, Revision since, int limit, String scope) {
+    ByteBudget.Share share = ByteBudget.of(request);
+    share.add(limits.pageBytes());
+    ScanOptions options =
+        new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly());
+    return read(
+        scan,
+        view -> {
+          ReadPoint.AtRevision read = view.readPoint();
+          ChangePage page =
+              sessions
+                  .transactions()
+                  .changes(read, scan.rest(), since, options, (_, found) -> found);
+          share.resize(
+              page.changes().stream()
+                  .mapToLong(one -> Entry.heapBytes(one.key(), one.value()))
+                  .sum());
+          List<EntryJson> entries =
+              page.changes().stream().map(one -> EntryJson.of(one, scan.keysOnly())).toList();
+          return answer(request, read, scan, limit, scope, page.rest(), entries);
+        });
+  }
+
+  private EntriesAnswer answer(
+      HttpServletRequest request,
+      ReadPoint.AtRevision read,
+      ScanRequest scan,
+      int limit,
+      String scope,
+      @Nullable KeyRange rest,
+      List<EntryJson> entries) {
+    String next =
+        rest == null
+            ? null
+            : tokens.encode(
+                new PageToken(
+                    sessions.storeId(),
+                    read.revision(),
+                    scope,
+                    scan.reverse(),
+                    scan.whole(),
+                    rest,
+                    scan.keysOnly(),
+                    limit,
+                    read.readTimeMs()),
+                Caller.of(request).principal().id());
+    return new EntriesAnswer(read.revision().value(), entries, next);
+  }
+
+  @Schema(description = "A page of a range.")
+  public record EntriesAnswer(
+      @Schema(description = "The revision that all pages of this scan show.", example = "913")
+          long revision,
+      @Schema(description = "The entries, in the order of the scan.") List<EntryJson> entries,
+      @Schema(
+              description = "The token for the next page; omitted on the last page.",
+              example = "AgCpYwVWpLS56w")
+          @Nullable String nextPageToken)
+      implements OffloadableResponse {
+    @Override
+    public int itemCount() {
+      return entries.size();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.KeyRange;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
+import io.varve.model.StoreException;
+import io.varve.txn.ReadView;
+import io.varve.web.data.EntryJson;
+import io.varve.web.json.JsonOutput;
+import io.varve.web.json.NdjsonOutput;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.problem.ProblemJson;
+import io.varve.web.problem.ProblemWriter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Sends a range as one stream, one entry per line. */
+@Component
+public final class EntryStreamWriter {
+  /*
+   * The range is read step by step, each a task of its own on the pool, so that streams take
+   * turns. A step is over before its first byte goes to the client, so that a slow client holds
+   * nothing but its revision and the lines of one step.
+   *
+   * Only the end mark shows that a stream is complete: over HTTP/1.0, as behind many proxies, a
+   * closed connection is a normal end. After a failure the last line is the problem, if the server
+   * can still send it, and the connection is aborted.
+   */
+  public static final int STEP_ENTRIES = 1_000;
+  static final int STEP_BYTES = 1 << 20;
+
+  private final WorkPools pools;
+  private final ObjectWriter writer;
+
+  EntryStreamWriter(WorkPools pools, JsonMapper json) {
+    this.pools = pools;
+    this.writer = NdjsonOutput.writer(json);
+  }
+
+  /**
+   * Sends what {@code scan} selects in {@code view}, at most {@code limit} entries; for a HEAD only
+   * the headers. A failure before the first line leaves the answer unsent. Throws {@link
+   * UncheckedIOException} where the client is gone.
+   */
+  void write(
+      ReadView view,
+      ScanRequest scan,
+      long limit,
+      HttpServletRequest request,
+      HttpServletResponse response) {
+    ByteBudget.Share share = ByteBudget.of(request);
+    share.add(STEP_BYTES);
+    try {
+      NdjsonOutput out = NdjsonOutput.to(response, writer);
+      if (!request.getMethod().equals("HEAD")) {
+        try {
+          writeSteps(view, scan, limit, out, share);
+        } catch (StoreException e) {
+          if (response.isCommitted()) {
+            out.line(new Broken(ProblemWriter.body(request, e)));
+            out.flush();
+          }
+          throw e;
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void writeSteps(
+      ReadView view, ScanRequest scan, long limit, NdjsonOutput out, ByteBudget.Share share)
+      throws IOException {
+    long left = limit;
+    @Nullable KeyRange rest = scan.rest();
+    while (rest != null && left > 0) {
+      Step step = read(view, scan, rest, left, share);
+      out.write(step.lines());
+      out.flush();
+      left -= step.entries();
+      rest = step.rest();
+    }
+    out.line(new Done(true, limit - left));
+    out.flush();
+  }
+
+  /**
+   * The result of one turn on a pool.
+   *
+   * @param lines the lines of its entries
+   * @param entries the number of entries
+   * @param rest the range that is left, or null
+   */
+  private record Step(JsonOutput lines, int entries, @Nullable KeyRange rest) {}
+
+  /**
+   * Reads one step; nothing of the engine is held once it returns. Throws TOO_MANY_REQUESTS if a
+   * large value does not fit into the byte budget.
+   */
+  private Step read(
+      ReadView view, ScanRequest scan, KeyRange rest, long left, ByteBudget.Share share) {
+    int entries = (int) Math.min(left, STEP_ENTRIES);
+    ScanOptions options = new ScanOptions(entries, STEP_BYTES, scan.reverse(), scan.keysOnly());
+    return pools.next(
+        () -> {
+          ScanPage page = view.scan(rest, options);
+          share.resize(Math.max(STEP_BYTES, page.heapBytes()));
+          List<EntryJson> lines =
+              page.entries().stream().map(e -> EntryJson.of(e, 0, scan.keysOnly())).toList();
+          return new Step(NdjsonOutput.lines(share, writer, lines), lines.size(), page.rest());
+        });
+  }
+
+  @Schema(
+      name = "StreamEnd",
+      description = "The last line of a complete stream. A stream without it was cut off.")
+  record Done(
+      @Schema(description = "Always true.", example = "true") boolean done,
+      @Schema(description = "The number of entries in the stream.", example = "12") long entries) {}
+
+  @Schema(name = "BrokenStream", description = "The last line of a stream that failed midway.")
+  record Broken(
+      @Schema(
+              description = "The problem that ended the stream.",
+              implementation = ProblemJson.class)
+          Map<String, Object> problem) {}
+}

@@ -1,0 +1,285 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.CommitRecord;
+import io.varve.model.CommitRecord.KeyWrite;
+import io.varve.model.Entry;
+import io.varve.model.ErrorCode;
+import io.varve.model.HistoryEntry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.Value;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.BoundsJson;
+import io.varve.web.json.Bytes;
+import io.varve.web.json.OffloadableResponse;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiParams;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Reads the past: the versions of a key, and the operations of a commit. */
+@RestController
+@Requires(Requires.By.OPERATION)
+@Tag(name = "Ranges and history")
+final class HistoryController {
+
+  private final StoreManager sessions;
+  private final WebLimits limits;
+  private final Bulkheads admission;
+  private final WorkPools pools;
+  private final RevisionHeaders headers;
+
+  HistoryController(
+      StoreManager sessions,
+      WebLimits limits,
+      Bulkheads admission,
+      WorkPools pools,
+      RevisionHeaders headers) {
+    this.sessions = sessions;
+    this.limits = limits;
+    this.admission = admission;
+    this.pools = pools;
+    this.headers = headers;
+  }
+
+  @Operation(
+      summary = "Read the versions of a key",
+      description =
+          "Returns the retained versions, newest first. The list is empty if the key never"
+              + " existed, or was deleted and pruned.")
+  @Parameter(name = "key", required = true, description = "The key.", example = "users/42")
+  @Parameter(
+      name = "limit",
+      description =
+          "The maximum number of versions; `GET /v1/limits` lists its default and its upper bound.",
+      schema = @Schema(type = "integer", format = "int32", minimum = "1"),
+      example = "100")
+  @Parameter(
+      name = "before",
+      description =
+          "Returns only versions below this revision. To continue a list, pass the revision of its"
+              + " last version.",
+      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      example = "905")
+  @ApiParams.KeyEncoding
+  @ApiErrors(ErrorCode.KEY_TOO_LARGE)
+  @ApiResponse(responseCode = "200", description = "The retained versions.")
+  @GetMapping(path = "/v1/history", produces = MediaType.APPLICATION_JSON_VALUE)
+  HistoryAnswer getHistory(HttpServletRequest request) {
+    QueryParameters query = QueryParameters.of(request);
+    Key key = query.key("key");
+    if (key == null) {
+      throw StoreErrors.malformed("key", "This parameter is required.");
+    }
+    Caller.of(request).require(Action.READ, key);
+    int limit = query.count("limit", limits.pageEntriesDefault(), limits.pageEntries());
+    long before = query.number("before", Revision.MAX_VALUE);
+    ByteBudget.Share share = ByteBudget.of(request);
+    Supplier<List<HistoryEntry>> read =
+        () -> {
+          var all =
+              sessions.transactions().historyBefore(before, key, limit + 1, limits.resultBytes());
+          share.add(all.stream().mapToLong(one -> Entry.heapBytes(key, one.value())).sum());
+          return all;
+        };
+    List<HistoryEntry> found = admission.read(() -> pools.work(read::get));
+    List<Version> versions = found.stream().limit(limit).map(Version::of).toList();
+    boolean cut =
+        found.size() > limit
+            || (bytes(found) >= limits.resultBytes() && hasOlder(key, found.getLast()));
+    return new HistoryAnswer(Bytes.of(key), versions, cut ? true : null);
+  }
+
+  private boolean hasOlder(Key key, HistoryEntry version) {
+    long before = version.revision().value();
+    return !admission
+        .read(() -> sessions.transactions().historyBefore(before, key, 1, 1))
+        .isEmpty();
+  }
+
+  private static long bytes(List<HistoryEntry> versions) {
+    return versions.stream()
+        .map(HistoryEntry::value)
+        .mapToLong(value -> value == null ? 0 : value.length())
+        .sum();
+  }
+
+  @Schema(description = "The retained versions of a key.")
+  record HistoryAnswer(
+      @Schema(description = "The key.", example = "users/42") Bytes key,
+      @Schema(description = "The versions, newest first.") List<Version> versions,
+      @Schema(
+              description = "True if older versions are retained; otherwise omitted.",
+              example = "true")
+          @Nullable Boolean more)
+      implements OffloadableResponse {
+    @Override
+    public int itemCount() {
+      return versions.size();
+    }
+  }
+
+  @Schema(description = "A version of a key.")
+  record Version(
+      @Schema(description = "The revision that wrote it.", example = "913") long revision,
+      @Schema(description = "The value; omitted if this version deleted the key.", example = "Ada")
+          @Nullable Bytes value,
+      @Schema(
+              description = "The content type of the value; omitted if it has none.",
+              example = "text/plain")
+          @Nullable String contentType,
+      @Schema(
+              description = "The time when the key expires; omitted if it does not.",
+              example = "2030-01-01T00:00:00Z")
+          @Nullable Instant expiresAt,
+      @Schema(description = "Whether this version deleted the key.", example = "false")
+          boolean deleted,
+      @Schema(
+              description =
+                  "The time of the commit; below `prunedToRevision` it may be rounded down to the"
+                      + " second.",
+              example = "2026-01-01T00:00:00Z")
+          Instant time) {
+    static Version of(HistoryEntry entry) {
+      Value value = entry.value();
+      return new Version(
+          entry.revision().value(),
+          value == null ? null : Bytes.of(value),
+          value == null ? null : value.contentType(),
+          value == null ? null : ExpiryConverter.shown(value),
+          value == null,
+          entry.time());
+    }
+  }
+
+  @Operation(
+      summary = "Read the operations of a commit",
+      description = "Returns the keys that the commit wrote, without their values.")
+  @Parameter(
+      name = "revision",
+      in = ParameterIn.PATH,
+      required = true,
+      description = "The revision of the commit.",
+      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      example = "913")
+  @ApiErrors({
+    ErrorCode.NOT_FOUND,
+    ErrorCode.REVISION_IN_FUTURE,
+    ErrorCode.REVISION_PRUNED,
+    ErrorCode.REVISION_LOST
+  })
+  @ApiResponse(responseCode = "200", description = "The operations of the commit.")
+  @GetMapping(path = "/v1/revisions/{revision}", produces = MediaType.APPLICATION_JSON_VALUE)
+  RevisionAnswer getRevision(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      @Parameter(hidden = true) @PathVariable String revision) {
+    Revision asked = QueryParameters.revision("revision", revision);
+    Caller caller = Caller.of(request);
+    caller.requireSome(Action.READ);
+    KeyRanges readable = caller.principal().of(Action.READ);
+    ByteBudget.Share share = ByteBudget.of(request);
+    Supplier<CommitRecord> read =
+        () -> {
+          CommitRecord found = sessions.store().commit(asked, readable, limits.pageEntries());
+          share.add(found.deletedRanges().stream().mapToLong(KeyRange::heapBytes).sum());
+          share.add(
+              found.writes().stream().mapToLong(one -> Entry.heapBytes(one.key(), null)).sum());
+          return found;
+        };
+    CommitRecord commit = admission.read(() -> pools.work(read::get));
+    headers.set(response, asked);
+    return new RevisionAnswer(
+        asked.value(),
+        commit.time(),
+        commit.transactionId(),
+        commit.label(),
+        Stream.concat(
+                commit.deletedRanges().stream().map(WriteJson::of),
+                commit.writes().stream().map(WriteJson::of))
+            .toList(),
+        commit.more() ? true : null);
+  }
+
+  @Schema(description = "The operations of a commit.")
+  record RevisionAnswer(
+      @Schema(description = "The revision of the commit.", example = "913") long revision,
+      @Schema(description = "The time of the commit.", example = "2026-11-24T12:00:00.123Z")
+          Instant time,
+      @Schema(
+              description = "The id of the transaction, if it can be looked up; otherwise omitted.",
+              example = "0b6d1c5e7f20a4d3863f2a9c01d4e5b6")
+          @Nullable String transactionId,
+      @Schema(
+              description = "The label of the transaction; omitted if it has none.",
+              example = "billing")
+          @Nullable String label,
+      @Schema(
+              description =
+                  "The operations: one for each key that was written and each range that was"
+                      + " deleted.")
+          List<WriteJson> operations,
+      @Schema(
+              description =
+                  "True if the commit has more operations than an answer may contain; otherwise"
+                      + " omitted.",
+              example = "true")
+          @Nullable Boolean more)
+      implements OffloadableResponse {
+    @Override
+    public int itemCount() {
+      return operations.size();
+    }
+  }
+
+  @Schema(
+      name = "CommittedWrite",
+      description = "A put, a delete, or a deleted range.",
+      minProperties = 1,
+      maxProperties = 1)
+  record WriteJson(
+      @Schema(description = "The key that was put.") @Nullable WrittenKey put,
+      @Schema(description = "The key that was deleted.") @Nullable WrittenKey delete,
+      @Schema(description = "A range that was deleted, before the other operations of the commit.")
+          @Nullable BoundsJson deleteRange) {
+    static WriteJson of(KeyWrite write) {
+      var key = new WrittenKey(Bytes.of(write.key()));
+      return write.deleted() ? new WriteJson(null, key, null) : new WriteJson(key, null, null);
+    }
+
+    static WriteJson of(KeyRange deleted) {
+      return new WriteJson(null, null, BoundsJson.of(deleted));
+    }
+  }
+
+  @Schema(description = "The key of a write, without its value.")
+  record WrittenKey(@Schema(description = "The key.", example = "users/42") Bytes key) {}
+}

@@ -1,0 +1,77 @@
+package io.varve.web.data.scan;
+
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.txn.ReadPoint;
+import io.varve.web.auth.Caller;
+import io.varve.web.http.QueryParameters;
+
+/**
+ * A request to scan a range.
+ *
+ * @param point the state to read
+ * @param whole the range of the whole scan
+ * @param rest the part that is left
+ * @param reverse whether to scan from the highest key down
+ * @param keysOnly whether to leave out the values
+ */
+public record ScanRequest(
+    ReadPoint point, KeyRange whole, KeyRange rest, boolean reverse, boolean keysOnly) {
+  /**
+   * Reads the scan that {@code query} asks for: a new one, or the next page of the scan that its
+   * page token names. The token must have been issued to {@code caller} and for {@code scope}.
+   */
+  static ScanRequest of(
+      QueryParameters query, PageTokenCodec tokens, StoreId storeId, String scope, Caller caller) {
+
+    String token = query.text("pageToken");
+    if (token != null) {
+      return next(query, tokens.decode(token, caller.principal().id()), storeId, scope);
+    }
+    KeyRange range = query.range();
+    return new ScanRequest(
+        query.readPoint(), range, range, query.flag("reverse"), query.flag("keysOnly"));
+  }
+
+  /** The error for a page token that is sent with the parameters of another scan. */
+  static StoreException ofAnotherScan() {
+    return StoreErrors.invalidPageToken(
+        "This page token belongs to another scan. Repeat the parameters of that scan, or none.");
+  }
+
+  /** Whether this is a further page of a scan. */
+  boolean goesOn() {
+    return !rest.equals(whole);
+  }
+
+  /**
+   * Continues the scan of a page token. A client may repeat the parameters of its first request,
+   * but change only {@code limit} and {@code keysOnly}.
+   */
+  private static ScanRequest next(
+      QueryParameters query, PageToken token, StoreId storeId, String scope) {
+    if (!token.storeId().equals(storeId)) {
+      throw StoreErrors.invalidPageToken(
+          "This page token is from before a restore. Begin again without one.");
+    }
+    if (!token.scope().equals(scope)) {
+      throw StoreErrors.invalidPageToken(
+          "This page token belongs to a request with another transaction or changedSince. Repeat"
+              + " those of the first request.");
+    }
+    Revision revision = query.revision();
+    boolean sameScan =
+        (!query.hasRange() || query.range().equals(token.whole()))
+            && (!query.has("reverse") || query.flag("reverse") == token.reverse())
+            && (revision == null || revision.equals(token.revision()));
+    if (!sameScan) {
+      throw ofAnotherScan();
+    }
+    ReadPoint point = new ReadPoint.AtRevision(token.revision(), token.readTimeMs());
+    boolean keysOnly = query.has("keysOnly") ? query.flag("keysOnly") : token.keysOnly();
+    return new ScanRequest(point, token.whole(), token.rest(), token.reverse(), keysOnly);
+  }
+}

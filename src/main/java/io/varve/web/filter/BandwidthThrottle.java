@@ -1,0 +1,160 @@
+package io.varve.web.filter;
+
+import io.varve.web.limits.CallerTokenBuckets;
+import jakarta.servlet.ReadListener;
+import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.ServletOutputStream;
+import jakarta.servlet.WriteListener;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpServletResponseWrapper;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.concurrent.TimeUnit;
+import org.springframework.http.MediaType;
+
+/**
+ * Charges a caller for the bytes of a body and its answer while they pass.
+ *
+ * <p>Bodies and answers of bounded size pass at full speed, so they hold no memory for longer, and
+ * later requests pay for them. Streams have no bound, so they are slowed down instead.
+ */
+final class BandwidthThrottle {
+  /** The most that a stream passes between two pauses. */
+  private static final int STEP_BYTES = 8192;
+
+  private final CallerTokenBuckets rate;
+  private final String caller;
+
+  BandwidthThrottle(CallerTokenBuckets rate, String caller) {
+    this.rate = rate;
+    this.caller = caller;
+  }
+
+  HttpServletRequest counted(HttpServletRequest request) {
+    boolean isStream = request.getServletPath().equals("/v1/bulk"); // in any spelling
+    return new HttpServletRequestWrapper(request) {
+      @Override
+      public ServletInputStream getInputStream() throws IOException {
+        return new Body(super.getInputStream(), isStream);
+      }
+    };
+  }
+
+  HttpServletResponse counted(HttpServletResponse response) {
+    return new HttpServletResponseWrapper(response) {
+      @Override
+      public ServletOutputStream getOutputStream() throws IOException {
+        return new Answer(super.getOutputStream(), response);
+      }
+    };
+  }
+
+  private void charge(int bytes, boolean isStream) throws InterruptedIOException {
+    long waitNanos = rate.take(caller, bytes);
+    try {
+      TimeUnit.NANOSECONDS.sleep(isStream ? waitNanos : 0);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("The service is shutting down.");
+    }
+  }
+
+  private final class Body extends ServletInputStream {
+    private final ServletInputStream body;
+    private final boolean isStream;
+
+    Body(ServletInputStream body, boolean isStream) {
+      this.body = body;
+      this.isStream = isStream;
+    }
+
+    @Override
+    public int read() throws IOException {
+      int one = body.read();
+      charge(one < 0 ? 0 : 1, isStream);
+      return one;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      int some = body.read(target, offset, isStream ? Math.min(length, STEP_BYTES) : length);
+      charge(Math.max(0, some), isStream);
+      return some;
+    }
+
+    @Override
+    public int available() throws IOException {
+      return body.available();
+    }
+
+    @Override
+    public boolean isFinished() {
+      return body.isFinished();
+    }
+
+    @Override
+    public boolean isReady() {
+      return body.isReady();
+    }
+
+    @Override
+    public void setReadListener(ReadListener listener) {
+      body.setReadListener(listener);
+    }
+  }
+
+  private final class Answer extends ServletOutputStream {
+    private final ServletOutputStream answer;
+    private final HttpServletResponse response;
+
+    Answer(ServletOutputStream answer, HttpServletResponse response) {
+      this.answer = answer;
+      this.response = response;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      charge(1, isStream());
+      answer.write(one);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      boolean isStream = isStream();
+      int step = isStream ? STEP_BYTES : length;
+      for (int sent = 0; sent < length; sent += step) {
+        int some = Math.min(step, length - sent);
+        charge(some, isStream);
+        answer.write(bytes, offset + sent, some);
+      }
+    }
+
+    private boolean isStream() {
+      String type = String.valueOf(response.getContentType());
+      return type.startsWith(MediaType.APPLICATION_NDJSON_VALUE)
+          || type.startsWith(MediaType.TEXT_EVENT_STREAM_VALUE);
+    }
+
+    @Override
+    public void flush() throws IOException {
+      answer.flush();
+    }
+
+    @Override
+    public void close() throws IOException {
+      answer.close();
+    }
+
+    @Override
+    public boolean isReady() {
+      return answer.isReady();
+    }
+
+    @Override
+    public void setWriteListener(WriteListener listener) {
+      answer.setWriteListener(listener);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.varve.web.filter;
+
+import io.varve.model.LimitErrors;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ReadListener;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * Bounds the time in which a body must arrive. The server itself bounds only each read, so a client
+ * that sends a byte from time to time could keep its request open without end.
+ */
+final class BodyTimeoutFilter implements Filter {
+  /** A bulk load has no deadline; it holds no more than a line and its last chunks. */
+  private static final String UNBOUNDED = "/v1/bulk";
+
+  private final Duration timeout;
+
+  BodyTimeoutFilter(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  @Override
+  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+      throws ServletException, IOException {
+    HttpServletRequest asked = (HttpServletRequest) request;
+    boolean isBounded = hasBody(asked) && !isLoad(asked);
+    chain.doFilter(isBounded ? new TimedRequest(asked) : asked, response);
+  }
+
+  /** Whether there may be a body. The length is -1 both for a chunked body and for none. */
+  private static boolean hasBody(HttpServletRequest request) {
+    return request.getContentLengthLong() != 0;
+  }
+
+  /**
+   * Compares the path as it was sent. A load whose path is encoded differently has the deadline.
+   */
+  private static boolean isLoad(HttpServletRequest request) {
+    return request.getRequestURI().equals(request.getServletContext().getContextPath() + UNBOUNDED);
+  }
+
+  private final class TimedRequest extends HttpServletRequestWrapper {
+    TimedRequest(HttpServletRequest request) {
+      super(request);
+    }
+
+    @Override
+    public ServletInputStream getInputStream() throws IOException {
+      return new TimedStream(super.getInputStream());
+    }
+  }
+
+  /** Used by one thread. */
+  private final class TimedStream extends ServletInputStream {
+    private final ServletInputStream body;
+
+    /** When the body was first read. A client may wait until then before it sends. */
+    private long begun;
+
+    private boolean isBegun;
+
+    TimedStream(ServletInputStream body) {
+      this.body = body;
+    }
+
+    @Override
+    public int read() throws IOException {
+      begin();
+      int one = body.read();
+      checkTime();
+      return one;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      begin();
+      int some = body.read(target, offset, length);
+      checkTime();
+      return some;
+    }
+
+    private void begin() {
+      if (!isBegun) {
+        isBegun = true;
+        begun = System.nanoTime();
+      }
+    }
+
+    private void checkTime() {
+      if (System.nanoTime() - begun > timeout.toNanos()) {
+        throw LimitErrors.requestTimeout(timeout.toMillis());
+      }
+    }
+
+    @Override
+    public int available() throws IOException {
+      return body.available();
+    }
+
+    @Override
+    public void close() throws IOException {
+      body.close();
+    }
+
+    @Override
+    public boolean isFinished() {
+      return body.isFinished();
+    }
+
+    @Override
+    public boolean isReady() {
+      return body.isReady();
+    }
+
+    @Override
+    public void setReadListener(ReadListener listener) {
+      body.setReadListener(listener);
+    }
+  }
+}

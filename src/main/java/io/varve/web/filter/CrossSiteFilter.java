@@ -1,0 +1,90 @@
+package io.varve.web.filter;
+
+import io.varve.model.AccessErrors;
+import io.varve.web.http.RequestOrigin;
+import io.varve.web.problem.ProblemWriter;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+
+/** Refuses cross-site requests: those that a page of another site has made a browser send. */
+final class CrossSiteFilter implements Filter {
+  /*
+   * The browser of a user has the same network access as the user: on their machine, behind their
+   * firewall. Any page can make it send requests here, though it cannot read the answers.
+   *
+   * Which requests are those of a foreign page is decided as CrossOriginProtection of Go's net/http
+   * does: safe methods pass, for they change nothing. Others pass if Sec-Fetch-Site, which no page
+   * can set, says "same-origin" or "none" (the user themselves). A browser without that header
+   * still sends Origin with such a request, which must be the host that it is sent to. With
+   * neither, it is no browser.
+   *
+   * Where there are no tokens there is a second way in: a page has its own name resolve to
+   * 127.0.0.1, and is of the same origin then (DNS rebinding). The browser sends that name as Host,
+   * so there it must be a name that no attacker can own. What a proxy says of the host
+   * (X-Forwarded-Host) is not looked at: a page can write it. A request without Host, of HTTP/1.0,
+   * does not come from a browser.
+   *
+   * No page of another site may read anything, and a preflight asks for exactly that, unless the
+   * settings name its site.
+   */
+  private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
+
+  private final boolean loopbackOnly;
+  private final CorsPolicy allowed;
+  private final ProblemWriter problems;
+
+  CrossSiteFilter(boolean loopbackOnly, CorsPolicy allowed, ProblemWriter problems) {
+    this.loopbackOnly = loopbackOnly;
+    this.allowed = allowed;
+    this.problems = problems;
+  }
+
+  @Override
+  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+      throws ServletException, IOException {
+    HttpServletRequest asked = (HttpServletRequest) request;
+    HttpServletResponse answer = (HttpServletResponse) response;
+    allowed.vary(answer);
+    boolean isAllowed = allowed.contains(asked);
+    String why = reasonToRefuse(asked, isAllowed);
+    if (why == null) {
+      if (!isAllowed || !allowed.answer(asked, answer)) {
+        chain.doFilter(request, response);
+      }
+      return;
+    }
+    problems.refuse(asked, answer, AccessErrors.foreignOrigin(why));
+  }
+
+  private @Nullable String reasonToRefuse(HttpServletRequest request, boolean isAllowed) {
+    String host = request.getHeader(HttpHeaders.HOST);
+    if (loopbackOnly && host != null && !LoopbackHosts.isLoopback(host)) {
+      return "Without authentication, this service accepts only requests to a local name such as"
+          + " localhost.";
+    }
+    if (isAllowed) {
+      return null;
+    }
+    if (isPreflight(request)) {
+      return "Pages of other sites may not use this service.";
+    }
+    return !SAFE.contains(request.getMethod()) && RequestOrigin.isCrossOrigin(request)
+        ? "A page of another site made a browser send this request."
+        : null;
+  }
+
+  private static boolean isPreflight(HttpServletRequest request) {
+    return request.getMethod().equals("OPTIONS")
+        && request.getHeader(HttpHeaders.ORIGIN) != null
+        && request.getHeader(HttpHeaders.ACCESS_CONTROL_REQUEST_METHOD) != null;
+  }
+}

@@ -1,0 +1,55 @@
+package io.varve.web.filter;
+
+import io.varve.model.StoreErrors;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.problem.ProblemWriter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.stereotype.Component;
+import org.springframework.web.filter.OncePerRequestFilter;
+
+/**
+ * Refuses new work once the service is told to stop. Running requests and open transactions go on
+ * to their end, and probes are answered.
+ */
+@Component
+@Order(Ordered.HIGHEST_PRECEDENCE + 10) // after RevisionHeaders
+final class DrainFilter extends OncePerRequestFilter
+    implements ApplicationListener<ContextClosedEvent> {
+  private static final String WORK = "/v1/";
+  private static final String BEGUN_WORK = "/v1/transactions/";
+
+  private final ProblemWriter problems;
+  private volatile boolean draining;
+
+  DrainFilter(ProblemWriter problems) {
+    this.problems = problems;
+  }
+
+  @Override
+  public void onApplicationEvent(ContextClosedEvent event) {
+    draining = true;
+  }
+
+  @Override
+  protected void doFilterInternal(
+      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws ServletException, IOException {
+    if (draining && isNewWork(RawRequestPath.of(request))) {
+      problems.write(request, response, StoreErrors.shuttingDown());
+    } else {
+      chain.doFilter(request, response);
+    }
+  }
+
+  private static boolean isNewWork(String path) {
+    return path.startsWith(WORK) && !path.startsWith(BEGUN_WORK);
+  }
+}

@@ -1,0 +1,128 @@
+package io.varve.web.filter;
+
+import io.varve.model.AccessErrors;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.security.AuthenticationMode;
+import io.varve.web.auth.AuditLog;
+import io.varve.web.auth.AuthenticationFilter;
+import io.varve.web.auth.BearerTokenParser;
+import io.varve.web.compression.DecompressionFilter;
+import io.varve.web.forward.LeaderRoutingFilter;
+import io.varve.web.http.SecurityHeaders;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.problem.ProblemWriter;
+import io.varve.web.tomcat.TomcatConfiguration;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
+import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.security.authentication.AuthenticationManager;
+import org.springframework.security.authentication.AuthenticationServiceException;
+import org.springframework.security.oauth2.server.resource.web.authentication.BearerTokenAuthenticationConverter;
+import org.springframework.security.oauth2.server.resource.web.authentication.BearerTokenAuthenticationFilter;
+import org.springframework.security.web.DefaultSecurityFilterChain;
+import org.springframework.security.web.FilterChainProxy;
+import org.springframework.security.web.header.HeaderWriterFilter;
+import org.springframework.security.web.util.matcher.AnyRequestMatcher;
+
+/**
+ * Registers the security filters before all others on every port, and configures Tomcat there. The
+ * main context finds this class by its component scan. An Actuator on a port of its own has a
+ * separate context with separate filters, which finds this class through {@code META-INF/spring}.
+ */
+@ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
+final class FilterConfiguration {
+  @Bean
+  FilterRegistrationBean<FilterChainProxy> accessGate(
+      AuthenticationMode identification,
+      AuditLog audit,
+      ProblemWriter problems,
+      SecurityHeaders safety,
+      FilterSettings edge,
+      ByteBudget budget,
+      WorkPools pools,
+      RateLimitFilter throttle,
+      ObjectProvider<LeaderRoutingFilter> leader) {
+    List<Filter> filters = new ArrayList<>();
+    filters.add(safety(safety));
+    filters.add(audit::doFilter);
+    CorsPolicy allowed = new CorsPolicy(edge.allowedOrigins());
+    filters.add(new CrossSiteFilter(edge.loopbackOnly(), allowed, problems));
+    AuthenticationManager manager = identification.manager();
+    if (manager != null) {
+      filters.add(authentication(manager, problems));
+    }
+    filters.add(new AuthenticationFilter(identification, problems::refuse));
+    filters.add(budget::doFilter);
+    filters.add(new BodyTimeoutFilter(edge.bodyTimeout()));
+    leader.ifAvailable(filters::add); // it reads bodies
+    filters.add(new DecompressionFilter(pools));
+    if (throttle.isOn()) {
+      filters.add(throttle::doFilter); // last: it counts plain bytes, on the node that answers
+    }
+    var gate =
+        new FilterChainProxy(new DefaultSecurityFilterChain(AnyRequestMatcher.INSTANCE, filters));
+    gate.setFirewall(new NoOpHttpFirewall());
+    var registration = new FilterRegistrationBean<>(gate);
+    registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+    return registration;
+  }
+
+  /** Sets safety headers on errors that the server finds and one of our handlers answers. */
+  @Bean
+  FilterRegistrationBean<Filter> safetyOfErrors(SecurityHeaders safety) {
+    var registration =
+        new FilterRegistrationBean<Filter>(
+            (request, response, chain) -> {
+              safety.writeStrict((HttpServletRequest) request, (HttpServletResponse) response);
+              chain.doFilter(request, response);
+            });
+    registration.setName("safetyOfErrors");
+    registration.setDispatcherTypes(DispatcherType.ERROR);
+    registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+    return registration;
+  }
+
+  /** Configures the Tomcat of the context that this class is in. */
+  @Bean
+  TomcatConfiguration tomcatSetup(
+      ProblemWriter problems, SecurityHeaders safety, FilterSettings edge) {
+    return new TomcatConfiguration(problems, safety, edge.bodyTimeout());
+  }
+
+  /** Writes the safety headers before the rest of the chain, which may override them. */
+  private static Filter safety(SecurityHeaders safety) {
+    var filter = new HeaderWriterFilter(List.of(safety));
+    filter.setShouldWriteHeadersEagerly(true);
+    return filter;
+  }
+
+  /** Lets requests without a token through to the gate, which knows what is open. */
+  private static Filter authentication(AuthenticationManager manager, ProblemWriter problems) {
+    var converter = new BearerTokenAuthenticationConverter();
+    converter.setBearerTokenResolver(new BearerTokenParser());
+    converter.setAuthenticationDetailsSource(_ -> ""); // unused
+    var filter = new BearerTokenAuthenticationFilter(manager, converter);
+    filter.setAuthenticationFailureHandler(
+        (request, response, failure) -> {
+          StoreException problem =
+              failure instanceof AuthenticationServiceException
+                  ? StoreErrors.unavailable(
+                      "The issuer of the token does not answer, so the token cannot be verified."
+                          + " Try again later.")
+                  : AccessErrors.unauthenticated();
+          problems.refuse(request, response, problem);
+        });
+    return filter;
+  }
+}

@@ -1,0 +1,15 @@
+package io.varve.web.filter;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The checks that every request passes before it is handled.
+ *
+ * @param loopbackOnly whether the host of a request must be a name of this machine, since nothing
+ *     else keeps strangers out
+ * @param allowedOrigins sites whose pages may use the service from a browser
+ * @param bodyTimeout how long the body of a request may take
+ */
+public record FilterSettings(
+    boolean loopbackOnly, List<String> allowedOrigins, Duration bodyTimeout) {}

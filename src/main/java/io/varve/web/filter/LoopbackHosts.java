@@ -1,0 +1,21 @@
+package io.varve.web.filter;
+
+import java.util.regex.Pattern;
+
+/** Recognizes host names and addresses that always mean the local machine. */
+final class LoopbackHosts {
+  /** RFC 6761 reserves localhost and its subdomains for this; RFC 1122 reserves 127.0.0.0/8. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile(
+          "(?:(?:[a-z0-9-]+\\.)*localhost"
+              + "|127(?:\\.(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}"
+              + "|\\[::1])(?::[0-9]{0,5})?",
+          Pattern.CASE_INSENSITIVE);
+
+  private LoopbackHosts() {}
+
+  /** Whether a Host header, with or without a port, names the local machine. */
+  static boolean isLoopback(String host) {
+    return LOOPBACK.matcher(host).matches();
+  }
+}

@@ -1,0 +1,62 @@
+package io.varve.web.forward;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The body of a request that a thread of the HTTP client reads, to send it to another node. That
+ * thread may still wait for the client when the request ends, and the server then uses the same
+ * objects for another request. So closing waits for the thread, and keeps it out from then on.
+ */
+final class ForwardedRequestBody extends InputStream {
+  private final InputStream body;
+
+  /** Fair, so that a thread that reads on and on does not hold up {@link #close}. */
+  private final ReentrantLock reading = new ReentrantLock(true);
+
+  @GuardedBy("reading")
+  private boolean isClosed;
+
+  private volatile long lastReadNanos = System.nanoTime();
+
+  ForwardedRequestBody(InputStream body) {
+    this.body = body;
+  }
+
+  @Override
+  public int read() throws IOException {
+    byte[] one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+  }
+
+  @Override
+  public int read(byte[] target, int offset, int length) throws IOException {
+    reading.lock();
+    try {
+      if (isClosed) {
+        throw new IOException("The request has ended.");
+      }
+      return body.read(target, offset, length);
+    } finally {
+      lastReadNanos = System.nanoTime();
+      reading.unlock();
+    }
+  }
+
+  /** How long the other node has taken no bytes; 0 while the client is waited for. */
+  long idleNanos() {
+    return reading.isLocked() ? 0 : System.nanoTime() - lastReadNanos;
+  }
+
+  @Override
+  public void close() {
+    reading.lock();
+    try {
+      isClosed = true;
+    } finally {
+      reading.unlock();
+    }
+  }
+}

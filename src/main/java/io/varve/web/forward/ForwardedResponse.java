@@ -1,0 +1,124 @@
+package io.varve.web.forward;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.WritableByteChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of another node's answer. The thread of the request copies it to the client while it
+ * arrives.
+ */
+final class ForwardedResponse implements BodySubscriber<ForwardedResponse>, AutoCloseable {
+  /** Marks the end. No list from the connection is empty here. */
+  private static final List<ByteBuffer> END = List.of();
+
+  private final BlockingQueue<List<ByteBuffer>> received = new LinkedBlockingQueue<>();
+  private volatile Flow.@Nullable Subscription connection;
+  private volatile @Nullable Throwable failure;
+
+  @Override
+  public CompletionStage<ForwardedResponse> getBody() {
+    return CompletableFuture.completedStage(this);
+  }
+
+  @Override
+  public void onSubscribe(Flow.Subscription subscription) {
+    connection = subscription;
+    requestMore();
+  }
+
+  @Override
+  public void onNext(List<ByteBuffer> item) {
+    if (item.isEmpty()) {
+      requestMore();
+    } else {
+      received.add(item);
+    }
+  }
+
+  @Override
+  public void onError(Throwable reason) {
+    connection = null;
+    failure = reason;
+    received.add(END);
+  }
+
+  @Override
+  public void onComplete() {
+    connection = null; // it may serve another request by now, so it must not be cancelled
+    received.add(END);
+  }
+
+  private void requestMore() {
+    Flow.Subscription source = connection;
+    if (source != null) {
+      source.request(1);
+    }
+  }
+
+  /**
+   * Copies the body. Fails if the other node does, or if it is silent: for {@code timeout}, or
+   * while the rest is not wanted.
+   *
+   * @param isWanted whether the other node may still lead, and the client still waits
+   */
+  void copyTo(OutputStream target, BooleanSupplier isWanted, Duration timeout) throws IOException {
+    WritableByteChannel channel = Channels.newChannel(target);
+    for (List<ByteBuffer> next = take(isWanted, timeout);
+        !next.isEmpty();
+        next = take(isWanted, timeout)) {
+      for (ByteBuffer buffer : next) {
+        var _ = channel.write(buffer);
+      }
+      if (received.isEmpty()) {
+        target.flush(); // the next bytes may take long
+      }
+    }
+  }
+
+  /** Returns the next buffers; none at the end. A node that has lost its power never says so. */
+  private List<ByteBuffer> take(BooleanSupplier isWanted, Duration timeout) throws IOException {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    List<ByteBuffer> next = null;
+    while (next == null) {
+      try {
+        next = received.poll(RequestForwarder.LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("The service is shutting down.");
+      }
+      if (next == null && (!isWanted.getAsBoolean() || System.nanoTime() - deadlineNanos > 0)) {
+        throw new IOException(
+            "The node is silent for too long, does not lead any more, or the client has left.");
+      }
+    }
+    if (failure != null && next.isEmpty()) {
+      throw new IOException("The node has not sent all of its answer.", failure);
+    }
+    requestMore();
+    return next;
+  }
+
+  /** Gives up what has not arrived yet. */
+  @Override
+  public void close() {
+    Flow.Subscription source = connection;
+    if (source != null) {
+      source.cancel();
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.varve.web.forward;
+
+import io.varve.cluster.ClusterNode;
+import io.varve.session.StoreManager;
+import io.varve.web.problem.ProblemWriter;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.web.server.context.WebServerInitializedEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures the {@link LeaderRoutingFilter} of a node in a group. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnBooleanProperty("varve.cluster.enabled")
+final class LeaderRoutingConfiguration {
+  @Bean
+  RequestForwarder forwarder(ClusterNode member, ClusterHttpSettings http) {
+    return new RequestForwarder(member.nodeId(), http, RequestForwarder.TIMEOUT);
+  }
+
+  @Bean
+  LeaderRoutingFilter leaderGate(
+      ClusterNode member,
+      RequestForwarder forwarder,
+      StoreManager sessions,
+      ProblemWriter problems) {
+    return new LeaderRoutingFilter(member, sessions, forwarder, problems);
+  }
+
+  @Bean
+  ApplicationListener<WebServerInitializedEvent> forwarderWarmUp(RequestForwarder forwarder) {
+    return event -> {
+      if (event.getApplicationContext().getServerNamespace() == null) { // not the management port
+        forwarder.warmUp(event.getWebServer().getPort());
+      }
+    };
+  }
+}

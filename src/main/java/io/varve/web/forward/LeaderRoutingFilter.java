@@ -1,0 +1,239 @@
+package io.varve.web.forward;
+
+import io.varve.cluster.ClusterNode;
+import io.varve.cluster.Member;
+import io.varve.cluster.MemberState;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.session.StoreManager;
+import io.varve.web.auth.Caller;
+import io.varve.web.http.ForwardingHeaders;
+import io.varve.web.http.HttpMethods;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.problem.ProblemWriter;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import org.apache.catalina.connector.ClientAbortException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes each request to a node that can answer it. Any answer may imply that it is current, also a
+ * failed comparison or a repeated outcome. So every request of the API waits until the store here
+ * is current, unless it is about this node or asks for less. Followers then answer reads of keys
+ * and watches; all else goes to the leader.
+ */
+public final class LeaderRoutingFilter implements Filter {
+  /** Calls about this node, or that work on its own files. Any node runs a comparison. */
+  private static final Pattern OF_THIS_NODE =
+      Pattern.compile(
+          "/v1/(?:status|limits|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|flush|prune))");
+
+  /** Reads that need nothing but the versions of keys, which all nodes have alike. */
+  private static final Pattern OF_ANY_NODE =
+      Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count)");
+
+  /** The header that tells how old the state may be that was read. */
+  static final String LAG = "Varve-Lag";
+
+  private static final String WATCH = "/v1/watch";
+
+  private static final Pattern REVISION = Pattern.compile("[0-9]{1,15}");
+
+  /** How long to wait for a revision; then the leader is asked. */
+  private static final Duration PATIENCE_FOR_REVISION = Duration.ofSeconds(1);
+
+  /** How long to wait for a leader: longer than it takes to elect one. */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  /** How long to wait if this node has failed: it is back at once, or not before its disk is. */
+  private static final Duration PATIENCE_WITH_ITSELF = Duration.ofSeconds(1);
+
+  private static final long LOOK_AGAIN_MS = 20;
+
+  private final ClusterNode member;
+  private final StoreManager sessions;
+  private final RequestForwarder forwarder;
+  private final ProblemWriter problems;
+
+  LeaderRoutingFilter(
+      ClusterNode member,
+      StoreManager sessions,
+      RequestForwarder forwarder,
+      ProblemWriter problems) {
+    this.member = member;
+    this.sessions = sessions;
+    this.forwarder = forwarder;
+    this.problems = problems;
+  }
+
+  @Override
+  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    var asked = (HttpServletRequest) request;
+    var answer = (HttpServletResponse) response;
+    HttpServletRequest here;
+    try {
+      here = route(asked, answer);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      problems.refuse(asked, answer, StoreErrors.shuttingDown());
+      return;
+    } catch (StoreException e) {
+      problems.refuse(asked, answer, e);
+      return;
+    } catch (ClientAbortException _) {
+      return; // the client is gone, or so slow that the server itself answers
+    }
+    if (here != null) {
+      chain.doFilter(here, response);
+    }
+  }
+
+  /** Returns the request if this node is to answer it, or null once another one has. */
+  private @Nullable HttpServletRequest route(
+      HttpServletRequest request, HttpServletResponse response)
+      throws IOException, InterruptedException {
+    long beganNanos = System.nanoTime();
+    if (RawRequestPath.area(request) != RawRequestPath.Area.API) {
+      // Spring MVC decodes a path and drops its parameters, and may then find a call of the API.
+      boolean isPlain = request.getRequestURI().chars().noneMatch(c -> c == '%' || c == ';');
+      return isPlain || RawRequestPath.area(request) != RawRequestPath.Area.OTHER
+          ? request
+          : sendOn(request, response, false, beganNanos);
+    }
+    String path = RawRequestPath.of(request);
+    boolean isRead = HttpMethods.isRead(request);
+    if (isRead && path.equals(WATCH)) {
+      if (member.isLeaderOlder()) {
+        return sendOn(request, response, false, beganNanos);
+      }
+      awaitCurrent(beganNanos); // a forwarded watch could fall silent without a word
+      return request;
+    }
+    if (OF_THIS_NODE.matcher(path).matches() || (isRead && isContentWithLess(request, response))) {
+      return request;
+    }
+    return sendOn(request, response, isRead && OF_ANY_NODE.matcher(path).matches(), beganNanos);
+  }
+
+  private void awaitCurrent(long beganNanos) throws InterruptedException {
+    while (!member.awaitCurrent()) {
+      pause(beganNanos);
+    }
+  }
+
+  /** Whether a read asks for a state that this node has. Invalid queries are refused later. */
+  private boolean isContentWithLess(HttpServletRequest request, HttpServletResponse response)
+      throws InterruptedException {
+    if (member.state() == MemberState.REPAIRING) {
+      return false;
+    }
+    String consistency = value(request, QueryParameters.CONSISTENCY);
+    String atLeast = value(request, QueryParameters.AT_LEAST);
+    if (QueryParameters.LOCAL.equals(consistency) && (atLeast == null || hasReached(atLeast))) {
+      response.setHeader(LAG, Duration.ofMillis(member.status().lagMs()).toString());
+      return true;
+    }
+    // Every node that has a revision has all of it.
+    String revision = value(request, QueryParameters.REVISION);
+    revision = revision == null && consistency == null ? atLeast : revision;
+    return revision != null && hasReached(revision);
+  }
+
+  private boolean hasReached(String revision) throws InterruptedException {
+    try {
+      return REVISION.matcher(revision).matches()
+          && sessions
+              .store()
+              .awaitVisible(new Revision(Long.parseLong(revision)), PATIENCE_FOR_REVISION);
+    } catch (StoreException _) {
+      return false; // the store here is being opened again, and the leader can answer
+    }
+  }
+
+  /**
+   * Returns a parameter as it was sent, or null. The parameters that are read here need no
+   * decoding.
+   */
+  private static @Nullable String value(HttpServletRequest request, String name) {
+    String query = request.getQueryString();
+    for (String parameter : query == null ? new String[0] : query.split("&", -1)) {
+      if (parameter.startsWith(name + "=")) {
+        return parameter.substring(name.length() + 1);
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Sends a request to the leader, unless this node can answer it. Returns the request in that
+   * case, or null once it is answered.
+   */
+  private @Nullable HttpServletRequest sendOn(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      boolean isOfAnyNode,
+      long beganNanos)
+      throws IOException, InterruptedException {
+    RequestForwarder.Forwarded forwarded = null;
+    while (true) {
+      if (isAnsweredHere(isOfAnyNode)) {
+        return forwarded == null ? request : forwarded.request();
+      }
+      if (request.getHeader(ForwardingHeaders.FORWARDED_BY) != null) {
+        response.setHeader(
+            ForwardingHeaders.NOT_LEADING, "true"); // the other one knows better by now
+        throw unavailable();
+      }
+      Member leader = member.leader();
+      if (leader != null && !leader.id().equals(member.nodeId())) {
+        Caller.of(request).needsNothing(); // the leader asks what the caller may do
+        forwarded = forwarded == null ? forwarder.accept(request, beganNanos) : forwarded;
+        if (forwarded.sendTo(leader, response, () -> leader.equals(member.leader()))) {
+          return null;
+        }
+      }
+      pause(beganNanos);
+    }
+  }
+
+  private boolean isAnsweredHere(boolean isOfAnyNode) throws InterruptedException {
+    return isOfAnyNode
+        ? member.awaitCurrent()
+        : member.isLeader()
+            && member.awaitCurrent()
+            && member.isLeader(); // the wait may outlast it
+  }
+
+  /**
+   * Waits before the next attempt. Throws {@code STORE_UNAVAILABLE} if there is no time for one.
+   */
+  private void pause(long beganNanos) throws InterruptedException {
+    Duration patience = member.state().isOutOfService() ? PATIENCE_WITH_ITSELF : PATIENCE;
+    if (System.nanoTime() - beganNanos >= patience.toNanos()) {
+      throw unavailable();
+    }
+    Thread.sleep(LOOK_AGAIN_MS);
+  }
+
+  private StoreException unavailable() {
+    MemberState state = member.state();
+    if (state.isOutOfService() || state == MemberState.LAGGING) {
+      return StoreErrors.unavailable("This node is " + state + ". Try another node.");
+    }
+    return StoreErrors.unavailable(
+        member.leader() == null
+            ? "The group has no leader at the moment. Try again."
+            : "This node gets no confirmation from its cluster. Try again, or try another node.");
+  }
+}

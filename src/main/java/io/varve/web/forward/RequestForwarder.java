@@ -1,0 +1,334 @@
+package io.varve.web.forward;
+
+import io.varve.cluster.Member;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.TransactionErrors;
+import io.varve.security.ClientCertificate;
+import io.varve.web.auth.Caller;
+import io.varve.web.auth.ClientCertificateResolver;
+import io.varve.web.http.DelegatingServletInputStream;
+import io.varve.web.http.ForwardingHeaders;
+import io.varve.web.http.HttpMethods;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.input.BodySizeLimit;
+import io.varve.web.input.EndpointInputSpec;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.tomcat.ClientDisconnectValve;
+import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Forwards requests unchanged to another node, and returns its answers. Thread-safe. */
+final class RequestForwarder {
+  /** The longest body that is kept, so that the request can be sent to another node. */
+  private static final BodySizeLimit KEPT =
+      new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", 64 << 10);
+
+  /** Headers that belong to one connection, or are made anew for the next one. */
+  private static final Set<String> OF_THE_CONNECTION =
+      Set.of(
+          "origin", // judged here already; the other node has another name
+          "sec-fetch-site", // without its origin, an allowed site would count as foreign
+          "varve-forwarded-certificate", // only this node may name it
+          "connection",
+          "content-length",
+          "date",
+          "expect",
+          "host",
+          "http2-settings",
+          "keep-alive",
+          "proxy-connection",
+          "te",
+          "trailer",
+          "transfer-encoding",
+          "upgrade");
+
+  /** How long a request may go without progress; a client learns of a failure within 10 s. */
+  static final Duration TIMEOUT = Duration.ofSeconds(9);
+
+  /**
+   * The same for calls whose work grows with the store: they scan, load or copy it. And for
+   * watches.
+   */
+  private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
+
+  /** A large body gets more time: the leader has to replicate it. */
+  private static final long BYTES_PER_SECOND = 2 << 20;
+
+  private static final Pattern LONG_CALLS =
+      Pattern.compile("GET /v1/(?:count|watch)|POST /v1/(?:bulk|admin/cluster/members)");
+
+  static final long LOOK_AGAIN_MS = 500;
+
+  private final String scheme;
+  private final String nodeId;
+  private final Duration timeout;
+  private final HttpClient client;
+
+  RequestForwarder(String nodeId, ClusterHttpSettings http, Duration timeout) {
+    this.scheme = http.tls() == null ? "http" : "https";
+    this.nodeId = nodeId;
+    this.timeout = timeout;
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(2));
+    this.client = (http.tls() == null ? builder : builder.sslContext(http.tls())).build();
+  }
+
+  /**
+   * Sends a probe to this node's own port, in the background, and ignores the result. The first
+   * request loads the HTTP client, TLS and the servlet, for which a client would wait over a
+   * second.
+   */
+  void warmUp(int port) {
+    URI probe = URI.create(scheme + "://localhost:" + port + "/livez");
+    var _ =
+        client.sendAsync(
+            HttpRequest.newBuilder(probe).timeout(timeout).build(),
+            HttpResponse.BodyHandlers.discarding());
+  }
+
+  /** A request that can be sent more than once. Used by the thread of the request. */
+  final class Forwarded {
+    private final HttpServletRequest request;
+    private final BodyPublisher body;
+
+    /** The body if it is read while it is sent, or null. */
+    private final @Nullable ForwardedRequestBody passed;
+
+    /** Whether the body can be sent again. */
+    private final boolean isRepeatable;
+
+    private final long timeoutNanos;
+
+    /** When the request arrived, not counting the time that its client took for a short body. */
+    private final long beganNanos;
+
+    private Forwarded(HttpServletRequest request, long arrivedNanos) throws IOException {
+      long acceptedNanos = System.nanoTime();
+      long length = request.getContentLengthLong();
+      this.isRepeatable = length <= KEPT.bytes() && request.getHeader("Transfer-Encoding") == null;
+      if (!isRepeatable) {
+        var stream = new ForwardedRequestBody(request.getInputStream());
+        BodyPublisher chunks = BodyPublishers.ofInputStream(() -> stream);
+        this.request = request;
+        this.passed = stream;
+        this.body = length > 0 ? BodyPublishers.fromPublisher(chunks, length) : chunks;
+      } else if (length > 0) {
+        byte[] kept = KEPT.readAll(request.getInputStream(), length, ByteBudget.of(request));
+        this.request = new KeptRequest(request, kept);
+        this.passed = null;
+        this.body = BodyPublishers.ofByteArray(kept);
+      } else {
+        this.request = request;
+        this.passed = null;
+        this.body = BodyPublishers.noBody();
+      }
+      this.timeoutNanos =
+          (isLong(request)
+                  ? LONG_TIMEOUT
+                  : timeout.plusSeconds(
+                      Math.clamp(length, 0, Integer.MAX_VALUE) / BYTES_PER_SECOND))
+              .toNanos();
+      this.beganNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
+    }
+
+    /** Whether the deadline has passed. It moves on while a long body is sent. */
+    private boolean isOverdue() {
+      long idleNanos = System.nanoTime() - beganNanos;
+      return (passed == null ? idleNanos : Math.min(idleNanos, passed.idleNanos())) > timeoutNanos;
+    }
+
+    /** The request with its whole body, for this node, if no other node has taken it. */
+    HttpServletRequest request() {
+      return request;
+    }
+
+    /**
+     * Sends the request, and the answer back. False if the other node has changed nothing, since it
+     * cannot be reached, does not lead, or has not answered a read: the request may be sent again.
+     *
+     * @param leads whether the node may still lead; if not, its answer is no longer waited for
+     */
+    boolean sendTo(Member node, HttpServletResponse response, BooleanSupplier leads)
+        throws IOException {
+      boolean isOver = true; // also after an exception
+      try {
+        isOver = forward(this, response, node, leads);
+        return isOver;
+      } finally {
+        if (isOver && passed != null) {
+          passed.close();
+        }
+      }
+    }
+  }
+
+  /** A request whose body was read already. */
+  private static final class KeptRequest extends HttpServletRequestWrapper {
+    private final ServletInputStream body;
+
+    KeptRequest(HttpServletRequest request, byte[] body) {
+      super(request);
+      this.body = new DelegatingServletInputStream(new ByteArrayInputStream(body));
+    }
+
+    @Override
+    public ServletInputStream getInputStream() {
+      return body;
+    }
+  }
+
+  /**
+   * Prepares a request to be forwarded. Reads the body if it is short.
+   *
+   * @param arrivedNanos when it arrived, by {@link System#nanoTime}; its deadline counts from then
+   */
+  Forwarded accept(HttpServletRequest request, long arrivedNanos) throws IOException {
+    return new Forwarded(request, arrivedNanos);
+  }
+
+  private static boolean isLong(HttpServletRequest request) {
+    String query = request.getQueryString();
+    return LONG_CALLS.matcher(request.getMethod() + " " + RawRequestPath.of(request)).matches()
+        || (query != null && query.contains("countAll=true"));
+  }
+
+  private boolean forward(
+      Forwarded forwarded, HttpServletResponse response, Member to, BooleanSupplier leads)
+      throws IOException {
+    HttpServletRequest request = forwarded.request;
+    HttpResponse<ForwardedResponse> answer;
+    try {
+      answer =
+          await(
+              client.sendAsync(copy(forwarded, to), _ -> new ForwardedResponse()),
+              () -> leads.getAsBoolean() && !forwarded.isOverdue());
+    } catch (ConnectException | HttpConnectTimeoutException _) {
+      return false;
+    } catch (IOException e) {
+      if (HttpMethods.isRead(request) && forwarded.isRepeatable) {
+        return false;
+      }
+      throw TransactionErrors.unknownOutcome(e); // it may have arrived: only an answer could tell
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    }
+    try (ForwardedResponse body = answer.body()) {
+      if (forwarded.isRepeatable
+          && answer.headers().firstValue(ForwardingHeaders.NOT_LEADING).isPresent()) {
+        return false;
+      }
+      copy(answer, response);
+      // A quiet watch would keep its place on both nodes long after its client has left.
+      BooleanSupplier isWanted =
+          () ->
+              leads.getAsBoolean()
+                  && !(HttpMethods.isRead(request)
+                      && ClientDisconnectValve.isClosedByClient(request));
+      body.copyTo(response.getOutputStream(), isWanted, Duration.ofNanos(forwarded.timeoutNanos));
+    }
+    return true;
+  }
+
+  /** A node that has lost its power never says so. */
+  private static <T> T await(CompletableFuture<T> answer, BooleanSupplier mayCome)
+      throws IOException, InterruptedException {
+    while (true) {
+      try {
+        return answer.get(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof StoreException ours) {
+          throw ours; // the body has not come in time, so the other node has done nothing
+        }
+        throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
+      } catch (TimeoutException _) {
+        if (!mayCome.getAsBoolean()) {
+          answer.cancel(true);
+          throw new IOException("The node has not answered in time, or does not lead any more.");
+        }
+      }
+    }
+  }
+
+  private HttpRequest copy(Forwarded forwarded, Member to) {
+    HttpServletRequest request = forwarded.request;
+    String query = request.getQueryString();
+    String target = request.getRequestURI() + (query == null ? "" : "?" + query);
+    URI uri;
+    try {
+      uri = new URI(scheme + "://" + to.http() + target);
+    } catch (URISyntaxException _) {
+      throw StoreErrors.malformed("query", "This is not percent-encoded.");
+    }
+    HttpRequest.Builder copy =
+        HttpRequest.newBuilder(uri)
+            .method(request.getMethod(), forwarded.body)
+            .header(ForwardingHeaders.FORWARDED_BY, nodeId);
+    Caller caller = Caller.orNull(request);
+    ClientCertificate certificate = caller == null ? null : caller.certificate();
+    if (certificate != null) {
+      copy.header(ForwardingHeaders.CERTIFICATE, ClientCertificateResolver.encode(certificate));
+    }
+    for (String name : Collections.list(request.getHeaderNames())) {
+      if (!OF_THE_CONNECTION.contains(name.toLowerCase(Locale.ROOT))) {
+        for (String value : Collections.list(request.getHeaders(name))) {
+          requireIntact(name, value);
+          copy.header(name, value);
+        }
+      }
+    }
+    return copy.build();
+  }
+
+  /** The HTTP client sends {@code ?} for other bytes than ASCII, which would be another request. */
+  private static void requireIntact(String header, String value) {
+    if (value.chars().anyMatch(c -> c > '~')
+        && (EndpointInputSpec.needsDeclaration(header)
+            || header.equalsIgnoreCase("Content-Type"))) {
+      throw StoreErrors.malformed(header, "This header takes only printable ASCII characters.");
+    }
+  }
+
+  private static void copy(HttpResponse<?> answer, HttpServletResponse response) {
+    response.setStatus(answer.statusCode());
+    answer
+        .headers()
+        .map()
+        .forEach(
+            (name, values) -> {
+              if (!OF_THE_CONNECTION.contains(name.toLowerCase(Locale.ROOT))) {
+                response.setHeader(name, values.getFirst());
+                values.stream().skip(1).forEach(value -> response.addHeader(name, value));
+              }
+            });
+    answer.headers().firstValueAsLong("Content-Length").ifPresent(response::setContentLengthLong);
+  }
+}

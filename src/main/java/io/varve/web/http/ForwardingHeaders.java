@@ -1,0 +1,15 @@
+package io.varve.web.http;
+
+/** The headers that the nodes of a cluster add when they forward a request to the leader. */
+public final class ForwardingHeaders {
+  /** Names the node that has forwarded a request. Such a request is not forwarded again. */
+  public static final String FORWARDED_BY = "Varve-Forwarded-By";
+
+  /** Carries the client certificate of the original caller: expiry, space, subject. */
+  public static final String CERTIFICATE = "Varve-Forwarded-Certificate";
+
+  /** Marks the response of a node that is not the leader and has done nothing. */
+  public static final String NOT_LEADING = "Varve-Not-Leading";
+
+  private ForwardingHeaders() {}
+}

@@ -1,0 +1,83 @@
+package io.varve.web.http;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.time.Duration;
+import java.util.List;
+import org.springframework.http.HttpHeaders;
+import org.springframework.security.web.header.Header;
+import org.springframework.security.web.header.HeaderWriter;
+import org.springframework.security.web.header.writers.HstsHeaderWriter;
+import org.springframework.security.web.header.writers.StaticHeadersWriter;
+import org.springframework.stereotype.Component;
+
+/**
+ * Adds security headers to every answer: browsers must not run it, frame it, cache it, or guess its
+ * type. Headers that are already set stay.
+ */
+@Component
+public final class SecurityHeaders implements HeaderWriter {
+  public static final String CONTENT_SECURITY_POLICY = "Content-Security-Policy";
+
+  /** The Cache-Control of an entry: a client may cache it if it revalidates the tag each time. */
+  public static final String KEPT_IF_IT_HOLDS = "private, no-cache";
+
+  /** The policy for a value as it was stored, which is untrusted. */
+  public static final String STORED_VALUE = "sandbox; default-src 'none'; frame-ancestors 'none'";
+
+  private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
+
+  /**
+   * The policy for the Swagger UI, which has inline styles, and small images in its style sheet.
+   */
+  private static final String PAGE =
+      "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
+          + " img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none';"
+          + " frame-ancestors 'none'";
+
+  private static final String CONSOLE =
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
+          + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+  private static final String PAGES = "/swagger-ui/";
+
+  private final HeaderWriter everywhere =
+      new StaticHeadersWriter(
+          List.of(
+              new Header("X-Content-Type-Options", "nosniff"),
+              new Header("X-Frame-Options", "DENY"),
+              new Header("Referrer-Policy", "no-referrer"),
+              new Header("Cross-Origin-Resource-Policy", "same-origin"),
+              new Header(HttpHeaders.CACHE_CONTROL, "no-store"),
+              new Header(CONTENT_SECURITY_POLICY, NOTHING)));
+
+  /** HSTS, over TLS only. It excludes subdomains, since they are not ours. */
+  private final HeaderWriter transport =
+      new HstsHeaderWriter(Duration.ofDays(365).toSeconds(), false);
+
+  @Override
+  public void writeHeaders(HttpServletRequest request, HttpServletResponse response) {
+    if (RawRequestPath.area(request) == RawRequestPath.Area.CONSOLE) {
+      response.setHeader(CONTENT_SECURITY_POLICY, CONSOLE);
+    } else if (isPage(request)) {
+      response.setHeader(CONTENT_SECURITY_POLICY, PAGE);
+    }
+    writeStrict(request, response);
+  }
+
+  /**
+   * Writes the strictest headers, for an answer that the server makes, perhaps before it has read
+   * the path.
+   */
+  public void writeStrict(HttpServletRequest request, HttpServletResponse response) {
+    everywhere.writeHeaders(request, response);
+    transport.writeHeaders(request, response);
+  }
+
+  private static boolean isPage(HttpServletRequest request) {
+    return RawRequestPath.area(request) == RawRequestPath.Area.DOCUMENT
+        && request
+            .getRequestURI()
+            .startsWith(PAGES, request.getServletContext().getContextPath().length());
+  }
+}

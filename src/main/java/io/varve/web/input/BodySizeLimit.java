@@ -1,0 +1,117 @@
+package io.varve.web.input;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.LimitErrors;
+import io.varve.model.StoreException;
+import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPools;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * A bound on the bytes of a body, checked against what the client announces and again while it is
+ * read, so that a body over it is never held as a whole.
+ *
+ * @param code the error for a body over the limit
+ * @param what how messages name the body
+ * @param bytes the maximum length
+ */
+public record BodySizeLimit(ErrorCode code, String what, long bytes) {
+  /** The bound on every JSON body. */
+  public static BodySizeLimit ofJson(WebLimits limits) {
+    return new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", limits.requestBytes());
+  }
+
+  /** Refuses a body whose announced length is too long; -1 means that none was announced. */
+  void checkAnnounced(long contentLength) {
+    if (contentLength > bytes) {
+      throw tooLarge(contentLength);
+    }
+  }
+
+  /**
+   * Reads all of {@code body} and adds its bytes to {@code share}. Refuses a body over the limit.
+   */
+  public byte[] readAll(InputStream body, long contentLength, ByteBudget.Share share)
+      throws IOException {
+    checkAnnounced(contentLength);
+    if (contentLength >= 0) {
+      share.add(contentLength);
+      byte[] read = new byte[Math.toIntExact(contentLength)];
+      if (body.readNBytes(read, 0, read.length) < contentLength) {
+        throw new EOFException("The body ended before its announced length.");
+      }
+      return read;
+    }
+    return limit(body, share).readAllBytes();
+  }
+
+  /**
+   * Wraps {@code body} to enforce the limit, and adds the bytes to {@code share} as they are read.
+   */
+  InputStream limit(InputStream body, ByteBudget.Share share) {
+    return new Limited(body, share);
+  }
+
+  /**
+   * An open body.
+   *
+   * @param stream its bytes, digested if the request has an idempotency key
+   * @param isReceived whether the heap holds all of it, for a pool to parse
+   */
+  public record Opened(InputStream stream, boolean isReceived) {}
+
+  /** Opens the body of {@code request}. Receives all of one that is large or of unknown length. */
+  public Opened open(HttpServletRequest request, InputStream body) throws IOException {
+    long announced = request.getContentLengthLong();
+    ByteBudget.Share share = ByteBudget.of(request);
+    if (announced < 0 || announced > WorkPools.LARGE_BYTES) {
+      InputStream received = new ByteArrayInputStream(readAll(body, announced, share));
+      return new Opened(RequestFingerprint.digesting(request, received), true);
+    }
+    checkAnnounced(announced);
+    return new Opened(limit(RequestFingerprint.digesting(request, body), share), false);
+  }
+
+  private StoreException tooLarge(long actual) {
+    return LimitErrors.tooLarge(code, what, "bytes", bytes, actual);
+  }
+
+  private final class Limited extends FilterInputStream {
+    private final ByteBudget.Share share;
+    private long read;
+
+    Limited(InputStream body, ByteBudget.Share share) {
+      super(body);
+      this.share = share;
+    }
+
+    @Override
+    public int read() throws IOException {
+      int one = super.read();
+      count(one < 0 ? 0 : 1);
+      return one;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      int some = super.read(target, offset, length);
+      count(Math.max(0, some));
+      return some;
+    }
+
+    private void count(int more) {
+      read += more;
+      if (read > bytes) {
+        throw tooLarge(read);
+      }
+      share.add(more);
+    }
+  }
+}

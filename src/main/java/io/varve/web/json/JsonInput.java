@@ -1,0 +1,102 @@
+package io.varve.web.json;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.LimitErrors;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.Charset;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.ObjectReader;
+
+/**
+ * Parses a JSON body within the byte budget. The objects of a body may take twenty times its bytes,
+ * so they are counted and limited while they are made. Used by one thread.
+ */
+public final class JsonInput extends FilterInputStream {
+  /** A value is collected in parts, which are then joined: two copies besides the body. */
+  private static final int PARSER_COPIES = 2;
+
+  /** The heap that a token takes, as a part of its operation; estimated. */
+  private static final long TOKEN_BYTES = 48;
+
+  /** The tokens of an ordinary transaction, which are not counted. */
+  private static final long FREE_TOKENS = 4096;
+
+  /** A body may have one token for this many bytes of its limit. */
+  private static final long LIMIT_BYTES_PER_TOKEN = 48;
+
+  private static final long MIN_TOKEN_LIMIT = 500_000;
+
+  private final ByteBudget.Share share;
+  private final long maxTokens;
+  private @Nullable JsonParser parser;
+  private long bytesRead;
+  private long countedTokens = FREE_TOKENS;
+  private long copyBytes;
+
+  private JsonInput(InputStream body, ByteBudget.Share share, long maxBytes) {
+    super(body);
+    this.share = share;
+    this.maxTokens = Math.max(MIN_TOKEN_LIMIT, maxBytes / LIMIT_BYTES_PER_TOKEN);
+  }
+
+  /**
+   * Returns the value of {@code body}, or null for the JSON null. Throws what {@code body} throws,
+   * {@code REQUEST_TOO_LARGE}, {@code TOO_MANY_REQUESTS}, or a {@link JacksonException} for {@link
+   * JsonErrorTranslator}.
+   *
+   * @param charset null for the encodings of Unicode, which the parser tells apart
+   * @param maxBytes the limit of the body, from which that of its tokens follows
+   */
+  public static @Nullable Object parse(
+      ObjectReader reader,
+      InputStream body,
+      @Nullable Charset charset,
+      ByteBudget.Share share,
+      long maxBytes)
+      throws IOException {
+    JsonInput input = new JsonInput(body, share, maxBytes);
+    try (JsonParser parser =
+        charset == null
+            ? reader.createParser(input)
+            : reader.createParser(new InputStreamReader(input, charset))) {
+      input.parser = parser;
+      return reader.<@Nullable Object>readValue(parser);
+    } catch (JacksonIOException e) {
+      throw e.getCause();
+    } finally {
+      share.resize(share.bytes() - input.copyBytes);
+    }
+  }
+
+  @Override
+  public int read(byte[] target, int offset, int length) throws IOException {
+    countTokens();
+    int count = super.read(target, offset, length);
+    bytesRead += Math.max(0, count);
+    if (count > 0 && bytesRead > WorkPools.LARGE_BYTES) {
+      share.add((long) PARSER_COPIES * count);
+      copyBytes += (long) PARSER_COPIES * count;
+    }
+    return count;
+  }
+
+  private void countTokens() {
+    long tokens = parser == null ? 0 : parser.currentTokenCount();
+    if (tokens > maxTokens) {
+      throw LimitErrors.tooLarge(
+          ErrorCode.REQUEST_TOO_LARGE, "The body", "JSON tokens long or more", maxTokens, tokens);
+    }
+    if (tokens > countedTokens) {
+      share.add((tokens - countedTokens) * TOKEN_BYTES);
+      countedTokens = tokens;
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.varve.web.json;
+
+import io.varve.web.limits.ByteBudget;
+import jakarta.servlet.ServletResponse;
+import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
+import tools.jackson.core.JacksonException;
+
+/**
+ * JSON for a client, which takes no heap beyond the byte budget. JSON may be six times as long as
+ * the values in it. So it is buffered only if the budget has room for that; otherwise it is written
+ * straight to the client. Used by one thread at a time.
+ */
+public final class JsonOutput {
+  /** The longest buffer: twice a page. */
+  private static final long MAX_BUFFER_BYTES = 8 << 20;
+
+  /** A buffer of up to this size is not counted, like those of the connection. */
+  private static final int STEP_BYTES = 32 << 10;
+
+  /** Writes the JSON. May be called twice, and must leave the stream open. */
+  public interface Content {
+    /** Writes to {@code out}; throws what that throws. */
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private final Content content;
+  private final @Nullable Buffer buffer;
+
+  private JsonOutput(Content content, @Nullable Buffer buffer) {
+    this.content = content;
+    this.buffer = buffer;
+  }
+
+  /**
+   * Buffers {@code content} in {@code share} if there is room. Only computes, so it suits a pool.
+   * The caller has added the keys and values in {@code content} to the share.
+   */
+  public static JsonOutput of(ByteBudget.Share share, Content content) {
+    Buffer buffer = new Buffer(share);
+    try {
+      write(content, buffer);
+      return new JsonOutput(content, buffer);
+    } catch (IOException _) {
+      buffer.release();
+      return new JsonOutput(content, null);
+    }
+  }
+
+  /** The length in bytes, or -1 if that is not known before it is sent. */
+  public long length() {
+    return buffer == null ? -1 : buffer.length;
+  }
+
+  /** Sends this as the whole body of {@code response}. Throws as {@link #sendTo(OutputStream)}. */
+  public void sendAsBody(ServletResponse response) throws IOException {
+    response.setContentLengthLong(length());
+    var _ = sendTo(response.getOutputStream());
+  }
+
+  /**
+   * Sends this, once, and frees its buffer. Does not flush. Returns the number of bytes; throws if
+   * the client is gone.
+   */
+  public long sendTo(OutputStream out) throws IOException {
+    if (buffer == null) {
+      return sendInSteps(content, out);
+    }
+    try {
+      if (buffer.length > STEP_BYTES) {
+        return sendInSteps(buffer::writeTo, out);
+      }
+      buffer.writeTo(out);
+      return buffer.length;
+    } finally {
+      buffer.release();
+    }
+  }
+
+  private static long sendInSteps(Content content, OutputStream out) throws IOException {
+    Yielding yielding = new Yielding(out);
+    var steps = new BufferedOutputStream(yielding, STEP_BYTES);
+    write(content, steps);
+    steps.flush();
+    return yielding.length;
+  }
+
+  private static void write(Content content, OutputStream out) throws IOException {
+    try {
+      content.writeTo(out);
+    } catch (JacksonException e) {
+      if (NestedExceptionUtils.getRootCause(e) instanceof IOException failure) {
+        throw failure;
+      }
+      throw e;
+    }
+  }
+
+  /** Lets other virtual threads have the carrier after each write; does not flush. */
+  private static final class Yielding extends FilterOutputStream {
+    private long length;
+
+    Yielding(OutputStream out) {
+      super(out);
+    }
+
+    @Override
+    @SuppressWarnings("ThreadPriorityCheck") // for a virtual thread this is more than a hint
+    public void write(byte[] bytes, int offset, int count) throws IOException {
+      out.write(bytes, offset, count);
+      length += count;
+      Thread.yield();
+    }
+
+    @Override
+    public void flush() {
+      // The owner of the stream decides when.
+    }
+  }
+
+  /** Keeps what is written, and fails when there is no room for it. */
+  private static final class Buffer extends OutputStream {
+    private final ByteBudget.Share share;
+    private final List<byte[]> parts = new ArrayList<>();
+    private long length;
+    private long countedBytes;
+
+    Buffer(ByteBudget.Share share) {
+      this.share = share;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int count) throws IOException {
+      length += count;
+      if (length > STEP_BYTES) {
+        if (length > MAX_BUFFER_BYTES || !share.addIfSpare(length - countedBytes)) {
+          throw new IOException("There is no room to buffer " + length + " bytes.");
+        }
+        countedBytes = length;
+      }
+      parts.add(Arrays.copyOfRange(bytes, offset, offset + count));
+    }
+
+    void writeTo(OutputStream out) throws IOException {
+      for (byte[] part : parts) {
+        out.write(part);
+      }
+    }
+
+    void release() {
+      parts.clear();
+      share.resize(share.bytes() - countedBytes);
+      countedBytes = 0;
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.varve.web.json;
+
+import io.varve.web.limits.ByteBudget;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Collection;
+import org.springframework.http.MediaType;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SequenceWriter;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/** An answer of JSON values, one per line ({@code application/x-ndjson}). Used by one thread. */
+public final class NdjsonOutput {
+  /** Asks a proxy to pass on each line at once. */
+  private static final String UNBUFFERED = "X-Accel-Buffering";
+
+  private final HttpServletResponse response;
+  private final OutputStream out;
+  private final ObjectWriter writer;
+
+  private NdjsonOutput(HttpServletResponse response, ObjectWriter writer) throws IOException {
+    this.response = response;
+    this.out = response.getOutputStream();
+    this.writer = writer;
+  }
+
+  /** Sets the headers of {@code response} and returns the output to its body. */
+  public static NdjsonOutput to(HttpServletResponse response, ObjectWriter writer)
+      throws IOException {
+    response.setContentType(MediaType.APPLICATION_NDJSON_VALUE);
+    response.setHeader(UNBUFFERED, "no");
+    return new NdjsonOutput(response, writer);
+  }
+
+  /** A writer of lines, which leaves it to {@link #flush} when they are sent. */
+  public static ObjectWriter writer(JsonMapper json) {
+    return json.writer()
+        .without(StreamWriteFeature.AUTO_CLOSE_TARGET)
+        .without(StreamWriteFeature.FLUSH_PASSED_TO_STREAM);
+  }
+
+  /** Adds a line. Throws where the client is gone. */
+  public void line(Object value) throws IOException {
+    try {
+      writer.writeValue(out, value);
+    } catch (JacksonIOException e) {
+      throw e.getCause();
+    }
+    out.write('\n');
+  }
+
+  /** The lines of {@code values}. Touches no answer, so that a pool can make them. */
+  public static JsonOutput lines(
+      ByteBudget.Share share, ObjectWriter writer, Collection<?> values) {
+    ObjectWriter lines =
+        writer.without(SerializationFeature.FLUSH_AFTER_WRITE_VALUE).withRootValueSeparator("\n");
+    return JsonOutput.of(
+        share,
+        out -> {
+          try (SequenceWriter sequence = lines.writeValues(out)) {
+            sequence.writeAll(values);
+          }
+          if (!values.isEmpty()) {
+            out.write('\n');
+          }
+        });
+  }
+
+  /** Adds lines. Throws where the client is gone. */
+  public void write(JsonOutput lines) throws IOException {
+    var _ = lines.sendTo(out);
+  }
+
+  /** Sends the lines so far, or just the headers if there are none. */
+  public void flush() throws IOException {
+    response.flushBuffer();
+  }
+}

@@ -1,0 +1,98 @@
+package io.varve.web.json;
+
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.ConcurrencyLimit;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPools;
+import jakarta.servlet.ServletRequest;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+import org.springframework.http.HttpInputMessage;
+import org.springframework.http.HttpOutputMessage;
+import org.springframework.http.MediaType;
+import org.springframework.http.converter.json.JacksonJsonHttpMessageConverter;
+import org.springframework.stereotype.Component;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Reads and writes JSON for Spring MVC. Large bodies and answers are parsed and written on a pool,
+ * from and to bytes; the thread of the request receives and sends them.
+ */
+@Component
+final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
+  private final WorkPools pools;
+  private final WebLimits limits;
+  private final ObjectWriter writer;
+
+  OffloadingJsonConverter(JsonMapper json, WorkPools pools, WebLimits limits) {
+    super(json);
+    this.limits = limits;
+    this.writer = NdjsonOutput.writer(json);
+    this.pools = pools;
+  }
+
+  /** Leaves bytes and text to their own converters, which come after this one. */
+  @Override
+  public boolean canWrite(ResolvableType type, Class<?> answer, @Nullable MediaType wanted) {
+    return answer != byte[].class
+        && !CharSequence.class.isAssignableFrom(answer)
+        && super.canWrite(type, answer, wanted);
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // as in the superclass, the JSON null is read as null
+  public Object read(
+      ResolvableType type, HttpInputMessage message, @Nullable Map<String, Object> hints)
+      throws IOException {
+    if (!(message instanceof LimitedInputMessage body)) {
+      return super.read(type, message, hints);
+    }
+    ObjectReader reader = getMapper().readerFor(getMapper().constructType(type.getType()));
+    MediaType mediaType = body.getHeaders().getContentType();
+    Charset named = mediaType == null ? null : mediaType.getCharset();
+    Charset charset = named == null || named.name().startsWith("UTF-") ? null : named;
+    ByteBudget.Share share = ByteBudget.of(currentRequest());
+    try {
+      return pools.<Object, IOException>workIf(
+          body.isReceived(),
+          () -> JsonInput.parse(reader, body.body(), charset, share, limits.requestBytes()));
+    } catch (JacksonException e) {
+      throw JsonErrorTranslator.of(e);
+    }
+  }
+
+  @Override
+  protected void writeInternal(
+      Object answer,
+      ResolvableType type,
+      HttpOutputMessage message,
+      @Nullable Map<String, Object> hints)
+      throws IOException {
+    if (answer instanceof OffloadableResponse pooled) {
+      ServletRequest request = currentRequest();
+      ConcurrencyLimit.Call<JsonOutput, RuntimeException> write =
+          () -> JsonOutput.of(ByteBudget.of(request), out -> writer.writeValue(out, answer));
+      JsonOutput body =
+          WorkPools.isLarge(request, pooled.itemCount()) ? pools.next(write) : write.run();
+      if (body.length() >= 0) {
+        message.getHeaders().setContentLength(body.length());
+      }
+      var _ = body.sendTo(message.getBody());
+    } else {
+      super.writeInternal(answer, type, message, hints);
+    }
+  }
+
+  private static ServletRequest currentRequest() {
+    return ((ServletRequestAttributes) RequestContextHolder.currentRequestAttributes())
+        .getRequest();
+  }
+}

@@ -1,0 +1,80 @@
+package io.varve.web.json;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.varve.model.ErrorCode;
+import io.varve.model.LimitErrors;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.LogicalType;
+
+/**
+ * Provides the JSON mapper of the API, in place of Spring Boot's, which {@code spring.jackson.*}
+ * would change. It is strict: a mistake of a client is refused, not misunderstood. Answers omit
+ * fields that are null, unless a record says otherwise.
+ */
+@Configuration(proxyBeanMethods = false)
+final class StrictJsonConfiguration {
+  /**
+   * Has the parser count tokens, for {@link JsonInput}, and bounds the strings that it keeps in the
+   * heap. Keys and values are not among them: {@link Utf8StringCollector} takes those part by part.
+   */
+  private static final class Constraints extends StreamReadConstraints {
+    private static final long serialVersionUID = 1;
+    private static final int MAX_KEPT_CHARS = 1 << 20;
+
+    Constraints() {
+      super(
+          DEFAULT_MAX_DEPTH,
+          DEFAULT_MAX_DOC_LEN,
+          /* maxTokenCount= */ Long.MAX_VALUE,
+          DEFAULT_MAX_NUM_LEN,
+          /* maxStringLen= */ Integer.MAX_VALUE,
+          DEFAULT_MAX_NAME_LEN);
+    }
+
+    @Override
+    public void validateStringLength(int length) {
+      if (length > MAX_KEPT_CHARS) {
+        throw LimitErrors.tooLarge(
+            ErrorCode.REQUEST_TOO_LARGE,
+            "A string that is no value",
+            "characters long or more",
+            MAX_KEPT_CHARS,
+            length);
+      }
+    }
+  }
+
+  @Bean
+  JsonMapper jsonMapper() {
+    return JsonMapper.builder(
+            JsonFactory.builder().streamReadConstraints(new Constraints()).build())
+        .changeDefaultPropertyInclusion(
+            fields -> fields.withValueInclusion(JsonInclude.Include.NON_NULL))
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .enable(
+            DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+            DeserializationFeature.FAIL_ON_TRAILING_TOKENS,
+            DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+        .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+        .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+        .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+        .withCoercionConfig(
+            LogicalType.Textual,
+            texts ->
+                texts
+                    .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail)
+                    .setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                    .setCoercion(CoercionInputShape.Float, CoercionAction.Fail))
+        .build();
+  }
+}

@@ -1,0 +1,14 @@
+package io.varve.web.limits;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rates of each caller.
+ *
+ * @param requestsPerSecond calls of the API; null for no limit
+ * @param bytesPerSecond uncompressed bytes of bodies and answers; null for no limit
+ * @param burst how much unused time a caller may save up
+ */
+public record CallerRateLimits(
+    @Nullable Long requestsPerSecond, @Nullable Long bytesPerSecond, Duration burst) {}

@@ -1,0 +1,25 @@
+package io.varve.web.openapi;
+
+import io.varve.model.ErrorCode;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Errors that an operation may answer with, beside those that every operation may. */
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+@Retention(RetentionPolicy.RUNTIME)
+public @interface ApiErrors {
+  /** Their codes. */
+  ErrorCode[] value();
+
+  /** An operation of a transaction that must be open. */
+  @ApiErrors({
+    ErrorCode.TRANSACTION_BUSY,
+    ErrorCode.TRANSACTION_EXPIRED,
+    ErrorCode.TRANSACTION_FINISHED
+  })
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface InTransaction {}
+}

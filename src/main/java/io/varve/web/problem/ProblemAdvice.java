@@ -1,0 +1,156 @@
+package io.varve.web.problem;
+
+import static java.util.stream.Collectors.joining;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.web.http.HttpStatuses;
+import io.varve.web.json.JsonErrorTranslator;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import org.apache.catalina.connector.ClientAbortException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.InvalidMediaTypeException;
+import org.springframework.http.MediaType;
+import org.springframework.http.converter.HttpMessageNotReadableException;
+import org.springframework.util.InvalidMimeTypeException;
+import org.springframework.web.ErrorResponse;
+import org.springframework.web.HttpMediaTypeException;
+import org.springframework.web.HttpMediaTypeNotAcceptableException;
+import org.springframework.web.HttpMediaTypeNotSupportedException;
+import org.springframework.web.HttpRequestMethodNotSupportedException;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.RestControllerAdvice;
+import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
+import org.springframework.web.servlet.HandlerMapping;
+
+/** Turns the exceptions of controllers and of the framework into problems. */
+@RestControllerAdvice
+@Order(Ordered.HIGHEST_PRECEDENCE)
+public final class ProblemAdvice {
+  private static final int BAD_REQUEST = 400;
+
+  /** The package of the classes that run the operations of the Actuator. */
+  private static final String ACTUATOR = "org.springframework.boot.webmvc.actuate.";
+
+  private final ProblemWriter problems;
+
+  ProblemAdvice(ProblemWriter problems) {
+    this.problems = problems;
+  }
+
+  @ExceptionHandler(Exception.class)
+  public void handle(Exception e, HttpServletRequest request, HttpServletResponse response)
+      throws IOException, ServletException {
+    if (e instanceof ClientAbortException || e instanceof AsyncRequestNotUsableException) {
+      return; // the client is gone
+    }
+    if (response.isCommitted()) {
+      if (response.getStatus() >= BAD_REQUEST && isOfTheConnection(e)) {
+        return; // the server itself refuses a body that it cannot read, and closes the connection
+      }
+      cutShort(e);
+    }
+    if (e instanceof ErrorResponse framework) {
+      // For instance Allow and Accept.
+      framework
+          .getHeaders()
+          .forEach((name, values) -> values.forEach(value -> response.addHeader(name, value)));
+    }
+    problems.write(request, response, translate(e, request));
+  }
+
+  /** Whether the connection to the client has failed: the store throws errors of its own. */
+  private static boolean isOfTheConnection(Exception e) {
+    Throwable cause = e;
+    while (cause != null && !(cause instanceof IOException) && !(cause instanceof StoreException)) {
+      cause = cause.getCause();
+    }
+    return cause instanceof IOException;
+  }
+
+  /**
+   * Rethrows the failure. The server then closes the connection, so that the client cannot mistake
+   * a part of the answer for the whole.
+   */
+  private static void cutShort(Exception e) throws IOException, ServletException {
+    switch (e) {
+      case RuntimeException ours -> throw ours;
+      case IOException ours -> throw ours;
+      case ServletException ours -> throw ours;
+      default -> throw new ServletException(e);
+    }
+  }
+
+  private static StoreException translate(Exception e, HttpServletRequest request) {
+    return switch (e) {
+      case StoreException ours -> ours;
+      case HttpMessageNotReadableException unreadable ->
+          JsonErrorTranslator.of(unreadable.getCause());
+      case HttpRequestMethodNotSupportedException other ->
+          StoreErrors.of(
+              ErrorCode.METHOD_NOT_ALLOWED,
+              "This resource does not support the method " + other.getMethod() + ".");
+      case HttpMediaTypeNotSupportedException other ->
+          StoreErrors.of(
+              ErrorCode.UNSUPPORTED_MEDIA_TYPE,
+              "The body must be " + either(other) + "; set Content-Type to it.");
+      case HttpMediaTypeNotAcceptableException other ->
+          StoreErrors.of(
+              ErrorCode.NOT_ACCEPTABLE,
+              "The answer is " + either(other) + ", which Accept does not allow.");
+      case MethodArgumentTypeMismatchException mismatch ->
+          StoreErrors.malformed(mismatch.getName(), "This has the wrong type.");
+      case InvalidMimeTypeException _ ->
+          StoreErrors.malformed(HttpHeaders.ACCEPT, "This header must be a list of media types.");
+      case IllegalArgumentException _ when isOfAnyType(request.getContentType()) ->
+          StoreErrors.of(
+              ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type must name exactly one type.");
+      case IllegalArgumentException _ when isOfActuator(request) ->
+          StoreErrors.malformed(
+              "request",
+              "The Actuator refuses these values. The logger ROOT, for instance, must have a"
+                  + " level.");
+      case ErrorResponse other -> HttpStatuses.errorOf(other.getStatusCode().value(), e);
+      case IOException _ ->
+          StoreErrors.malformed("body", "The connection ended before the request was complete.");
+      case ServletException _ when e.getCause() instanceof StoreException ours -> ours;
+      default -> StoreErrors.internal("answer", e);
+    };
+  }
+
+  /**
+   * Whether a request is for the Actuator, whose operations check their arguments as they use them.
+   */
+  private static boolean isOfActuator(HttpServletRequest request) {
+    return request.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
+            instanceof HandlerMethod method
+        && method.getBeanType().getName().startsWith(ACTUATOR);
+  }
+
+  /** The media types that the resource accepts or produces. */
+  private static String either(HttpMediaTypeException refused) {
+    List<MediaType> types = refused.getSupportedMediaTypes();
+    return types.isEmpty()
+        ? MediaType.APPLICATION_JSON_VALUE
+        : types.stream().map(MediaType::toString).distinct().sorted().collect(joining(" or "));
+  }
+
+  /** Whether a type has a wildcard: it can be parsed, but then the framework fails on it. */
+  private static boolean isOfAnyType(@Nullable String contentType) {
+    try {
+      return contentType != null && !MediaType.parseMediaType(contentType).isConcrete();
+    } catch (InvalidMediaTypeException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.varve.web.problem;
+
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.ErrorCode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of the problems that {@link ProblemWriter} writes, for the OpenAPI document. Which of
+ * the later ones a problem has depends on its code.
+ */
+@Schema(
+    name = "Problem",
+    description =
+        "An error in the form of RFC 9457. The members after `retryable` depend on the code."
+            + " Clients must ignore members that they do not know.")
+public record ProblemJson(
+    @Schema(
+            description = "The kind of problem as a URN, which cannot be fetched.",
+            format = "uri",
+            example = "urn:varve:problem:revision-pruned")
+        String type,
+    @Schema(
+            description = "The title, which is the same for every problem with this code.",
+            example = "Revision is pruned")
+        String title,
+    @Schema(description = "The HTTP status.", example = "410") int status,
+    @Schema(
+            description = "The stable code of the problem, for programs.",
+            example = "REVISION_PRUNED")
+        ErrorCode code,
+    @Schema(
+            description = "What happened and what to do, for humans.",
+            example = "Revision 3 is pruned; the oldest that can be read is 905.")
+        String detail,
+    @Schema(
+            description = "The path of the request.",
+            format = "uri-reference",
+            example = "/v1/kv/users/42")
+        String instance,
+    @Schema(description = "Whether the same request may succeed later.", example = "false")
+        boolean retryable,
+    @Schema(description = "The invalid header, parameter or field of the body.", example = "limit")
+        @Nullable String field,
+    @Schema(
+            description = "The action that the caller may not perform.",
+            allowableValues = {"read", "write", "operate", "administer", "observe"},
+            example = "write")
+        @Nullable String action,
+    @Schema(description = "The path that accepts every key.", example = "/v1/kv-b64/{key}")
+        @Nullable String useInstead,
+    @Schema(description = "The revision that was read.", example = "913") @Nullable Long revision,
+    @Schema(description = "The revision that was requested.", example = "3")
+        @Nullable Long requested,
+    @Schema(description = "The newest revision.", example = "913") @Nullable Long current,
+    @Schema(description = "The oldest revision that can be read.", example = "905")
+        @Nullable Long oldestRevision,
+    @Schema(
+            description = "The last revision before the range that a crash or a restore took back.",
+            example = "905")
+        @Nullable Long lostAbove,
+    @Schema(
+            description = "The last revision of the range that a crash or a restore took back.",
+            example = "913")
+        @Nullable Long lostUpTo,
+    @Schema(description = "The key that the problem concerns, for humans.", example = "users/42")
+        @Nullable String key,
+    @Schema(
+            description = "The revision of the current entry; omitted if there is none.",
+            example = "913")
+        @Nullable Long currentRevision,
+    @Schema(
+            description = "The id of the open store; only for a restore.",
+            example = "3f2a9c01d4e5b678")
+        @Nullable String currentStoreId,
+    @Schema(description = "The limit that was reached.", example = "4096") @Nullable Long limit,
+    @Schema(description = "The actual number or size.", example = "5000") @Nullable Long actual,
+    @Schema(
+            description = "The free space on the disk of the store, in bytes.",
+            example = "734003200")
+        @Nullable Long freeBytes,
+    @Schema(
+            description = "The size of the data that is still to be written there, in bytes.",
+            example = "52428800")
+        @Nullable Long pendingBytes,
+    @Schema(description = "The number of files at level 0 of the storage engine.", example = "256")
+        @Nullable Long level0Files,
+    @Schema(
+            description = "The number of bytes that the storage engine has to compact.",
+            example = "68719476736")
+        @Nullable Long compactionBytes,
+    @Schema(
+            description = "How long the transaction could stay open, in milliseconds.",
+            example = "10000")
+        @Nullable Long timeoutMs,
+    @Schema(description = "The state in which the transaction has ended.", example = "COMMITTED")
+        @Nullable String state,
+    @Schema(description = "The number of the invalid line in a bulk load.", example = "25001")
+        @Nullable Long line,
+    @Schema(
+            description = "The number of kept answers to requests with an idempotency key.",
+            example = "5000000")
+        @Nullable Long outcomes,
+    @Schema(description = "The size of these kept answers, in bytes.", example = "1073741824")
+        @Nullable Long outcomeBytes,
+    @Schema(
+            description = "How long to wait before the next attempt, in milliseconds.",
+            example = "1000")
+        @Nullable Long retryAfterMs,
+    @Schema(description = "The job that is running.", example = "flush") @Nullable String job,
+    @Schema(description = "The follower that mirrors the range.", example = "settings")
+        @Nullable String follower,
+    @Schema(description = "The checkpoint that is damaged.", example = "20261124T104500Z-r913")
+        @Nullable String checkpoint,
+    @Schema(description = "The writes that conflict with the transaction.")
+        @Nullable List<ConflictJson> conflicts,
+    @Schema(description = "How many times the server ran the request.", example = "16")
+        @Nullable Integer attempts,
+    @Schema(
+            description = "`unknown` if the write may or may not be stored. Read before a retry.",
+            allowableValues = "unknown",
+            example = "unknown")
+        @Nullable String outcome,
+    @Schema(description = "The operation of the store that failed.", example = "append to the log")
+        @Nullable String operation,
+    @Schema(
+            description = "The id that leads to the failure in the log of the server.",
+            example = "9b1c5e7f20a4d386")
+        @Nullable String traceId) {}

@@ -1,0 +1,57 @@
+package io.varve.web.problem;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.varve.model.ErrorCode;
+import io.varve.web.http.HttpStatuses;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+
+/**
+ * Counts requests that were refused for lack of capacity, an available store, a token or a right,
+ * and not for their content.
+ */
+@Component
+final class RejectionMeters {
+  private final Map<ErrorCode, Counter> counters = new EnumMap<>(ErrorCode.class);
+
+  RejectionMeters(MeterRegistry registry) {
+    for (ErrorCode code : ErrorCode.values()) {
+      if (isRejection(code)) {
+        counters.put(code, counter(code, registry));
+      }
+    }
+  }
+
+  /** Whether the same request may succeed at another time or for another caller. */
+  private static boolean isRejection(ErrorCode code) {
+    if (code == ErrorCode.RANGE_IS_MIRRORED
+        || code == ErrorCode.RANGE_IS_RESERVED
+        || code == ErrorCode.STORE_LOCKED) {
+      return false; // refused for all callers; never sent to a client
+    }
+    return switch (HttpStatuses.of(code)) {
+      case UNAUTHORIZED, FORBIDDEN, TOO_MANY_REQUESTS, SERVICE_UNAVAILABLE, INSUFFICIENT_STORAGE ->
+          true;
+      default -> false;
+    };
+  }
+
+  private static Counter counter(ErrorCode code, MeterRegistry registry) {
+    return Counter.builder("varve.requests.rejected")
+        .tag("reason", code.name().toLowerCase(Locale.ROOT))
+        .description(
+            "Requests refused for now or for want of a token or a right, by the code of the error")
+        .register(registry);
+  }
+
+  /** Counts an error that is sent to a client, if it is a rejection. */
+  void note(ErrorCode code) {
+    Counter counter = counters.get(code);
+    if (counter != null) {
+      counter.increment();
+    }
+  }
+}

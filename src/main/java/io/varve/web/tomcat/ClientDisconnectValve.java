@@ -1,0 +1,44 @@
+package io.varve.web.tomcat;
+
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import java.io.IOException;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ValveBase;
+import org.apache.coyote.ActionCode;
+
+/**
+ * Lets a request that waits find out whether its client has left. The servlet API tells that only
+ * when a write fails.
+ */
+public final class ClientDisconnectValve extends ValveBase {
+  private static final String ATTRIBUTE = ClientDisconnectValve.class.getName();
+
+  public ClientDisconnectValve() {
+    super(true);
+  }
+
+  @Override
+  public void invoke(Request request, Response response) throws IOException, ServletException {
+    request.setAttribute(ATTRIBUTE, request.getCoyoteRequest());
+    getNext().invoke(request, response);
+  }
+
+  /**
+   * Whether the client of a request without a body has closed its side of the connection. It may
+   * still read, as {@code nc} does. Does not block; for the thread of the request only.
+   */
+  public static boolean isClosedByClient(ServletRequest request) {
+    // Tomcat reports the end as a byte that is available, each time. It reports the bytes of a
+    // pipelined request once.
+    return request.getAttribute(ATTRIBUTE) instanceof org.apache.coyote.Request received
+        && hasInput(received)
+        && hasInput(received);
+  }
+
+  private static boolean hasInput(org.apache.coyote.Request request) {
+    request.action(ActionCode.AVAILABLE, true);
+    return request.getAvailable() > 0;
+  }
+}

@@ -1,0 +1,80 @@
+package io.varve.web.tomcat;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.StoreException;
+import io.varve.web.http.HttpStatuses;
+import io.varve.web.http.KeyConverter;
+import io.varve.web.http.SecurityHeaders;
+import io.varve.web.problem.ProblemWriter;
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ErrorReportValve;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a problem in place of the server's own page for requests that the server refuses before
+ * any filter or controller sees them, for instance for a path that is not UTF-8.
+ */
+final class ProblemValve extends ErrorReportValve {
+  private static final Pattern KEY = Pattern.compile("/v1/(?:kv|entries)(?:-b64)?/");
+
+  private static final Pattern KEY_IN_TRANSACTION =
+      Pattern.compile("/v1/transactions/[^/]*/kv(-b64)?/");
+
+  private final ProblemWriter problems;
+  private final SecurityHeaders safety;
+  private final String contextPath;
+
+  ProblemValve(ProblemWriter problems, SecurityHeaders safety, String contextPath) {
+    this.problems = problems;
+    this.safety = safety;
+    this.contextPath = contextPath;
+  }
+
+  @Override
+  protected void report(Request request, Response response, @Nullable Throwable thrown) {
+    int status = response.getStatus();
+    if (status < 400 || response.getContentWritten() > 0 || !response.setErrorReported()) {
+      return;
+    }
+    try {
+      safety.writeStrict(request.getRequest(), response.getResponse());
+      problems.refuse(
+          request.getRequest(), response.getResponse(), problem(request, status, thrown));
+      response.finishResponse();
+    } catch (IOException _) {
+      // The client is gone.
+    }
+  }
+
+  private StoreException problem(Request request, int status, @Nullable Throwable thrown) {
+    StoreException problem = HttpStatuses.errorOf(status, thrown);
+    if (problem.code() != ErrorCode.MALFORMED_REQUEST) {
+      return problem;
+    }
+    StoreException ofPath = problemOfPath(request);
+    return ofPath == null ? problem : ofPath;
+  }
+
+  /** Returns what is wrong with the key in the path, or null if there is no key or it is valid. */
+  private @Nullable StoreException problemOfPath(Request request) {
+    String uri = request.getRequestURI();
+    if (uri == null || !uri.startsWith(contextPath)) {
+      return null;
+    }
+    String path = uri.substring(contextPath.length());
+    try {
+      if (KEY.matcher(path).lookingAt()) {
+        Key _ = KeyConverter.fromPath(path);
+      } else if (KEY_IN_TRANSACTION.matcher(path).lookingAt()) {
+        Key _ = KeyConverter.fromTransactionPath(path);
+      }
+      return null;
+    } catch (StoreException e) {
+      return e;
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.varve.web.tomcat;
+
+import io.varve.model.OwnDirectory;
+import io.varve.web.http.SecurityHeaders;
+import io.varve.web.problem.ProblemWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.catalina.connector.Connector;
+import org.apache.tomcat.util.buf.EncodedSolidusHandling;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+
+/**
+ * Configures Tomcat. Accepts paths that it would refuse, answers its errors with problems in place
+ * of its own page, and sets limits that {@code server.tomcat} has no setting for.
+ */
+public final class TomcatConfiguration
+    implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
+  private static final Logger log = LoggerFactory.getLogger(TomcatConfiguration.class);
+  private static final String PASS_THROUGH = EncodedSolidusHandling.PASS_THROUGH.getValue();
+
+  /** The maximum number of headers. A client and its proxies send about thirty. */
+  private static final String MAX_HEADERS = "100";
+
+  private final ProblemWriter problems;
+  private final SecurityHeaders safety;
+  private final Duration bodyTimeout;
+
+  public TomcatConfiguration(ProblemWriter problems, SecurityHeaders safety, Duration bodyTimeout) {
+    this.problems = problems;
+    this.safety = safety;
+    this.bodyTimeout = bodyTimeout;
+  }
+
+  @Override
+  public void customize(TomcatServletWebServerFactory server) {
+    setDirectories(server);
+    server.addConnectorCustomizers(TomcatConfiguration::setUp);
+    server.addContextCustomizers(
+        context -> {
+          // A compressed answer still has its end to send after a forward.
+          context.setSuspendWrappedResponseAfterForward(false);
+          context.getPipeline().addValve(new CompleteResponseValve());
+          context.getPipeline().addValve(new ClientDisconnectValve());
+          var host = context.getParent();
+          host.getPipeline().addValve(new ProblemValve(problems, safety, context.getPath()));
+          // Outside of the valve for problems, since an error is an answer too.
+          host.getParent().getPipeline().addValve(new DrainBodyValve(bodyTimeout));
+          // Inside of DrainBodyValve, which needs the answer sent, and which a stop does not wait
+          // for.
+          host.getParent().getPipeline().addValve(new FlushResponseValve(context));
+        });
+  }
+
+  /**
+   * Sets fixed directories. Tomcat writes nothing there, but it would create new ones at each
+   * start, and leave them behind when it is killed.
+   */
+  private static void setDirectories(TomcatServletWebServerFactory server) {
+    if (!OwnDirectory.isSupported() || server.getBaseDirectory() != null) {
+      return;
+    }
+    Path base = OwnDirectory.path().resolve("tomcat");
+    try {
+      OwnDirectory.make(OwnDirectory.path());
+      Path documents = Files.createDirectories(base.resolve("documents"));
+      server.setBaseDirectory(base.toFile());
+      server.setDocumentRoot(documents.toFile());
+    } catch (IOException e) {
+      log.warn(
+          "Tomcat makes directories of its own, since {} cannot be used: {}", base, e.toString());
+    }
+  }
+
+  private static void setUp(Connector connector) {
+    connector.setEncodedSolidusHandling(PASS_THROUGH);
+    connector.setEncodedReverseSolidusHandling(PASS_THROUGH);
+    // A client that waits for 100 Continue gets it once the body is read.
+    connector.setProperty("continueResponseTiming", "onRead");
+    connector.setProperty("maxHeaderCount", MAX_HEADERS);
+  }
+}

@@ -1,0 +1,310 @@
+package io.varve.web.watch;
+
+import io.varve.feed.Feed;
+import io.varve.feed.FeedEnd;
+import io.varve.feed.FeedEvent;
+import io.varve.feed.Watcher;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.security.access.Action;
+import io.varve.session.StoreSession;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.ReadView;
+import io.varve.web.auth.StreamCredentials;
+import io.varve.web.data.EntryJson;
+import io.varve.web.data.scan.EntryStreamWriter;
+import io.varve.web.json.JsonOutput;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.problem.ProblemWriter;
+import io.varve.web.tomcat.ClientDisconnectValve;
+import io.varve.web.watch.WatchJson.GoAway.Reason;
+import jakarta.servlet.http.HttpServletRequest;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** Runs the streams of watchers, each on the thread of its request. */
+@Component
+final class WatchStreamer {
+  /*
+   * While a client reads slowly, its stream holds what it is being sent and nothing else: no permit,
+   * no snapshot, no part of the log. The state that a watch may begin with is the exception: it is a
+   * streamed scan like any other, and counts as one.
+   */
+  private static final int LARGE_BYTES = 64 << 10;
+
+  /** How often a stream that waits looks whether its client is still there. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  private final Bulkheads admission;
+  private final WorkPools pools;
+  private final WatcherLimit places;
+  private final WatchMeters meters;
+
+  WatchStreamer(Bulkheads admission, WorkPools pools, WatcherLimit places, WatchMeters meters) {
+    this.admission = admission;
+    this.pools = pools;
+    this.places = places;
+    this.meters = meters;
+  }
+
+  /**
+   * Sends what {@code asked} asks for, until the client is gone, the server ends the stream, or it
+   * fails. A refusal is thrown before the first byte is sent. Throws {@link
+   * java.io.UncheckedIOException} where the client is gone.
+   */
+  void send(
+      HttpServletRequest request,
+      WatchRequest asked,
+      StreamCredentials caller,
+      StoreSession session,
+      WatchOutput out) {
+    Revision begin = begin(asked, session);
+    try (Watcher watcher = watch(session.feed(), asked.range(), begin)) {
+      // Not for a follower that resumes: it could keep the same part forever, an hour at a time.
+      if (asked.follower() != null && asked.begin() instanceof WatchRequest.Begin.Snapshot) {
+        watcher.keepLog();
+      }
+      var stream = new Stream(request, asked, caller, session, out);
+      out.begin();
+      WatchJson last;
+      try {
+        last = goAway(stream.send(watcher, begin));
+      } catch (StoreException e) {
+        FeedEnd end = watcher.end();
+        last = end == null ? failure(request, e) : goAway(Reason.of(end));
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        last = goAway(Reason.SHUTTING_DOWN);
+      }
+      out.write(last);
+      out.flush();
+      meters.ended(last);
+    }
+  }
+
+  private static Revision begin(WatchRequest asked, StoreSession session) {
+    return switch (asked.begin()) {
+      case WatchRequest.Begin.Now _, WatchRequest.Begin.Snapshot _ -> session.feed().newest();
+      case WatchRequest.Begin.Oldest _ -> session.feed().oldest();
+      case WatchRequest.Begin.After(Revision revision, var storeId) -> {
+        var open = session.store().storeId();
+        if (storeId != null && !storeId.equals(open)) {
+          throw StoreErrors.otherHistory(storeId, open);
+        }
+        yield revision;
+      }
+    };
+  }
+
+  private static Watcher watch(Feed feed, KeyRange range, Revision after) {
+    try {
+      return feed.watch(range, after);
+    } catch (StoreException e) {
+      throw explained(e);
+    }
+  }
+
+  private static StoreException explained(StoreException e) {
+    return e.code() == ErrorCode.REVISION_PRUNED ? StoreErrors.watchTooLate(e) : e;
+  }
+
+  private static WatchJson goAway(Reason reason) {
+    return new WatchJson.GoAway(reason, WatchOutput.RETRY_MS);
+  }
+
+  private static WatchJson failure(HttpServletRequest request, StoreException e) {
+    return new WatchJson.Broken(ProblemWriter.body(request, explained(e)));
+  }
+
+  private final class Stream {
+    private final HttpServletRequest request;
+    private final WatchRequest asked;
+    private final StreamCredentials caller;
+    private final StoreSession session;
+    private final WatchOutput out;
+    private final WatchEncoder encoder;
+    private final ByteBudget.Share share;
+
+    /** The last revision that the client can resume from; -1 if it has none yet. */
+    private long told = -1;
+
+    private long snapshotEntries;
+
+    Stream(
+        HttpServletRequest request,
+        WatchRequest asked,
+        StreamCredentials caller,
+        StoreSession session,
+        WatchOutput out) {
+      this.request = request;
+      this.asked = asked;
+      this.caller = caller;
+      this.session = session;
+      this.out = out;
+      this.share = ByteBudget.of(request);
+      this.encoder =
+          new WatchEncoder(asked, caller.principal(), session.transactions(), out, share);
+    }
+
+    /** Sends all that was asked for until the server has a reason to end the stream. */
+    Reason send(Watcher watcher, Revision begin) throws InterruptedException {
+      if (asked.begin() instanceof WatchRequest.Begin.Snapshot) {
+        Reason early = sendSnapshot(watcher, begin);
+        if (early != null) {
+          return early;
+        }
+      }
+      return follow(watcher);
+    }
+
+    /** Sends the entries. Returns null once all are sent, otherwise why the stream ends. */
+    private @Nullable Reason sendSnapshot(Watcher watcher, Revision revision) {
+      // A mirror copies expired keys too: this store may be a mirror that has yet to renew them.
+      ReadPoint state =
+          asked.follower() == null
+              ? session.transactions().withoutExpired(revision)
+              : new ReadPoint.AtRevision(revision);
+      Reason early =
+          admission.stream(
+              () -> session.transactions().read(state, view -> sendEntries(watcher, view)));
+      if (early == null) {
+        out.write(new WatchJson.SnapshotEnd(revision.value(), snapshotEntries));
+        out.flush();
+        told = revision.value();
+      }
+      return early;
+    }
+
+    private @Nullable Reason sendEntries(Watcher watcher, ReadView view) {
+      KeyRange rest = asked.range();
+      while (rest != null) {
+        FeedEnd end = watcher.end();
+        if (end != null) {
+          return Reason.of(end);
+        }
+        if (!caller.isUnchanged()) {
+          return Reason.ACCESS_CHANGED;
+        }
+        KeyRange from = rest;
+        Step step = pools.next(() -> read(view, from));
+        out.write(step.lines());
+        share.resize(0);
+        out.flush();
+        rest = step.rest();
+      }
+      return null;
+    }
+
+    private Step read(ReadView view, KeyRange from) {
+      boolean keysOnly = !asked.values();
+      ScanPage page =
+          view.scan(
+              from, new ScanOptions(EntryStreamWriter.STEP_ENTRIES, LARGE_BYTES, false, keysOnly));
+      share.add(page.heapBytes());
+      List<WatchJson.Snapshot> lines =
+          page.entries().stream()
+              .filter(entry -> caller.principal().allows(Action.READ, KeyRange.single(entry.key())))
+              .map(entry -> new WatchJson.Snapshot(EntryJson.of(entry, 0, keysOnly)))
+              .toList();
+      snapshotEntries += lines.size();
+      return new Step(out.encode(lines, share), page.rest());
+    }
+
+    /** Sends commits and progress. */
+    private Reason follow(Watcher watcher) throws InterruptedException {
+      while (true) {
+        FeedEnd end = watcher.end(); // before the last look, so that nothing is left out
+        if (!caller.isUnchanged()) {
+          return Reason.ACCESS_CHANGED;
+        }
+        boolean wasBehind = watcher.isBehind();
+        Taken taken = sendNext(watcher, wasBehind);
+        if (end != null) {
+          return Reason.of(end);
+        }
+        boolean isBehind = watcher.isBehind();
+        if (wasBehind && !isBehind && taken.upTo() > told) {
+          sendProgress(taken.upTo());
+        }
+        if (isBehind) {
+          pause(places.payNanos(taken.logBytes()), taken.upTo());
+        } else {
+          sendProgressIfDue(taken.upTo());
+          Duration untilProgress = asked.progress().minusNanos(out.quietNanos());
+          watcher.await(Collections.min(List.of(untilProgress, CHECK_INTERVAL)));
+        }
+      }
+    }
+
+    /** Takes and sends commits, and keeps none of them. */
+    private Taken sendNext(Watcher watcher, boolean isBehind) {
+      share.resize(0);
+      LongPredicate hasRoom = bytes -> bytes <= 2 * LARGE_BYTES || share.tryAdd(bytes);
+      Watcher.Batch batch =
+          isBehind ? pools.next(() -> watcher.take(hasRoom)) : watcher.take(hasRoom);
+      send(batch);
+      share.resize(Math.min(share.bytes(), watcher.bufferBytes()));
+      return new Taken(batch.upTo(), batch.logBytes());
+    }
+
+    private void pause(long nanos, long upTo) throws InterruptedException {
+      sendProgressIfDue(upTo);
+      for (long left = nanos; left > 0; left -= CHECK_INTERVAL.toNanos()) {
+        Thread.sleep(Duration.ofNanos(Math.min(left, CHECK_INTERVAL.toNanos())));
+        sendProgressIfDue(upTo);
+      }
+    }
+
+    /** Progress also tests the connection: only a write that fails proves that a client is gone. */
+    private void sendProgressIfDue(long upTo) {
+      long quietNanos = out.quietNanos();
+      if (quietNanos >= asked.progress().toNanos()
+          || (quietNanos >= CHECK_INTERVAL.toNanos()
+              && ClientDisconnectValve.isClosedByClient(request))) {
+        sendProgress(upTo);
+      }
+    }
+
+    private void sendProgress(long upTo) {
+      out.write(new WatchJson.Progress(upTo));
+      out.flush();
+      told = upTo;
+    }
+
+    private void send(Watcher.Batch batch) {
+      int sent = 0;
+      for (FeedEvent event : batch.events()) {
+        if (encoder.write(event)) {
+          sent++;
+          told = event.revision();
+        }
+      }
+      if (sent > 0) {
+        out.flush();
+        meters.sent(sent, out.takeBytes());
+      }
+    }
+  }
+
+  /**
+   * One step of the entries.
+   *
+   * @param lines the encoded entries
+   * @param rest what is left of the range, or null
+   */
+  private record Step(JsonOutput lines, @Nullable KeyRange rest) {}
+
+  /** What is left of a {@link Watcher.Batch} once its events are sent. */
+  private record Taken(long upTo, long logBytes) {}
+}

@@ -1,0 +1,231 @@
+package io.varve.web.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.RawMessage;
+import io.varve.cluster.Member;
+import io.varve.model.ErrorCode;
+import io.varve.model.LimitErrors;
+import io.varve.model.StoreFailure;
+import io.varve.model.TransactionErrors;
+import io.varve.web.http.DelegatingServletInputStream;
+import io.varve.web.limits.ByteBudget;
+import jakarta.servlet.ServletInputStream;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+
+/** Tests for {@link RequestForwarder}. */
+@Timeout(60)
+final class RequestForwarderTest {
+  private final RequestForwarder forwarder =
+      new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofHours(1));
+  private final MockHttpServletResponse response = new MockHttpServletResponse();
+
+  private static ServerSocket listen() throws IOException {
+    return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+  }
+
+  private static Member member(ServerSocket node) {
+    String http = "127.0.0.1:" + node.getLocalPort();
+    return new Member("n2", InetSocketAddress.createUnresolved("localhost", 1), http);
+  }
+
+  @Test
+  void warmUp_sendsAProbe_andDoesNotWaitForIt() throws IOException {
+    try (ServerSocket node = listen()) {
+      forwarder.warmUp(node.getLocalPort());
+
+      try (var connection = node.accept()) {
+        assertThat(connection.getInputStream().readNBytes(11))
+            .asString(StandardCharsets.US_ASCII)
+            .isEqualTo("GET /livez ");
+      }
+    }
+  }
+
+  @Test
+  void shortBody_countsInTheBudget() throws Exception {
+    ByteBudget budget = new ByteBudget(100);
+    var put = new MockHttpServletRequest("PUT", "/v1/kv/k");
+    put.setContent("value".getBytes(StandardCharsets.UTF_8));
+    budget.doFilter(
+        put,
+        response,
+        (request, _) -> {
+          var _ = forwarder.accept((HttpServletRequest) request, System.nanoTime());
+          assertThat(budget.held()).isEqualTo(5);
+        });
+    assertThat(budget.held()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Idempotency-Key", "Content-Type", "If-Match"})
+  void headerThatWouldArriveChanged_isRefused(String name) throws IOException {
+    RequestForwarder hasty =
+        new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
+    var request = new MockHttpServletRequest("DELETE", "/v1/kv/k");
+    request.addHeader(name, "bestellung-ä");
+    try (ServerSocket node = listen()) {
+      var forwarded = hasty.accept(request, System.nanoTime());
+      assertThatThrownBy(() -> forwarded.sendTo(member(node), response, () -> true))
+          .hasMessageContaining("only printable ASCII");
+    }
+  }
+
+  /** The deadline passes in the thread that sends the body. */
+  @Test
+  void longBodyThatIsLate_isATimeout() throws IOException {
+    var put =
+        new MockHttpServletRequest("PUT", "/v1/kv/k") {
+          @Override
+          public long getContentLengthLong() {
+            return 1_000_000;
+          }
+
+          @Override
+          public ServletInputStream getInputStream() {
+            return new DelegatingServletInputStream(
+                new FilterInputStream(InputStream.nullInputStream()) {
+                  @Override
+                  public int read(byte[] target, int offset, int length) {
+                    throw LimitErrors.requestTimeout(30_000);
+                  }
+                });
+          }
+        };
+    try (ServerSocket node = listen()) {
+      RequestForwarder.Forwarded forwarded = forwarder.accept(put, System.nanoTime());
+      StoreFailure.expect(
+          ErrorCode.REQUEST_TIMEOUT, () -> forwarded.sendTo(member(node), response, () -> true));
+    }
+  }
+
+  /** As when its machine loses power in the middle of an answer. */
+  @Test
+  void silentNode_thatDoesNotLeadAnyMore_isGivenUp() throws IOException {
+    try (ServerSocket node = listen()) {
+      CompletableFuture<Socket> connection =
+          CompletableFuture.supplyAsync(() -> answerInPart(node));
+      var forwarded =
+          forwarder.accept(new MockHttpServletRequest("GET", "/v1/entries"), System.nanoTime());
+      assertThatThrownBy(
+              () -> forwarded.sendTo(member(node), response, () -> !response.isCommitted()))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("silent");
+      assertThat(response.getContentAsString()).isEqualTo("half");
+      connection.join().close();
+    }
+  }
+
+  /** The node still leads, and takes the connection, but no answer comes. */
+  @Test
+  void deadline_endsAWriteWithAnUnknownOutcome_andLetsAReadBeSentAgain() throws IOException {
+    RequestForwarder hasty =
+        new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
+    try (ServerSocket node = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      var write = hasty.accept(new MockHttpServletRequest("DELETE", "/v1/kv/k"), System.nanoTime());
+      assertThatThrownBy(() -> write.sendTo(member(node), response, () -> true))
+          .hasMessage(TransactionErrors.unknownOutcome(new IOException()).getMessage());
+      var read = hasty.accept(new MockHttpServletRequest("GET", "/v1/kv/k"), System.nanoTime());
+      assertThat(read.sendTo(member(node), response, () -> true)).isFalse();
+    }
+  }
+
+  @Test
+  void deadline_endsAnAnswerThatFallsSilent() throws IOException {
+    RequestForwarder hasty =
+        new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
+    try (ServerSocket node = listen()) {
+      CompletableFuture<Socket> connection =
+          CompletableFuture.supplyAsync(() -> answerInPart(node));
+      long arrivesLater = System.nanoTime() + Duration.ofHours(1).toNanos(); // the head is in time
+      var read = hasty.accept(new MockHttpServletRequest("GET", "/v1/entries"), arrivesLater);
+      assertThatThrownBy(() -> read.sendTo(member(node), response, () -> true))
+          .hasMessageContaining("silent");
+      connection.join().close();
+    }
+  }
+
+  /** Sends a part of an answer, and leaves the connection open. */
+  private static Socket answerInPart(ServerSocket node) {
+    try {
+      Socket connection = node.accept();
+      assertThat(RawMessage.readRequest(connection.getInputStream())).isNotNull();
+      String part = "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhalf";
+      connection.getOutputStream().write(part.getBytes(StandardCharsets.US_ASCII));
+      return connection;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The server uses a request again once it has ended, so no thread may still read from it. */
+  @Test
+  void endOfARequest_waitsForTheThreadThatSendsItsBody() throws Exception {
+    CountDownLatch isReading = new CountDownLatch(1);
+    CountDownLatch hasArrived = new CountDownLatch(1);
+    List<String> events = new CopyOnWriteArrayList<>();
+    var body =
+        new ForwardedRequestBody(
+            new FilterInputStream(InputStream.nullInputStream()) {
+              @Override
+              public int read(byte[] target, int offset, int length) {
+                isReading.countDown();
+                awaitQuietly(hasArrived);
+                events.add("read");
+                return 1;
+              }
+            });
+    CompletableFuture<Integer> read = CompletableFuture.supplyAsync(() -> readFrom(body));
+    isReading.await();
+    Thread end =
+        Thread.startVirtualThread(
+            () -> {
+              body.close();
+              events.add("closed");
+            });
+    await().until(() -> end.getState() == Thread.State.WAITING);
+    hasArrived.countDown();
+    end.join();
+    assertThat(read.join()).isZero();
+    assertThat(events).containsExactly("read", "closed");
+    assertThatThrownBy(body::read).isInstanceOf(IOException.class);
+  }
+
+  private static int readFrom(InputStream body) {
+    try {
+      return body.read();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void awaitQuietly(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

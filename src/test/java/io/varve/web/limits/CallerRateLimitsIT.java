@@ -1,0 +1,169 @@
+package io.varve.web.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.RetryPolicy;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveOperation;
+import io.varve.security.KnownToken;
+import io.varve.security.KnownTokens;
+import io.varve.security.access.Grant;
+import io.varve.security.access.Principal;
+import io.varve.security.access.Role;
+import io.varve.web.Api;
+import io.varve.web.EmptyStore;
+import io.varve.web.TokenFixture;
+import io.varve.web.VarveServer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.TestPropertySource;
+
+/** A caller over a limit is refused or slowed down, and no other caller is. */
+@VarveServer
+@ContextConfiguration(initializers = {EmptyStore.class, TokenFixture.TokensNeeded.class})
+@TestPropertySource(
+    properties = {
+      "varve.limits.per-caller.requests-per-second=2",
+      "varve.limits.per-caller.bytes-per-second=32KB",
+      "varve.transaction.max-active-per-caller=1",
+      "varve.transaction.timeout=5m"
+    })
+@DirtiesContext
+final class CallerRateLimitsIT {
+  private static final String AUTHORIZATION = "Authorization";
+
+  private final String busy = UUID.randomUUID().toString();
+  private final String other = UUID.randomUUID().toString();
+  private final int port;
+  private final Api api;
+
+  CallerRateLimitsIT(@LocalServerPort int port, @Autowired KnownTokens tokens) {
+    this.port = port;
+    this.api = new Api(port);
+    tokens.replace(List.of(writer(busy), writer(other)));
+  }
+
+  private static KnownToken writer(String token) {
+    return new KnownToken(
+        HexFormat.of().parseHex(TokenFixture.sha256(token)),
+        new Principal(token, token, List.of(Grant.everywhere(Role.WRITER))),
+        null);
+  }
+
+  private Api.Answer get(String path, String token) {
+    return api.get(path, AUTHORIZATION, "Bearer " + token);
+  }
+
+  private Api.Answer begin(String token) {
+    return api.send(
+        "POST",
+        "/v1/transactions",
+        "{}",
+        AUTHORIZATION,
+        "Bearer " + token,
+        "Content-Type",
+        "application/json");
+  }
+
+  private Api.Answer useUpRequests() {
+    return Stream.generate(() -> get("/v1/caller", busy))
+        .limit(1000)
+        .filter(answer -> answer.status() == 429)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void requests_areLimited() {
+    Api.Answer refused = useUpRequests();
+
+    assertThat(refused.body()).contains("2 requests per second");
+    assertThat(refused.header("Retry-After")).isEqualTo("1");
+    assertThat(get("/livez", busy).status()).isEqualTo(200);
+    assertThat(get("/v1/limits", other).body())
+        .contains(
+            "\"transactionsPerCaller\":1,\"requestRatePerCaller\":2,\"byteRatePerCaller\":32768");
+  }
+
+  @Test
+  void bytes_countInBothDirectionsWithoutCompression() throws IOException {
+    var packed = new ByteArrayOutputStream();
+    try (var gzip = new GZIPOutputStream(packed)) {
+      gzip.write(new byte[8_000_000]);
+    }
+    Api.Answer put =
+        api.send(
+            "PUT",
+            "/v1/kv/large",
+            packed.toByteArray(),
+            AUTHORIZATION,
+            "Bearer " + busy,
+            "Content-Encoding",
+            "gzip");
+
+    assertThat(put.status()).isEqualTo(201);
+    assertThat(api.delete("/v1/kv/large", AUTHORIZATION, "Bearer " + busy).status()).isEqualTo(429);
+    assertThat(get("/v1/kv/large", other).bytes().length).isEqualTo(8_000_000);
+    assertThat(get("/v1/caller", other).body()).contains("32768 bytes per second");
+  }
+
+  @Test
+  void streams_areSlowedDownAndLeaveNoDebt() {
+    try (VarveClient client = client(RetryPolicy.NONE)) {
+      var _ = client.bulkLoad(Stream.of(VarveOperation.put("stream/1", "x".repeat(100_000))));
+    }
+    Api.Answer lines =
+        api.get(
+            "/v1/entries?prefix=stream/",
+            AUTHORIZATION,
+            "Bearer " + busy,
+            "Accept",
+            "application/x-ndjson");
+
+    assertThat(lines.bytes().length).isGreaterThan(100_000);
+    assertThat(get("/v1/caller", busy).status()).isEqualTo(200);
+  }
+
+  @Test
+  void transactions_areLimited() {
+    assertThat(begin(busy).status()).isEqualTo(201);
+    Api.Answer refused = begin(busy);
+
+    assertThat(refused.body()).contains("TOO_MANY_TRANSACTIONS");
+    assertThat(refused.header("Retry-After")).isEqualTo("1");
+    assertThat(begin(other).status()).isEqualTo(201);
+  }
+
+  /** The client has no pause of its own here, and one retry. */
+  @Test
+  void javaClient_waitsAsLongAsItIsTold() {
+    try (VarveClient client =
+        client(new RetryPolicy(2, Duration.ZERO, Duration.ZERO, Duration.ofMinutes(1)))) {
+      var _ = useUpRequests();
+      var _ = client.put("waited", "1");
+      var _ = useUpRequests();
+      assertThat(client.bulkLoad(Stream.of(VarveOperation.put("waited", "2"))).operations())
+          .isEqualTo(1);
+    }
+    assertThat(get("/v1/kv/waited", other).body()).isEqualTo("2");
+  }
+
+  private VarveClient client(RetryPolicy retry) {
+    return VarveClient.builder(URI.create("http://127.0.0.1:" + port))
+        .token(busy)
+        .retry(retry)
+        .build();
+  }
+}
