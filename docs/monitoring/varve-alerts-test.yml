@@ -1181,9 +1181,9 @@ tests:
   - name: VarveJobFailing fires after three failures in a row
     interval: 1m
     input_series:
-      - series: 'varve_job_failures_in_a_row{job="flush",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="flush",instance="a"}'
         values: '0x5 2x5 3x10'
-      - series: 'varve_job_failures_in_a_row{job="prune",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="prune",instance="a"}'
         values: '0x20'
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertname="VarveJobFailing",alertstate="firing"})
@@ -1198,13 +1198,13 @@ tests:
   - name: VarveJobFailing fires for a job that has not run for long, under both names of the label
     interval: 1m
     input_series:
-      - series: 'varve_job_failures_in_a_row{job="prune",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="prune",instance="a"}'
         values: '0x60'
       - series: 'varve_job_interval_seconds{job="prune",instance="a"}'
         values: '60x60'
       - series: 'varve_job_last_success_timestamp_seconds{job="prune",instance="a"}'
         values: '0x60'
-      - series: 'varve_job_failures_in_a_row{job="varve",exported_job="expire",instance="b"}'
+      - series: 'varve_job_consecutive_failures{job="varve",exported_job="expire",instance="b"}'
         values: '0x60'
       - series: 'varve_job_interval_seconds{job="varve",exported_job="expire",instance="b"}'
         values: '1x60'
@@ -1225,31 +1225,31 @@ tests:
   - name: VarveJobFailing keeps quiet for a flush without work, for jobs without a timer, and for a new store with a long interval
     interval: 1m
     input_series:
-      - series: 'varve_job_failures_in_a_row{job="flush",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="flush",instance="a"}'
         values: '0x300'
       - series: 'varve_job_interval_seconds{job="flush",instance="a"}'
         values: '60x300'
       - series: 'varve_job_last_success_timestamp_seconds{job="flush",instance="a"}'
         values: '0x300'
-      - series: 'varve_job_failures_in_a_row{job="compact",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="compact",instance="a"}'
         values: '0x300'
       - series: 'varve_job_interval_seconds{job="compact",instance="a"}'
         values: '0x300'
       - series: 'varve_job_last_success_timestamp_seconds{job="compact",instance="a"}'
         values: '0x300'
-      - series: 'varve_job_failures_in_a_row{job="checkpoint",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="checkpoint",instance="a"}'
         values: '0x300'
       - series: 'varve_job_interval_seconds{job="checkpoint",instance="a"}'
         values: '86400x300'
       - series: 'varve_job_last_success_timestamp_seconds{job="checkpoint",instance="a"}'
         values: '0x300'
-      - series: 'varve_job_failures_in_a_row{job="checkpoint",instance="b"}'
+      - series: 'varve_job_consecutive_failures{job="checkpoint",instance="b"}'
         values: '0x300'
       - series: 'varve_job_interval_seconds{job="checkpoint",instance="b"}'
         values: '0x300'
       - series: 'varve_job_last_success_timestamp_seconds{job="checkpoint",instance="b"}'
         values: '0x300'
-      - series: 'varve_job_failures_in_a_row{job="varve",exported_job="flush",instance="c"}'
+      - series: 'varve_job_consecutive_failures{job="varve",exported_job="flush",instance="c"}'
         values: '0x300'
       - series: 'varve_job_interval_seconds{job="varve",exported_job="flush",instance="c"}'
         values: '60x300'
@@ -1360,38 +1360,38 @@ tests:
           - labels: '{alertname="VarveWatchLag",severity="warning"}'
             value: 1
 
-  - name: VarveSyncBlocked fires for a follower that waits for an operator
+  - name: VarveMirrorBlocked fires for a mirror that waits for an operator
     interval: 1m
     input_series:
-      - series: 'varve_followers{instance="a",state="blocked"}'
+      - series: 'varve_mirrors{instance="a",state="blocked"}'
         values: '0x5 1x20'
-      - series: 'varve_followers{instance="b",state="connecting"}'
+      - series: 'varve_mirrors{instance="b",state="connecting"}'
         values: '1x25'
     promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertname="VarveSyncBlocked",alertstate="firing"})
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorBlocked",alertstate="firing"})
         eval_time: 6m
         exp_samples: []
-      - expr: count by (alertname, severity) (ALERTS{alertname="VarveSyncBlocked",alertstate="firing"})
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorBlocked",alertstate="firing"})
         eval_time: 8m
         exp_samples:
-          - labels: '{alertname="VarveSyncBlocked",severity="warning"}'
+          - labels: '{alertname="VarveMirrorBlocked",severity="warning"}'
             value: 1
 
-  - name: VarveSyncLag fires when a follower stays far behind
+  - name: VarveMirrorLag fires when a mirror stays far behind
     interval: 1m
     input_series:
-      - series: 'varve_sync_lag_seconds{instance="a"}'
+      - series: 'varve_mirror_lag_seconds{instance="a"}'
         values: '400+30x30'
-      - series: 'varve_sync_lag_seconds{instance="b"}'
+      - series: 'varve_mirror_lag_seconds{instance="b"}'
         values: '200x30'
     promql_expr_test:
-      - expr: count by (alertname, severity) (ALERTS{alertname="VarveSyncLag",alertstate="firing"})
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorLag",alertstate="firing"})
         eval_time: 9m
         exp_samples: []
-      - expr: count by (alertname, severity) (ALERTS{alertname="VarveSyncLag",alertstate="firing"})
+      - expr: count by (alertname, severity) (ALERTS{alertname="VarveMirrorLag",alertstate="firing"})
         eval_time: 11m
         exp_samples:
-          - labels: '{alertname="VarveSyncLag",severity="warning"}'
+          - labels: '{alertname="VarveMirrorLag",severity="warning"}'
             value: 1
 
   - name: VarveWatchFailed fires for errors, and not for clients that leave
@@ -1413,7 +1413,7 @@ tests:
           - labels: '{alertname="VarveWatchFailed",severity="warning"}'
             value: 1
 
-  - name: VarveNoLeader fires once no node of a group has led for half a minute
+  - name: VarveNoLeader fires once no node of a cluster has led for half a minute
     interval: 1m
     input_series:
       - series: 'varve_cluster_leading{job="varve",instance="a"}'
@@ -1462,13 +1462,13 @@ tests:
         values: '1x30'
       - series: 'varve_cluster_members{job="varve",instance="a"}'
         values: '3x30'
-      - series: 'varve_cluster_answering{job="varve",instance="a"}'
+      - series: 'varve_cluster_reachable{job="varve",instance="a"}'
         values: '3x5 2x14 3x9'
       - series: 'varve_cluster_leading{job="varve",instance="b"}'
         values: '0x30'
       - series: 'varve_cluster_members{job="varve",instance="b"}'
         values: '3x30'
-      - series: 'varve_cluster_answering{job="varve",instance="b"}'
+      - series: 'varve_cluster_reachable{job="varve",instance="b"}'
         values: '0x30'
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertname="VarveNoMargin",alertstate="firing"})
@@ -1486,26 +1486,26 @@ tests:
         eval_time: 25m
         exp_samples: []
 
-  - name: VarveNoMargin keeps quiet for four of five nodes, for a group of one, and without a leader
+  - name: VarveNoMargin keeps quiet for four of five nodes, for a cluster of one, and without a leader
     interval: 1m
     input_series:
       - series: 'varve_cluster_leading{job="five",instance="a"}'
         values: '1x30'
       - series: 'varve_cluster_members{job="five",instance="a"}'
         values: '5x30'
-      - series: 'varve_cluster_answering{job="five",instance="a"}'
+      - series: 'varve_cluster_reachable{job="five",instance="a"}'
         values: '4x30'
       - series: 'varve_cluster_leading{job="one",instance="b"}'
         values: '1x30'
       - series: 'varve_cluster_members{job="one",instance="b"}'
         values: '1x30'
-      - series: 'varve_cluster_answering{job="one",instance="b"}'
+      - series: 'varve_cluster_reachable{job="one",instance="b"}'
         values: '1x30'
       - series: 'varve_cluster_leading{job="none",instance="c"}'
         values: '0x30'
       - series: 'varve_cluster_members{job="none",instance="c"}'
         values: '3x30'
-      - series: 'varve_cluster_answering{job="none",instance="c"}'
+      - series: 'varve_cluster_reachable{job="none",instance="c"}'
         values: '0x30'
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertname="VarveNoMargin",alertstate="firing"})
@@ -1519,7 +1519,7 @@ tests:
         values: '1x30'
       - series: 'varve_cluster_members{job="varve",instance="a"}'
         values: '5x30'
-      - series: 'varve_cluster_answering{job="varve",instance="a"}'
+      - series: 'varve_cluster_reachable{job="varve",instance="a"}'
         values: '3x30'
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertname="VarveNoMargin",alertstate="firing"})
@@ -1531,20 +1531,20 @@ tests:
           - labels: '{alertname="VarveNoMargin",severity="warning"}'
             value: 1
 
-  - name: VarveNoMargin fires for the group that lost a node, although another one in the namespace is complete
+  - name: VarveNoMargin fires for the cluster that lost a node, although another one in the namespace is complete
     interval: 1m
     input_series:
       - series: 'varve_cluster_leading{namespace="ns",job="varve",instance="varve-0"}'
         values: '1x30'
       - series: 'varve_cluster_members{namespace="ns",job="varve",instance="varve-0"}'
         values: '3x30'
-      - series: 'varve_cluster_answering{namespace="ns",job="varve",instance="varve-0"}'
+      - series: 'varve_cluster_reachable{namespace="ns",job="varve",instance="varve-0"}'
         values: '3x30'
       - series: 'varve_cluster_leading{namespace="ns",job="orders-varve",instance="orders-varve-0"}'
         values: '1x30'
       - series: 'varve_cluster_members{namespace="ns",job="orders-varve",instance="orders-varve-0"}'
         values: '3x30'
-      - series: 'varve_cluster_answering{namespace="ns",job="orders-varve",instance="orders-varve-0"}'
+      - series: 'varve_cluster_reachable{namespace="ns",job="orders-varve",instance="orders-varve-0"}'
         values: '2x30'
     promql_expr_test:
       - expr: count by (alertname, severity, job) (ALERTS{alertname="VarveNoMargin",alertstate="firing"})
@@ -1553,7 +1553,7 @@ tests:
           - labels: '{alertname="VarveNoMargin",severity="warning",job="orders-varve"}'
             value: 1
 
-  - name: VarveSeveralLeaders fires for one group, and not for two that have a leader each
+  - name: VarveSeveralLeaders fires for one cluster, and not for two that have a leader each
     interval: 1m
     input_series:
       - series: 'varve_cluster_leading{job="varve",instance="a"}'
@@ -1615,7 +1615,7 @@ tests:
           - labels: '{alertname="VarveNodeBehind",severity="warning"}'
             value: 1
 
-  - name: VarveNodeBehind leaves a group without a leader to VarveNoLeader
+  - name: VarveNodeBehind leaves a cluster without a leader to VarveNoLeader
     interval: 1m
     input_series:
       - series: 'varve_cluster_leading{job="varve",instance="a"}'
@@ -1697,7 +1697,7 @@ tests:
         eval_time: 50m
         exp_samples: []
 
-  - name: VarveLeaderChanges keeps quiet for a node that joins, and for a group that starts again
+  - name: VarveLeaderChanges keeps quiet for a node that joins, and for a cluster that starts again
     interval: 1m
     input_series:
       - series: 'varve_cluster_term{job="varve",instance="a"}'
@@ -1865,37 +1865,37 @@ tests:
         values: '0x240'
       - series: 'varve_txn_completed_total{instance="a",outcome="conflict"}'
         values: '0x240'
-      - series: 'varve_job_failures_in_a_row{job="flush",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="flush",instance="a"}'
         values: '0x240'
       - series: 'varve_job_interval_seconds{job="flush",instance="a"}'
         values: '60x240'
       - series: 'varve_job_last_success_timestamp_seconds{job="flush",instance="a"}'
         values: '0x240'
-      - series: 'varve_job_failures_in_a_row{job="prune",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="prune",instance="a"}'
         values: '0x240'
       - series: 'varve_job_interval_seconds{job="prune",instance="a"}'
         values: '60x240'
       - series: 'varve_job_last_success_timestamp_seconds{job="prune",instance="a"}'
         values: '0+60x240'
-      - series: 'varve_job_failures_in_a_row{job="compact",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="compact",instance="a"}'
         values: '0x240'
       - series: 'varve_job_interval_seconds{job="compact",instance="a"}'
         values: '0x240'
       - series: 'varve_job_last_success_timestamp_seconds{job="compact",instance="a"}'
         values: '0x240'
-      - series: 'varve_job_failures_in_a_row{job="expire",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="expire",instance="a"}'
         values: '0x240'
       - series: 'varve_job_interval_seconds{job="expire",instance="a"}'
         values: '1x240'
       - series: 'varve_job_last_success_timestamp_seconds{job="expire",instance="a"}'
         values: '0+60x240'
-      - series: 'varve_job_failures_in_a_row{job="watch",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="monitor",instance="a"}'
         values: '0x240'
-      - series: 'varve_job_interval_seconds{job="watch",instance="a"}'
+      - series: 'varve_job_interval_seconds{job="monitor",instance="a"}'
         values: '0.5x240'
-      - series: 'varve_job_last_success_timestamp_seconds{job="watch",instance="a"}'
+      - series: 'varve_job_last_success_timestamp_seconds{job="monitor",instance="a"}'
         values: '0+60x240'
-      - series: 'varve_job_failures_in_a_row{job="checkpoint",instance="a"}'
+      - series: 'varve_job_consecutive_failures{job="checkpoint",instance="a"}'
         values: '0x240'
       - series: 'varve_job_interval_seconds{job="checkpoint",instance="a"}'
         values: '0x240'

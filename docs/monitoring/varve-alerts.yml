@@ -14,8 +14,8 @@
 # Ratios have a lower bound for the denominator, clamp_min(...), so that one failure among few requests raises no alert.
 # sgn(x) is 1 if a quota or an interval is set, and 0 if it is 0, which means none.
 #
-# The rules of varve-cluster treat the instances of one scrape job in one namespace as the nodes of one group. So scrape
-# each group by a separate job, as the Helm chart does: in a shared job, one group would hide the loss of another's node.
+# The rules of varve-cluster treat the instances of one scrape job in one namespace as the nodes of one cluster. So scrape
+# each cluster by a separate job, as the Helm chart does: in a shared job, one cluster would hide the loss of another's node.
 # A standalone store has none of their series.
 groups:
   - name: varve-availability
@@ -26,7 +26,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Varve does not answer on {{ $labels.instance }}.
+          summary: Varve does not respond on {{ $labels.instance }}.
           description: Prometheus has not been able to scrape {{ $labels.instance }} for three minutes.
           runbook_url: docs/monitoring/runbooks.md#varvedown
 
@@ -66,7 +66,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A file of the store on {{ $labels.instance }} is damaged.
+          summary: A file of the store on {{ $labels.instance }} is corrupt.
           description: The store stays read-only until it is restored. GET /v1/status names the file.
           runbook_url: docs/monitoring/runbooks.md#varvestoredamaged
 
@@ -76,7 +76,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The scrub has found damaged or unreadable files on {{ $labels.instance }}.
+          summary: The scrub has found corrupt or unreadable files on {{ $labels.instance }}.
           description: The log of the service names them. The disk may be failing.
           runbook_url: docs/monitoring/runbooks.md#varvestoredamaged
 
@@ -172,7 +172,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Commits wait for their turn on {{ $labels.instance }}.
+          summary: Commits are queued for long on {{ $labels.instance }}.
           description: One commit in a hundred waits {{ $value | humanizeDuration }} or more before it is written.
           runbook_url: docs/monitoring/runbooks.md#varvelockwait
 
@@ -204,7 +204,7 @@ groups:
           severity: warning
         annotations:
           summary: Requests fail on {{ $labels.instance }}.
-          description: "{{ $value | humanizePercentage }} of the requests are answered with 5xx."
+          description: "{{ $value | humanizePercentage }} of the requests fail with 5xx."
           runbook_url: docs/monitoring/runbooks.md#varveerrorratio
 
       - alert: VarveErrorRatio
@@ -219,7 +219,7 @@ groups:
           severity: critical
         annotations:
           summary: Many requests fail on {{ $labels.instance }}.
-          description: "{{ $value | humanizePercentage }} of the requests are answered with 5xx."
+          description: "{{ $value | humanizePercentage }} of the requests fail with 5xx."
           runbook_url: docs/monitoring/runbooks.md#varveerrorratio
 
       # For an objective of 99.9 %: 14.4 times its error rate uses up the budget of a month in two days, 6 times in five.
@@ -328,8 +328,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: More than half of the sorted files on {{ $labels.instance }} are obsolete.
-          description: "{{ $value | humanize1024 }}B of files are kept only for a read or a compaction that has not ended."
+          summary: More than half of the SST files on {{ $labels.instance }} are obsolete.
+          description: "{{ $value | humanize1024 }}B of files are retained only for a read or a compaction that has not ended."
           runbook_url: docs/monitoring/runbooks.md#varvereclaimable
 
   - name: varve-versions
@@ -472,7 +472,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Varve on {{ $labels.instance }} is short of processor time.
+          summary: Varve on {{ $labels.instance }} is short of CPU.
           description: It uses {{ $value | humanizePercentage }} of its processors.
           runbook_url: docs/monitoring/runbooks.md#varvecpuhigh
 
@@ -483,7 +483,7 @@ groups:
       - alert: VarveJobFailing
         expr: >-
           max by (namespace, instance, job)
-          (label_replace(varve_job_failures_in_a_row, "job", "$1", "exported_job", "(.+)")) >= 3
+          (label_replace(varve_job_consecutive_failures, "job", "$1", "exported_job", "(.+)")) >= 3
           or
           max by (namespace, instance, job) (label_replace(
           sgn(varve_job_interval_seconds{job!~"flush|compact",exported_job!~"flush|compact"})
@@ -513,7 +513,7 @@ groups:
           severity: warning
         annotations:
           summary: The last checkpoint on {{ $labels.instance }} is old.
-          description: It was made {{ $value | humanizeDuration }} ago, more than twice varve.checkpoint.interval.
+          description: It was created {{ $value | humanizeDuration }} ago, more than twice varve.checkpoint.interval.
           runbook_url: docs/monitoring/runbooks.md#varvecheckpointstale
 
       - alert: VarveVerifyFailed
@@ -522,7 +522,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A checkpoint on {{ $labels.instance }} is damaged.
+          summary: A checkpoint on {{ $labels.instance }} is corrupt.
           description: Verification found files that are missing or have changed since they were written.
           runbook_url: docs/monitoring/runbooks.md#varveverifyfailed
 
@@ -595,26 +595,26 @@ groups:
           description: Within ten minutes {{ $value | humanize }} streams of /v1/watch have failed.
           runbook_url: docs/monitoring/runbooks.md#varvewatchfailed
 
-  - name: varve-followers
+  - name: varve-mirrors
     rules:
-      - alert: VarveSyncBlocked
-        expr: sum by (namespace, instance) (varve_followers{state="blocked"}) > 0
+      - alert: VarveMirrorBlocked
+        expr: sum by (namespace, instance) (varve_mirrors{state="blocked"}) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: A follower on {{ $labels.instance }} is blocked.
-          description: A range that mirrors another store is not updated until an operator fixes the problem. GET /v1/admin/sync names it.
+          summary: A mirror on {{ $labels.instance }} is blocked.
+          description: The mirror is not updated until an operator fixes the problem. GET /v1/admin/mirrors names it.
           runbook_url: docs/monitoring/runbooks.md#varvesyncblocked
 
-      - alert: VarveSyncLag
-        expr: max by (namespace, instance) (varve_sync_lag_seconds) > 300
+      - alert: VarveMirrorLag
+        expr: max by (namespace, instance) (varve_mirror_lag_seconds) > 300
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: A follower on {{ $labels.instance }} is far behind.
-          description: A range that mirrors another store is {{ $value | humanizeDuration }} behind its source.
+          summary: A mirror on {{ $labels.instance }} is far behind.
+          description: The mirror is {{ $value | humanizeDuration }} behind its source.
           runbook_url: docs/monitoring/runbooks.md#varvesynclag
 
   - name: varve-cluster
@@ -625,14 +625,14 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The group {{ $labels.job }} has no leader.
+          summary: The cluster {{ $labels.job }} has no leader.
           description: Writes and reads of the latest state get 503 on every node. Reads at a revision continue.
           runbook_url: docs/monitoring/runbooks.md#varvenoleader
 
-      # A majority is two of three nodes, or three of five. A group of one never has a margin.
+      # A majority is two of three nodes, or three of five. A cluster of one never has a margin.
       - alert: VarveNoMargin
         expr: >-
-          max by (namespace, job) (varve_cluster_answering)
+          max by (namespace, job) (varve_cluster_reachable)
           < 2 + floor(0.5 * max by (namespace, job) (varve_cluster_members))
           and max by (namespace, job) (varve_cluster_members) > 1
           and max by (namespace, job) (varve_cluster_leading) == 1
@@ -640,8 +640,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The group {{ $labels.job }} cannot lose another node.
-          description: Only {{ $value }} nodes answer the leader, which is a bare majority. If one more fails, writes stop.
+          summary: The cluster {{ $labels.job }} cannot lose another node.
+          description: Only {{ $value }} nodes respond to the leader, which is a bare majority. If one more fails, writes stop.
           runbook_url: docs/monitoring/runbooks.md#varvenomargin
 
       # While the lead changes, two nodes may report it for a moment.
@@ -651,8 +651,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The group {{ $labels.job }} has several leaders.
-          description: "{{ $value }} nodes accept writes, so they are in different groups, and their stores diverge."
+          summary: The cluster {{ $labels.job }} has several leaders.
+          description: "{{ $value }} nodes accept writes, so they are in different clusters, and their stores diverge."
           runbook_url: docs/monitoring/runbooks.md#varveseveralleaders
 
       # The default of varve.cluster.max-lag. Without a leader all nodes fall behind, which VarveNoLeader reports.
@@ -664,7 +664,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The node {{ $labels.instance }} is behind its group.
+          summary: The node {{ $labels.instance }} is behind its cluster.
           description: Its newest state is {{ $value | humanizeDuration }} old. It is not ready, and could not take over the lead at once.
           runbook_url: docs/monitoring/runbooks.md#varvenodebehind
 
@@ -692,7 +692,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The store on {{ $labels.instance }} differed from its cluster or was damaged.
+          summary: The store on {{ $labels.instance }} differed from its cluster or was corrupt.
           description: The node needs a copy from another node, or has taken one within fifteen minutes. Check its hardware.
           runbook_url: docs/monitoring/runbooks.md#varvenoderepair
 
@@ -706,7 +706,7 @@ groups:
           description: Their stores differ, or too few nodes took part in the last comparison. No node is repaired.
           runbook_url: docs/monitoring/runbooks.md#varvenodesdisagree
 
-      # In a rolling restart each node may hand over the lead once. A node that is in no group has the term 0.
+      # In a rolling restart each node may hand over the lead once. A node that is in no cluster has the term 0.
       - alert: VarveLeaderChanges
         expr: >-
           max by (namespace, job) (varve_cluster_term)
@@ -715,6 +715,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The leader of the group {{ $labels.job }} changes often.
+          summary: The leader of the cluster {{ $labels.job }} changes often.
           description: There were {{ $value }} elections within fifteen minutes. Writes wait during each of them.
           runbook_url: docs/monitoring/runbooks.md#varveleaderchanges

@@ -150,8 +150,10 @@ perCaller:
   transactions: 0
   # -- Watchers of each caller on each pod; 0 for the service's own default.
   watchers: 0
-# -- Ranges that are kept equal to ranges of other stores, by name: each with `url` and `prefix`, and where it needs them
-# `into`, `overwrite: true`, and `tokenSecret`, a Secret whose key `token` the other store takes.
+# -- Mirrors of ranges of other stores, by name. Each has `url` and `prefix`, and optionally `into`, `overwrite: true`, and
+# `tokenSecret`, a Secret whose key `token` holds a token for the source.
+mirrors: {}
+# -- Deprecated: the old name of `mirrors`. It will be removed in the next release.
 followers: {}
 evm:
   # -- Runs Ethereum contracts on the store, with JSON-RPC at `/v1/evm/<chain>`. See "Contracts".
@@ -364,7 +366,7 @@ networkPolicy:
           kubernetes.io/metadata.name: kube-system
   # -- Where the collector of traces is; everywhere, on the port of `tracing.endpoint`, if it is empty.
   tracing: []
-  # -- Where the stores are that `followers` follow; everywhere, on the ports of their URLs, if it is empty.
+  # -- Where the sources of `mirrors` are; everywhere, on the ports of their URLs, if it is empty.
   sources: []
   # -- In mode `jwt`: where the OAuth 2 server is; everywhere, on the port of its URI, if it is empty.
   issuer: []
@@ -421,7 +423,7 @@ startupProbe:
   timeoutSeconds: 3
   failureThreshold: 600
   terminationGracePeriodSeconds: 15
-# -- Times of the liveness probe. It says nothing about the store: a restart makes no room on a disk. Its own grace
+# -- Times of the liveness probe. It says nothing about the store: a restart frees no disk space. Its own grace
 # period keeps a hung container from using that of the pod.
 livenessProbe:
   periodSeconds: 10

@@ -52,13 +52,14 @@ prune:
 disk:
   reserve: 2GB
   maxStoreBytes: 40GB
-followers:
+mirrors:
   settings:
     url: https://varve-a.example.com
     prefix: settings/
     into: shared/settings/
     overwrite: true
     tokenSecret: varve-a-reader
+followers:
   rates:
     url: http://varve-b:8080
     prefix: rates/

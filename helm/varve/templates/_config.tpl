@@ -140,18 +140,18 @@ checkpoint:
   {{- if .Values.checkpoints.volume.enabled }}
   dir: /var/lib/varve-checkpoints
   {{- end }}
-{{- with .Values.followers }}
+{{- with include "varve.mirrors" . | fromYaml }}
 sync:
-  {{- range $name, $follower := . }}
+  {{- range $name, $mirror := . }}
   {{ $name | quote }}:
-    url: {{ toJson $follower.url }}
-    prefix: {{ toJson $follower.prefix }}
-    overwrite: {{ $follower.overwrite | default false }}
-    {{- with $follower.into }}
+    url: {{ toJson $mirror.url }}
+    prefix: {{ toJson $mirror.prefix }}
+    overwrite: {{ $mirror.overwrite | default false }}
+    {{- with $mirror.into }}
     into: {{ toJson . }}
     {{- end }}
-    {{- if $follower.tokenSecret }}
-    token-file: /etc/varve-followers/{{ $name }}/token
+    {{- if $mirror.tokenSecret }}
+    token-file: /etc/varve-mirrors/{{ $name }}/token
     {{- end }}
   {{- end }}
 {{- end }}

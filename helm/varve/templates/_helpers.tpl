@@ -292,3 +292,10 @@ httpGet:
   port: metrics
 {{ toYaml .times }}
 {{- end -}}
+
+{{/* The mirrors by name, as YAML, with those under the deprecated value `followers`. For one name, `mirrors` wins as a whole. */}}
+{{- define "varve.mirrors" -}}
+{{- $all := deepCopy (.Values.followers | default dict) -}}
+{{- range $name, $mirror := .Values.mirrors }}{{ $_ := set $all $name $mirror }}{{ end -}}
+{{- toYaml $all -}}
+{{- end -}}

@@ -143,10 +143,10 @@ containers:
       - name: ca
         mountPath: /etc/varve-ca
         readOnly: true
-      {{- range $name, $follower := .Values.followers }}
-      {{- if $follower.tokenSecret }}
-      - name: follower-{{ $name }}
-        mountPath: /etc/varve-followers/{{ $name }}
+      {{- range $name, $mirror := include "varve.mirrors" . | fromYaml }}
+      {{- if $mirror.tokenSecret }}
+      - name: mirror-{{ $name }}
+        mountPath: /etc/varve-mirrors/{{ $name }}
         readOnly: true
       {{- end }}
       {{- end }}
@@ -198,9 +198,9 @@ volumes:
       secretName: {{ include "varve.tlsSecret" . }}
       defaultMode: 0440
   {{- include "varve.caVolume" . | nindent 2 }}
-  {{- range $name, $follower := .Values.followers }}
-  {{- with $follower.tokenSecret }}
-  - name: follower-{{ $name }}
+  {{- range $name, $mirror := include "varve.mirrors" . | fromYaml }}
+  {{- with $mirror.tokenSecret }}
+  - name: mirror-{{ $name }}
     secret:
       secretName: {{ . }}
       defaultMode: 0440

@@ -72,7 +72,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
-    {{- range .Values.followers }}
+    {{- range include "varve.mirrors" . | fromYaml }}
     {{- $url := urlParse .url }}
     {{- $port := regexFind "[0-9]+$" (regexFind ":[0-9]+$" $url.host) | default (ternary "443" "80" (eq $url.scheme "https")) }}
     - ports:

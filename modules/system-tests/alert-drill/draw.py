@@ -18,7 +18,7 @@ start, end = int(start), int(end)
 
 # The value of the variable $instance for each row: the server on which that row has most to show.
 INSTANCES = {"Transactions": "clients", "Latency": "slow", "Versions": "clients", "Engine": "compaction", "Capacity": "disk",
-             "Requests and process": "engine", "Watchers": "watchers", "Followers": "follower", "Group": "n[123]",
+             "Requests and process": "engine", "Watchers": "watchers", "Mirrors": "mirror", "Cluster": "n[123]",
              "Jobs and checkpoints": "checkpoint"}
 LINES = "#2f81f7 #d9822b #2da44e #bf4b8a #8250df #1b9aaa #9a6700 #cf222e #57606a #86b300 #ff80c0 #003f88".split()
 COLORS = {"green": "#2da44e", "yellow": "#d4a72c", "orange": "#e16f24", "red": "#cf222e"}

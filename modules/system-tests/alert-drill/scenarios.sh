@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # The scenarios of the drill. They run at the same time, each on its own servers. The file "run" has their functions and variables.
-scenarios=(engine disk quota group readers small slow follower watchers clients checkpoint damage prune compaction tokens jwt clock healthy)
+scenarios=(engine disk quota cluster readers small slow mirror watchers clients checkpoint damage prune compaction tokens jwt clock healthy)
 
 # No alert may fire here.
 healthy() {
@@ -235,27 +235,27 @@ checkpoint() {
   mount -o remount,rw data/backup
 }
 
-follower() {
-  use follower 8012
+mirror() {
+  use mirror 8012
   local follow=(--varve.sync.copy.{url=http://127.0.0.1:8011,prefix=shared/})
   start
   put shared/mine
   use source 8011
   start
   writes 1 shared
-  use follower 8012
+  use mirror 8012
   settle
-  cause 'A follower is configured for a range that has keys' SyncBlocked.warning
-  note cause 'The process is killed and started again' Restarted.warning@follower
+  cause 'A mirror is configured for a range that has keys' MirrorBlocked.warning
+  note cause 'The process is killed and started again' Restarted.warning@mirror
   crash && start "${follow[@]}"
   # shellcheck disable=SC2016
   remedy 'A restart with `overwrite`'
   crash && start "${follow[@]}" --varve.sync.copy.overwrite=true
-  note remedy 'None; counted from a second restart' Restarted.warning@follower
+  note remedy 'None; counted from a second restart' Restarted.warning@mirror
   pause 120
   use source 8011
   cause 'The process is killed' Down.critical
-  cause 'The process of the source is killed' SyncLag.warning@follower
+  cause 'The process of the source is killed' MirrorLag.warning@mirror
   crash
   remedy 'It is started'
   start
@@ -359,8 +359,8 @@ leader() {
   until { curl -s -m 2 http://127.0.0.1:802{1,2,3}/v1/cluster || true; } | grep -oP '"leader":"\Kn.' | sed -n 1p | grep .; do sleep 1; done
 }
 
-group() {
-  local job=varve-group first
+cluster() {
+  local job=varve-cluster first
   (node 3) &
   local third=$!
   (node 2) &

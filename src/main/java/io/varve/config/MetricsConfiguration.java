@@ -78,7 +78,7 @@ final class MetricsConfiguration {
             "flush", intervals.flush(),
             "prune", intervals.prune(),
             "expire", intervals.expire(),
-            "watch", intervals.watch(),
+            "monitor", intervals.watch(),
             "checkpoint", checkpoint.interval(),
             "scrub", ScrubJob.TICK,
             "compact", Duration.ZERO),
@@ -122,13 +122,13 @@ final class MetricsConfiguration {
             "certificates", certificates::isFailing);
     return registry -> {
       FunctionCounter.builder("varve.security.reload.failures", tokens, TokenReload::failures)
-          .description("Times that the settings of tokens were read again and found wrong")
+          .description("Reloads of the token settings that failed")
           .register(registry);
       reloads.forEach(
           (type, isFailing) ->
               Gauge.builder("varve.security.reload.failing", () -> isFailing.getAsBoolean() ? 1 : 0)
                   .tag("type", type)
-                  .description("1 while the last attempt to read these again has failed")
+                  .description("1 if the last reload of this type failed")
                   .register(registry));
       Gauge.builder("varve.certificate.expiry.timestamp", certificates::firstExpirySeconds)
           .baseUnit("seconds")

@@ -68,7 +68,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
 
   @Override
   public String name() {
-    return "watch";
+    return "monitor";
   }
 
   @Override

@@ -11,87 +11,86 @@ import io.varve.cluster.MemberState;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
-/** Meters of the group of this node, as far as the node knows its state. */
+/** Meters of the cluster of this node, as far as the node knows its state. */
 public final class ClusterMeters implements MeterBinder {
   private static final double MS_PER_SECOND = 1000;
 
-  private final ClusterNode member;
+  private final ClusterNode node;
 
-  public ClusterMeters(ClusterNode member) {
-    this.member = member;
+  public ClusterMeters(ClusterNode node) {
+    this.node = node;
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    gauge("varve.cluster.members", group -> group.members().size())
-        .description("Nodes of the group; 0 where this node is in none")
+    gauge("varve.cluster.members", cluster -> cluster.members().size())
+        .description("Members of the cluster; 0 if this node is not a member")
         .register(registry);
-    gauge("varve.cluster.has.leader", group -> group.leader() == null ? 0 : 1)
-        .description("Whether this node knows who leads")
+    gauge("varve.cluster.has.leader", cluster -> cluster.leader() == null ? 0 : 1)
+        .description("1 if this node knows the leader")
         .register(registry);
-    Gauge.builder("varve.cluster.leading", member, self -> self.isLeader() ? 1 : 0)
-        .description("Whether this node leads, and takes the writes")
+    Gauge.builder("varve.cluster.leading", node, self -> self.isLeader() ? 1 : 0)
+        .description("1 if this node is the leader")
         .register(registry);
     gauge("varve.cluster.term", ClusterStatus::term)
-        .description("How often a leader was looked for")
+        .description("The current Raft term")
         .register(registry);
-    gauge("varve.cluster.lag", group -> group.lagMs() / MS_PER_SECOND)
+    gauge("varve.cluster.lag", cluster -> cluster.lagMs() / MS_PER_SECOND)
         .baseUnit("seconds")
-        .description("How old the newest state on this node may be; 0 on the leader")
+        .description("Maximum staleness of the state on this node; 0 on the leader")
         .register(registry);
-    gauge("varve.cluster.answering", ClusterMeters::answering)
-        .description("Members that have answered the leader lately, itself included; 0 elsewhere")
+    gauge("varve.cluster.reachable", ClusterMeters::reachable)
+        .description(
+            "Members that responded to the leader in the last 2 s, itself included; 0 on followers")
         .register(registry);
-    gauge("varve.cluster.missing", ClusterMeters::missing)
-        .description("Entries of the log that the last member lacks; known to the leader alone")
+    gauge("varve.cluster.missing", ClusterMeters::missingEntries)
+        .description("Raft log entries that the slowest member lacks; 0 on followers")
         .register(registry);
     bindStalls(registry);
     bindRepairs(registry);
   }
 
   private void bindStalls(MeterRegistry registry) {
-    gauge("varve.cluster.stalled", group -> group.state() == MemberState.STALLED ? 1 : 0)
-        .description(
-            "Whether this node could not commit as the leader, and has not caught up since")
+    gauge("varve.cluster.stalled", cluster -> cluster.state() == MemberState.STALLED ? 1 : 0)
+        .description("1 if this node could not commit as the leader and has not caught up since")
         .register(registry);
-    FunctionCounter.builder("varve.cluster.stalls", member, ClusterNode::stalls)
-        .description("Times that the entries of this node stopped committing while it led")
+    FunctionCounter.builder("varve.cluster.stalls", node, ClusterNode::stalls)
+        .description("Times that this node could not commit as the leader")
         .register(registry);
   }
 
   private void bindRepairs(MeterRegistry registry) {
-    Gauge.builder("varve.cluster.repairing", member, self -> self.needsRepair() ? 1 : 0)
-        .description(
-            "Whether this node replaces its store with a copy, or needs one and looks for it")
+    Gauge.builder("varve.cluster.repairing", node, self -> self.needsRepair() ? 1 : 0)
+        .description("1 while this node needs or installs a copy of the store from another node")
         .register(registry);
-    FunctionCounter.builder("varve.cluster.repairs", member, ClusterNode::repairs)
-        .description("Times that this node began to replace a store that differed or was damaged")
+    FunctionCounter.builder("varve.cluster.repairs", node, ClusterNode::repairs)
+        .description("Repairs that this node started because its store had diverged or was corrupt")
         .register(registry);
     Gauge.builder(
             "varve.cluster.comparison.undecided",
-            member,
+            node,
             self -> self.isComparisonUndecided() ? 1 : 0)
-        .description("Whether the last comparison of the nodes that this one saw found no majority")
+        .description("1 if the last comparison of the nodes' digests found no majority")
         .register(registry);
   }
 
   private Gauge.Builder<ClusterNode> gauge(String name, ToDoubleFunction<ClusterStatus> value) {
-    return Gauge.builder(name, member, self -> value.applyAsDouble(self.status()));
+    return Gauge.builder(name, node, self -> value.applyAsDouble(self.status()));
   }
 
-  private static double answering(ClusterStatus group) {
-    if (!group.nodeId().equals(group.leader())) {
+  private static double reachable(ClusterStatus cluster) {
+    if (!cluster.nodeId().equals(cluster.leader())) {
       return 0;
     }
-    return 1 + group.members().stream().filter(ClusterMeters::answers).count();
+    return 1 + cluster.members().stream().filter(ClusterMeters::isReachable).count();
   }
 
-  private static boolean answers(MemberStatus member) {
+  private static boolean isReachable(MemberStatus member) {
     return member.silentMs() != null && member.silentMs() < 2 * MS_PER_SECOND;
   }
 
-  private static double missing(ClusterStatus group) {
-    return group.members().stream()
+  private static double missingEntries(ClusterStatus cluster) {
+    return cluster.members().stream()
         .map(MemberStatus::missing)
         .filter(Objects::nonNull)
         .mapToLong(Long::longValue)

@@ -35,68 +35,62 @@ public final class EngineMeters implements MeterBinder {
   }
 
   private void bindFiles(MeterRegistry registry) {
-    gauge("l0.files", StorageStats::level0Files, "Files of versions at level 0").register(registry);
+    gauge("l0.files", StorageStats::level0Files, "SST files of versions at level 0")
+        .register(registry);
     gauge(
             "pending.compaction",
             StorageStats::pendingCompactionBytes,
-            "What compactions have yet to rewrite")
+            "Estimated bytes that compaction has yet to rewrite")
         .baseUnit(BYTES)
         .register(registry);
-    gauge("running.compactions", StorageStats::runningCompactions, "Compactions under way")
+    gauge("running.compactions", StorageStats::runningCompactions, "Running compactions")
         .register(registry);
-    gauge(
-            "sst",
-            StorageStats::liveSstBytes,
-            "Sorted files: those of the newest state, and all that are there")
+    gauge("sst", StorageStats::liveSstBytes, "Size of the SST files, live and total")
         .tag("kind", "live")
         .baseUnit(BYTES)
         .register(registry);
-    gauge(
-            "sst",
-            StorageStats::totalSstBytes,
-            "Sorted files: those of the newest state, and all that are there")
+    gauge("sst", StorageStats::totalSstBytes, "Size of the SST files, live and total")
         .tag("kind", "total")
         .baseUnit(BYTES)
         .register(registry);
-    gauge("live.versions", StorageStats::liveVersions, "Versions of the list of files in use")
+    gauge("live.versions", StorageStats::liveVersions, "Live RocksDB versions (sets of SST files)")
         .register(registry);
-    gauge("background.errors", StorageStats::backgroundErrors, "Errors of background work")
+    gauge("background.errors", StorageStats::backgroundErrors, "Background errors of RocksDB")
         .register(registry);
-    gauge("open.handles", StorageStats::openHandles, "Native objects that are open")
-        .register(registry);
-    counter("compaction", t -> t.compactionReadBytes(), "What compactions have read and written")
+    gauge("open.handles", StorageStats::openHandles, "Open native handles").register(registry);
+    counter("compaction", t -> t.compactionReadBytes(), "Bytes read and written by compactions")
         .tag("dir", "read")
         .baseUnit(BYTES)
         .register(registry);
-    counter("compaction", t -> t.compactionWriteBytes(), "What compactions have read and written")
+    counter("compaction", t -> t.compactionWriteBytes(), "Bytes read and written by compactions")
         .tag("dir", "write")
         .baseUnit(BYTES)
         .register(registry);
   }
 
   private void bindMemory(MeterRegistry registry) {
-    gauge("memtable", StorageStats::memtableBytes, "What memtables take of memory")
+    gauge("memtable", StorageStats::memtableBytes, "Memory used by RocksDB's own memtables")
         .baseUnit(BYTES)
         .register(registry);
     gauge(
             "table.readers",
             StorageStats::tableReaderBytes,
-            "What open files take of memory outside the block cache")
+            "Memory used by table readers outside the block cache")
         .baseUnit(BYTES)
         .register(registry);
-    gauge("block.cache.usage", StorageStats::blockCacheBytes, "What the block cache holds")
+    gauge("block.cache.usage", StorageStats::blockCacheBytes, "Memory used by the block cache")
         .baseUnit(BYTES)
         .register(registry);
     gauge(
             "block.cache.pinned",
             StorageStats::blockCachePinnedBytes,
-            "What the block cache holds and cannot let go of")
+            "Memory pinned in the block cache")
         .baseUnit(BYTES)
         .register(registry);
     gauge(
             "block.cache.capacity",
             StorageStats::blockCacheCapacityBytes,
-            "What the block cache may hold")
+            "Capacity of the block cache")
         .baseUnit(BYTES)
         .register(registry);
   }
@@ -110,7 +104,7 @@ public final class EngineMeters implements MeterBinder {
     counter(
             "stall",
             t -> t.stallMicros() / MICROS_PER_SECOND,
-            "Time for which RocksDB itself held writers up")
+            "Time spent in RocksDB's own write stalls")
         .baseUnit("seconds")
         .register(registry);
   }
@@ -120,12 +114,8 @@ public final class EngineMeters implements MeterBinder {
       ToDoubleFunction<EngineTickers> hits,
       ToDoubleFunction<EngineTickers> misses,
       MeterRegistry registry) {
-    counter("block.cache.hit", hits, "Blocks found in the cache")
-        .tag("type", type)
-        .register(registry);
-    counter("block.cache.miss", misses, "Blocks that were not in the cache and had to be read")
-        .tag("type", type)
-        .register(registry);
+    counter("block.cache.hit", hits, "Block cache hits").tag("type", type).register(registry);
+    counter("block.cache.miss", misses, "Block cache misses").tag("type", type).register(registry);
   }
 
   private Gauge.Builder<?> gauge(

@@ -7,7 +7,7 @@ import io.varve.evm.ChainListener;
 import io.varve.evm.model.BlockHeader;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the blocks that this node makes, and their transactions. Thread-safe. */
+/** Counts the blocks that this node builds, and their transactions. Thread-safe. */
 public final class EvmMeters implements ChainListener {
   private final Timer execution;
   private final Counter succeeded;
@@ -20,15 +20,14 @@ public final class EvmMeters implements ChainListener {
     execution =
         Timer.builder("varve.evm.block.execution")
             .description("Time to execute the transactions of a block, without its commit")
-            .serviceLevelObjectives(Buckets.ofPhases())
+            .serviceLevelObjectives(HistogramBounds.ofPhases())
             .register(registry);
     succeeded = transactions("succeeded", registry);
     failed = transactions("failed", registry);
     refused = transactions("refused", registry);
     reexecuted =
         Counter.builder("varve.evm.reexecutions")
-            .description(
-                "Transactions that ran again because an earlier one changed what they read")
+            .description("Transactions re-executed after a conflict in parallel execution")
             .register(registry);
     gas = Counter.builder("varve.evm.gas").description("Gas used by blocks").register(registry);
   }

@@ -7,7 +7,7 @@ import io.varve.evm.Chain;
 
 /**
  * Gauges of the chain. They come from the store, and a scrape must never wait for a disk. So one
- * thread reads them periodically, and all others see its last reading.
+ * thread reads them periodically, and all others see the cached values.
  */
 public final class EvmReadings implements MeterBinder {
   private final Chain chain;
@@ -20,7 +20,7 @@ public final class EvmReadings implements MeterBinder {
     this.chain = chain;
   }
 
-  /** Takes a new reading. Never throws. */
+  /** Refreshes the gauges. Never throws. */
   public void read() {
     head = (double) chain.headNumber();
     mempoolCount = chain.mempoolCount();
@@ -33,11 +33,11 @@ public final class EvmReadings implements MeterBinder {
         .description("Number of the newest block")
         .register(registry);
     Gauge.builder("varve.evm.mempool.transactions", () -> mempoolCount)
-        .description("Transactions that wait for a block or for an earlier nonce")
+        .description("Transactions in the mempool, waiting for a block or an earlier nonce")
         .register(registry);
     Gauge.builder("varve.evm.mempool", () -> mempoolBytes)
         .baseUnit("bytes")
-        .description("Encoded size of the waiting transactions")
+        .description("Encoded size of the transactions in the mempool")
         .register(registry);
   }
 }

@@ -25,7 +25,7 @@ public final class JobMeters implements JobListener {
       Counter skipped,
       Timer duration,
       AtomicInteger running,
-      AtomicInteger failuresInARow,
+      AtomicInteger consecutiveFailures,
       AtomicLong lastSuccessMs) {}
 
   /**
@@ -39,45 +39,46 @@ public final class JobMeters implements JobListener {
   }
 
   private Meters register(String job, Duration interval, MeterRegistry registry) {
-    Meters made =
+    Meters created =
         new Meters(
             runs(job, "ok", registry),
             runs(job, "failed", registry),
             runs(job, "skipped", registry),
             Timer.builder("varve.job.duration")
                 .tag("job", job)
-                .description("Time that a run took")
-                .serviceLevelObjectives(Buckets.ofJobs())
+                .description("Duration of the runs of a job")
+                .serviceLevelObjectives(HistogramBounds.ofJobs())
                 .register(registry),
             new AtomicInteger(),
             new AtomicInteger(),
             new AtomicLong(clock.millis()));
-    gauge(job, "varve.job.running", made.running, registry, "1 while a run is under way");
+    gauge(job, "varve.job.running", created.running, registry, "1 while the job is running");
     gauge(
         job,
-        "varve.job.failures.in.a.row",
-        made.failuresInARow,
+        "varve.job.consecutive.failures",
+        created.consecutiveFailures,
         registry,
-        "Runs that failed since the last that did not");
+        "Failed runs since the last success");
     Gauge.builder(
-            "varve.job.last.success.timestamp", () -> made.lastSuccessMs.get() / MS_PER_SECOND)
+            "varve.job.last.success.timestamp", () -> created.lastSuccessMs.get() / MS_PER_SECOND)
         .baseUnit("seconds")
         .tag("job", job)
-        .description("When a run last ended well or had nothing to do; at first the start")
+        .description(
+            "When the job last succeeded or had nothing to do; initially the start of the process")
         .register(registry);
     Gauge.builder("varve.job.interval", () -> interval.toMillis() / MS_PER_SECOND)
         .baseUnit("seconds")
         .tag("job", job)
-        .description("Time between two runs; 0 for a job without a timer")
+        .description("Interval between runs; 0 for a job without a schedule")
         .register(registry);
-    return made;
+    return created;
   }
 
   private static Counter runs(String job, String result, MeterRegistry registry) {
     return Counter.builder("varve.job.runs")
         .tag("job", job)
         .tag("result", result)
-        .description("Runs, and turns skipped because a run was under way")
+        .description("Runs by result; skipped if the job was still running")
         .register(registry);
   }
 
@@ -104,26 +105,26 @@ public final class JobMeters implements JobListener {
 
   @Override
   public void ended(String job, Duration took, boolean ok) {
-    Meters now = of(job);
-    now.running.set(0);
-    now.duration.record(took);
+    Meters ofJob = of(job);
+    ofJob.running.set(0);
+    ofJob.duration.record(took);
     if (ok) {
-      now.ok.increment();
-      noteSuccess(now);
+      ofJob.ok.increment();
+      recordSuccess(ofJob);
     } else {
-      now.failed.increment();
-      now.failuresInARow.incrementAndGet();
+      ofJob.failed.increment();
+      ofJob.consecutiveFailures.incrementAndGet();
     }
   }
 
   @Override
   public void idle(String job) {
-    noteSuccess(of(job));
+    recordSuccess(of(job));
   }
 
-  private void noteSuccess(Meters now) {
-    now.failuresInARow.set(0);
-    now.lastSuccessMs.set(clock.millis());
+  private void recordSuccess(Meters ofJob) {
+    ofJob.consecutiveFailures.set(0);
+    ofJob.lastSuccessMs.set(clock.millis());
   }
 
   @Override

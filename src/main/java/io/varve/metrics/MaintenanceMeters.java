@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Meters of what flushes have written and prunes have removed, of the checkpoints that exist, and
- * of those found damaged.
+ * of those found corrupt.
  */
 public final class MaintenanceMeters implements MeterBinder {
   private static final String BYTES = "bytes";
@@ -41,38 +41,37 @@ public final class MaintenanceMeters implements MeterBinder {
   }
 
   private void bindJobs(MeterRegistry registry) {
-    flushed("varve.flush", FlushResult::bytes, "Keys and values written")
+    flushed("varve.flush", FlushResult::bytes, "Bytes of keys and values written")
         .baseUnit(BYTES)
         .register(registry);
-    flushed("varve.flush.keys", FlushResult::keys, "Distinct keys of each flush, added up")
-        .register(registry);
+    flushed("varve.flush.keys", FlushResult::keys, "Keys written").register(registry);
     flushed("varve.flush.versions", FlushResult::versions, "Versions written").register(registry);
     flushed("varve.flush.commits", FlushResult::commits, "Commits written").register(registry);
-    flushed("varve.flush.collapsed", FlushResult::collapsed, "Versions that were no longer needed")
+    flushed("varve.flush.collapsed", FlushResult::collapsed, "Obsolete versions dropped")
         .register(registry);
-    pruned("varve.prune", PruneResult::bytes, "Keys and values removed")
+    pruned("varve.prune", PruneResult::bytes, "Bytes of keys and values removed")
         .baseUnit(BYTES)
         .register(registry);
-    pruned("varve.prune.keys", PruneResult::keys, "Keys looked at").register(registry);
-    pruned("varve.prune.versions", PruneResult::versions, "Versions removed, tombstones included")
+    pruned("varve.prune.keys", PruneResult::keys, "Keys examined").register(registry);
+    pruned("varve.prune.versions", PruneResult::versions, "Versions and tombstones removed")
         .register(registry);
   }
 
   private FunctionCounter.Builder<FlushJob> flushed(
       String name, ToLongFunction<FlushResult> value, String description) {
     return FunctionCounter.builder(name, flush, job -> value.applyAsLong(job.stats().work()))
-        .description(description + ", by flushes since the start");
+        .description(description + " by flushes");
   }
 
   private FunctionCounter.Builder<PruneJob> pruned(
       String name, ToLongFunction<PruneResult> value, String description) {
     return FunctionCounter.builder(name, prune, job -> value.applyAsLong(job.stats().work()))
-        .description(description + ", by prunes since the start");
+        .description(description + " by prunes");
   }
 
   private void bindCheckpoints(MeterRegistry registry) {
     Gauge.builder("varve.checkpoints", readings, PeriodicReadings::checkpointCount)
-        .description("Checkpoints there are, damaged ones included")
+        .description("Number of checkpoints, including corrupt ones")
         .register(registry);
     newest("varve.checkpoint", CheckpointManifest::bytes)
         .baseUnit(BYTES)
@@ -80,13 +79,13 @@ public final class MaintenanceMeters implements MeterBinder {
         .register(registry);
     newest(
             "varve.checkpoint.last.success.timestamp",
-            made -> made.createdAt().toEpochMilli() / MS_PER_SECOND)
+            manifest -> manifest.createdAt().toEpochMilli() / MS_PER_SECOND)
         .baseUnit("seconds")
-        .description("When the newest checkpoint was begun; 0 if there is none")
+        .description("When the newest checkpoint was started; 0 if there is none")
         .register(registry);
     FunctionCounter.builder(
             "varve.checkpoint.verify.failures", checkpoints, CheckpointService::verifyFailures)
-        .description("Checkpoints that were verified and found damaged")
+        .description("Verifications that found a checkpoint corrupt")
         .register(registry);
   }
 

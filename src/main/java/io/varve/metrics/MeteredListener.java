@@ -17,39 +17,39 @@ public final class MeteredListener implements MvccListener {
   private final MvccListener next;
   private final Counter written;
   private final Timer syncs;
-  private final DistributionSummary groupCommits;
-  private final DistributionSummary groupBytes;
+  private final DistributionSummary batchCommits;
+  private final DistributionSummary batchBytes;
 
   public MeteredListener(MvccListener next, MeterRegistry registry) {
     this.next = next;
     this.written =
         Counter.builder("varve.wal")
             .baseUnit("bytes")
-            .description("What was written to the log")
+            .description("Bytes written to the commit log")
             .register(registry);
     this.syncs =
         Timer.builder("varve.wal.sync.duration")
-            .description("Time until the log was on stable storage, with what was written to it")
-            .serviceLevelObjectives(Buckets.ofPhases())
+            .description("Time to write and sync a batch of the commit log")
+            .serviceLevelObjectives(HistogramBounds.ofPhases())
             .register(registry);
-    this.groupCommits =
-        DistributionSummary.builder("varve.commit.group.size")
-            .description("Commits that one write of the log carries")
-            .serviceLevelObjectives(Buckets.ofCounts())
+    this.batchCommits =
+        DistributionSummary.builder("varve.commit.batch.size")
+            .description("Commits per batch of the commit log")
+            .serviceLevelObjectives(HistogramBounds.ofCounts())
             .register(registry);
-    this.groupBytes =
-        DistributionSummary.builder("varve.commit.group.bytes")
-            .description("Bytes that one write of the log carries")
-            .serviceLevelObjectives(Buckets.ofBytes())
+    this.batchBytes =
+        DistributionSummary.builder("varve.commit.batch.bytes")
+            .description("Bytes per batch of the commit log")
+            .serviceLevelObjectives(HistogramBounds.ofBytes())
             .register(registry);
   }
 
   @Override
   public void logWritten(int commits, long bytes) {
-    note(
+    recordSafely(
         () -> {
-          groupCommits.record(commits);
-          groupBytes.record((double) bytes);
+          batchCommits.record(commits);
+          batchBytes.record((double) bytes);
           written.increment((double) bytes);
         });
     next.logWritten(commits, bytes);
@@ -57,15 +57,15 @@ public final class MeteredListener implements MvccListener {
 
   @Override
   public void logSynced(long nanos) {
-    note(() -> syncs.record(nanos, TimeUnit.NANOSECONDS));
+    recordSafely(() -> syncs.record(nanos, TimeUnit.NANOSECONDS));
     next.logSynced(nanos);
   }
 
-  private static void note(Runnable record) {
+  private static void recordSafely(Runnable record) {
     try {
       record.run();
     } catch (RuntimeException e) {
-      log.warn("The work of the log could not be noted.", e); // the work itself has not failed
+      log.warn("Cannot update the metrics of the commit log; commits are not affected.", e);
     }
   }
 

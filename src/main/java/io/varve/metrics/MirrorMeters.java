@@ -13,54 +13,55 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /**
- * Meters of all followers of this store together; {@code GET /v1/admin/sync} reports each of them.
+ * Meters of all mirrors of this store together; {@code GET /v1/admin/mirrors} reports each of them.
  */
 public final class MirrorMeters implements MeterBinder {
   private static final double MS_PER_SECOND = 1000;
 
-  /** The states that last until an operator resumes the follower. */
-  private static final Set<MirrorState> RESTING =
+  /** The states that last until an operator resumes the mirror. */
+  private static final Set<MirrorState> SUSPENDED =
       EnumSet.of(MirrorState.PAUSED, MirrorState.BLOCKED);
 
-  private final MirrorRegistry followers;
+  private final MirrorRegistry mirrors;
 
-  public MirrorMeters(MirrorRegistry followers) {
-    this.followers = followers;
+  public MirrorMeters(MirrorRegistry mirrors) {
+    this.mirrors = mirrors;
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
     for (MirrorState state : MirrorState.values()) {
-      Gauge.builder("varve.followers", followers, all -> count(all, state))
+      Gauge.builder("varve.mirrors", mirrors, all -> count(all, state))
           .tag("state", state.name().toLowerCase(Locale.ROOT))
-          .description("Ranges of this store that follow another one")
+          .description("Mirrors of this store, by state")
           .register(registry);
     }
-    Gauge.builder("varve.sync.lag", followers, MirrorMeters::lagSeconds)
+    Gauge.builder("varve.mirror.lag", mirrors, MirrorMeters::lagSeconds)
         .baseUnit("seconds")
-        .description("How far the last follower is behind its source; those that rest aside")
+        .description(
+            "Largest lag of a mirror behind its source, without paused and blocked mirrors")
         .register(registry);
-    FunctionCounter.builder("varve.sync.commits", followers, all -> sum(all, Mirror::commits))
-        .description("Commits of other stores that were applied")
+    FunctionCounter.builder("varve.mirror.commits", mirrors, all -> sum(all, Mirror::commits))
+        .description("Commits that mirrors have applied from their sources")
         .register(registry);
-    FunctionCounter.builder("varve.sync.changes", followers, all -> sum(all, Mirror::changes))
-        .description("Keys that these commits changed")
+    FunctionCounter.builder("varve.mirror.changes", mirrors, all -> sum(all, Mirror::changes))
+        .description("Key changes that mirrors have applied from their sources")
         .register(registry);
   }
 
-  private static long count(MirrorRegistry followers, MirrorState state) {
+  private static long count(MirrorRegistry mirrors, MirrorState state) {
     return state == MirrorState.DISABLED
-        ? followers.disabled().size()
-        : followers.all().stream().filter(each -> each.state() == state).count();
+        ? mirrors.disabled().size()
+        : mirrors.all().stream().filter(each -> each.state() == state).count();
   }
 
-  private static long sum(MirrorRegistry followers, ToLongFunction<Mirror> value) {
-    return followers.all().stream().mapToLong(value).sum();
+  private static long sum(MirrorRegistry mirrors, ToLongFunction<Mirror> value) {
+    return mirrors.all().stream().mapToLong(value).sum();
   }
 
-  private static double lagSeconds(MirrorRegistry followers) {
-    return followers.all().stream()
-            .filter(each -> !RESTING.contains(each.state()))
+  private static double lagSeconds(MirrorRegistry mirrors) {
+    return mirrors.all().stream()
+            .filter(each -> !SUSPENDED.contains(each.state()))
             .mapToLong(Mirror::lagMs)
             .max()
             .orElse(0)

@@ -39,22 +39,22 @@ public final class ProcessMeters implements MeterBinder {
         .tag("version", versions.varve())
         .tag("java", versions.java())
         .tag("rocksdb", versions.rocksdb())
-        .description("Always 1; the labels tell what runs")
+        .description("Always 1; the labels are the running versions")
         .register(registry);
     budgetBytes.forEach(
         (part, bytes) ->
             Gauge.builder("varve.memory.budget", () -> bytes)
                 .tag("part", part)
                 .baseUnit(BYTES)
-                .description("What the process was planned to take, by part")
+                .description("Memory budget of the process, by part")
                 .register(registry));
     Gauge.builder("varve.memory.limit", () -> limitBytes)
         .baseUnit(BYTES)
-        .description("What the process may take: of its container, or of the machine")
+        .description("Memory limit of the container, or else the memory of the machine")
         .register(registry);
     Gauge.builder("varve.process.rss", ProcessMeters::residentBytes)
         .baseUnit(BYTES)
-        .description("What the process takes of physical memory")
+        .description("Resident memory of the process")
         .register(registry);
   }
 

@@ -44,7 +44,7 @@ public final class RecentTransactions {
       Reading before = readings.getLast();
       if (now.nanos() > before.nanos()) {
         double ended = now.counts().all() - before.counts().all();
-        meters.share().adaptTo(ended * NANOS_PER_SECOND / (now.nanos() - before.nanos()));
+        meters.sampler().adaptTo(ended * NANOS_PER_SECOND / (now.nanos() - before.nanos()));
       }
       readings.addLast(now);
       while (readings.size() > 2 && secondIsOldEnough(now)) {

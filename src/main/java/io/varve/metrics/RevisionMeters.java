@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Meters of revisions, of work that is pending, and of what keeps old versions. */
+/** Meters of revisions, of work that is pending, and of what retains old versions. */
 public final class RevisionMeters implements MeterBinder {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double MS_PER_SECOND = 1e3;
@@ -51,7 +51,7 @@ public final class RevisionMeters implements MeterBinder {
     gauge(
             "varve.commit.queue.length",
             s -> s.transactions().queuedCommits(),
-            "Commits that are ordered and not in the log yet")
+            "Ordered commits that wait for the commit log")
         .register(registry);
   }
 
@@ -71,15 +71,15 @@ public final class RevisionMeters implements MeterBinder {
             s -> Math.max(0, s.store().visible().value() - s.store().durable().value()),
             "Revisions that can be read and would not survive a power failure")
         .register(registry);
-    seen(
+    statusGauge(
             "varve.revision.flushed",
             s -> s.revisions().flushed().value(),
-            "The newest revision in sorted files")
+            "The newest revision in SST files")
         .register(registry);
-    seen(
+    statusGauge(
             "varve.revision.compacted",
             s -> s.revisions().prunedTo().value(),
-            "The smallest revision at which every read is exact")
+            "The safe point: the oldest revision that is readable without a hold")
         .register(registry);
     FunctionCounter.builder("varve.clock.steps.back", this, self -> self.stepsBack())
         .description("How often the clock went back by more than a second")
@@ -95,29 +95,32 @@ public final class RevisionMeters implements MeterBinder {
     Gauge.builder("varve.keys.estimate", readings, PeriodicReadings::keys)
         .description("Keys in the store, estimated each minute")
         .register(registry);
-    seen(
+    statusGauge(
             "varve.versions.estimate",
             s -> s.engine().estimatedVersions() + s.unflushed().versions(),
             "Versions of keys in the store, estimated")
         .register(registry);
     gauge(
-            "varve.overlay",
+            "varve.memtable",
             s -> s.store().overlayBytes(),
-            "Heap that unflushed data takes, estimated")
+            "Estimated heap used by the memtables (unflushed data)")
         .baseUnit("bytes")
         .register(registry);
-    seen("varve.overlay.versions", s -> s.unflushed().versions(), "Versions not yet flushed")
+    statusGauge(
+            "varve.memtable.versions",
+            s -> s.unflushed().versions(),
+            "Unflushed versions in the memtables")
         .register(registry);
-    seen(
+    statusGauge(
             "varve.log",
             StoreStatus::logBytes,
-            "What the commit log takes on its disk, with the file that is ready for more")
+            "Disk space used by the commit log, including its spare segment")
         .baseUnit("bytes")
         .register(registry);
-    seen("varve.flush.lag", this::flushLag, "Age of the oldest commit that is not flushed")
+    statusGauge("varve.flush.lag", this::flushLag, "Age of the oldest commit that is not flushed")
         .baseUnit("seconds")
         .register(registry);
-    seen("varve.snapshots", s -> s.snapshots().open(), "Revisions in use, holds included")
+    statusGauge("varve.snapshots", s -> s.snapshots().open(), "Open snapshots, including holds")
         .register(registry);
   }
 
@@ -131,10 +134,9 @@ public final class RevisionMeters implements MeterBinder {
     age("varve.txn.oldest.age", s -> seconds(s.transactions().oldestAgeNanos()))
         .description("Age of the oldest transaction that a client holds open; 0 if there is none")
         .register(registry);
-    seen("varve.oldest.snapshot.age", s -> seconds(s.snapshots().oldestReaderNanos()), "")
+    statusGauge("varve.oldest.snapshot.age", s -> seconds(s.snapshots().oldestReaderNanos()), "")
         .baseUnit("seconds")
-        .description(
-            "How long the oldest reader has been reading, holds left out; 0 if there is none")
+        .description("Age of the oldest snapshot that is not a hold; 0 if there is none")
         .register(registry);
     holder("transaction", s -> seconds(s.transactions().oldestAgeNanos()), registry);
     holder("page", s -> seconds(s.leases().oldestAgeNanos()), registry);
@@ -144,7 +146,8 @@ public final class RevisionMeters implements MeterBinder {
   private void holder(String kind, ToDoubleFunction<StoreSession> value, MeterRegistry registry) {
     age("varve.gc.hold.age", value)
         .tag("holder", kind)
-        .description("Age of the oldest of this kind that keeps versions; 0 if there is none")
+        .description(
+            "Age of the oldest holder of this kind that retains old versions; 0 if there is none")
         .register(registry);
   }
 
@@ -152,7 +155,8 @@ public final class RevisionMeters implements MeterBinder {
     try {
       return session.store().holds().list().stream()
           .map(Hold::createdAt)
-          .mapToDouble(made -> Duration.between(made, clock.instant()).toMillis() / MS_PER_SECOND)
+          .mapToDouble(
+              created -> Duration.between(created, clock.instant()).toMillis() / MS_PER_SECOND)
           .max()
           .orElse(0);
     } catch (StoreException _) {
@@ -168,15 +172,15 @@ public final class RevisionMeters implements MeterBinder {
     return gauge(name, value, "").baseUnit("seconds");
   }
 
-  /** Makes a gauge that reads the heap of the store in use, or of the last one. */
+  /** Creates a gauge that reads the heap of the store in use, or of the last one. */
   private Gauge.Builder<?> gauge(
       String name, ToDoubleFunction<StoreSession> value, String description) {
     return Gauge.builder(name, sessions, s -> value.applyAsDouble(s.latest()))
         .description(description);
   }
 
-  /** Makes a gauge of the last known status; not a number before there is one. */
-  private Gauge.Builder<?> seen(
+  /** Creates a gauge of the last known status; not a number before there is one. */
+  private Gauge.Builder<?> statusGauge(
       String name, ToDoubleFunction<StoreStatus> value, String description) {
     return Gauge.builder(
             name,

@@ -49,14 +49,14 @@ public final class RpcMeters implements RpcListener {
             outcome,
             Counter.builder("varve.evm.rpc.calls")
                 .tags("kind", label(kind), "outcome", label(outcome))
-                .description("Calls of JSON-RPC; each call of a batch counts")
+                .description("JSON-RPC calls; each call of a batch counts")
                 .register(registry));
       }
       Timer duration =
           Timer.builder("varve.evm.rpc.duration")
               .tag("kind", label(kind))
-              .description("Time that a call of JSON-RPC ran, with its wait for durability")
-              .serviceLevelObjectives(Buckets.ofRequests())
+              .description("Duration of JSON-RPC calls, including the wait for durability")
+              .serviceLevelObjectives(HistogramBounds.ofRequests())
               .register(registry);
       meters.put(kind, new Meters(duration, calls));
     }

@@ -19,10 +19,10 @@ public final class ScrubMeters implements MeterBinder {
   public void bindTo(MeterRegistry registry) {
     FunctionCounter.builder("varve.scrub", scrub, ScrubJob::bytes)
         .baseUnit("bytes")
-        .description("What the scrub has read and verified")
+        .description("Bytes verified by the scrub")
         .register(registry);
     Gauge.builder("varve.scrub.failed.files", scrub, ScrubJob::failedFiles)
-        .description("Files of the store and its log that the scrub found damaged or unreadable")
+        .description("Files of the store and its log that the scrub found corrupt or unreadable")
         .register(registry);
     Gauge.builder("varve.scrub.last.pass.timestamp", () -> scrub.lastPass().getEpochSecond())
         .baseUnit("seconds")

@@ -29,15 +29,15 @@ public final class SlowTransactionLog {
   private final long thresholdNanos;
   private final LongSupplier nanoTime;
   private final LongAdder slow = new LongAdder();
-  private final AtomicLong secondBegan = new AtomicLong();
-  private final AtomicInteger inSecond = new AtomicInteger();
-  private final AtomicInteger left = new AtomicInteger();
+  private final AtomicLong secondStartNanos = new AtomicLong();
+  private final AtomicInteger countInSecond = new AtomicInteger();
+  private final AtomicInteger suppressed = new AtomicInteger();
 
   /** A log of transactions longer than {@code threshold}; of none if that is zero. */
   public SlowTransactionLog(Duration threshold, LongSupplier nanoTime) {
     this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
     this.nanoTime = nanoTime;
-    this.secondBegan.set(nanoTime.getAsLong());
+    this.secondStartNanos.set(nanoTime.getAsLong());
   }
 
   /** Counts and logs a transaction that is over, if it was slow. */
@@ -47,23 +47,23 @@ public final class SlowTransactionLog {
     }
     slow.increment();
     if (isAllowed()) {
-      log.warn("{}{}", describe(end), leftOut());
+      log.warn("{}{}", describe(end), suppressedSuffix());
     } else {
-      left.incrementAndGet();
+      suppressed.incrementAndGet();
     }
   }
 
   private boolean isAllowed() {
     long now = nanoTime.getAsLong();
-    long began = secondBegan.get();
-    if (now - began >= TimeUnit.SECONDS.toNanos(1) && secondBegan.compareAndSet(began, now)) {
-      inSecond.set(0);
+    long began = secondStartNanos.get();
+    if (now - began >= TimeUnit.SECONDS.toNanos(1) && secondStartNanos.compareAndSet(began, now)) {
+      countInSecond.set(0);
     }
-    return inSecond.incrementAndGet() <= MAX_PER_SECOND;
+    return countInSecond.incrementAndGet() <= MAX_PER_SECOND;
   }
 
-  private String leftOut() {
-    int count = left.getAndSet(0);
+  private String suppressedSuffix() {
+    int count = suppressed.getAndSet(0);
     return count == 0 ? "" : " " + count + " more were slow and are not logged.";
   }
 

@@ -16,18 +16,18 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/** Meters of the state of the store, of alarms that hold up or refuse writes, and of disk space. */
+/** Meters of the state of the store, of alarms that delay or refuse writes, and of disk space. */
 public final class StoreMeters implements MeterBinder {
   private static final Set<Alarm> ALARMS = EnumSet.complementOf(EnumSet.of(Alarm.NONE));
   private static final int STOPPED = 2;
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final StoreManager sessions;
-  private final WriteMonitor watch;
+  private final WriteMonitor monitor;
 
-  public StoreMeters(StoreManager sessions, WriteMonitor watch) {
+  public StoreMeters(StoreManager sessions, WriteMonitor monitor) {
     this.sessions = sessions;
-    this.watch = watch;
+    this.monitor = monitor;
   }
 
   @Override
@@ -35,33 +35,37 @@ public final class StoreMeters implements MeterBinder {
     for (StoreState state : StoreState.values()) {
       Gauge.builder("varve.engine.state", () -> sessions.state() == state ? 1 : 0)
           .tag("state", state.name().toLowerCase(Locale.ROOT))
-          .description("1 for what the store does now, 0 for everything else")
+          .description("1 for the current state of the store, 0 for the others")
           .register(registry);
     }
     FunctionCounter.builder("varve.engine.reopenings", sessions, StoreManager::reopenings)
-        .description("How often the store was opened again after an error")
+        .description("Times that the store was reopened after an error")
         .register(registry);
-    Gauge.builder("varve.store.damaged", () -> watch.isDamaged() ? 1 : 0)
-        .description("1 while the store is read-only because one of its files is damaged")
+    Gauge.builder("varve.store.damaged", () -> monitor.isDamaged() ? 1 : 0)
+        .description("1 while the store is read-only because one of its files is corrupt")
         .register(registry);
     for (Alarm alarm : ALARMS) {
-      Gauge.builder("varve.alarm", () -> watch.stats().verdict().alarm() == alarm ? 1 : 0)
+      Gauge.builder("varve.alarm", () -> monitor.stats().verdict().alarm() == alarm ? 1 : 0)
           .tag("type", alarm.name().toLowerCase(Locale.ROOT))
-          .description("1 while writes are held up or refused for this reason")
+          .description("1 while writes are delayed or refused for this reason")
           .register(registry);
     }
     Gauge.builder("varve.write.stall.state", this::stallState)
-        .description("0 if writes are let in at once, 1 if they are held up, 2 if some are refused")
+        .description(
+            "0 if writes are admitted at once, 1 if they are delayed, 2 if some are refused")
         .register(registry);
     Gauge.builder("varve.throttle", () -> ruling().delayNanos() / NANOS_PER_SECOND)
         .baseUnit("seconds")
-        .description("How long each write is held up")
+        .description("Delay added to each write")
         .register(registry);
     Gauge.builder("varve.writes.stuck", this::stuck)
-        .description("1 while a write of the log takes longer than any commit may")
+        .description("1 while a write to the commit log has exceeded the commit timeout")
         .register(registry);
     bytes(
-        registry, "varve.disk.free", "Free on the disk of the store", s -> s.reading().freeBytes());
+        registry,
+        "varve.disk.free",
+        "Free space on the disk of the store",
+        s -> s.reading().freeBytes());
     bytes(
         registry,
         "varve.disk.capacity",
@@ -70,13 +74,13 @@ public final class StoreMeters implements MeterBinder {
     bytes(
         registry,
         "varve.disk.reserve",
-        "What must stay free on the disk of the store",
+        "Space that must stay free on the disk of the store",
         s -> s.reserveBytes());
-    bytes(registry, "varve.db", "What the store takes on its disk", s -> s.reading().storeBytes());
+    bytes(registry, "varve.db", "Disk space used by the store", s -> s.reading().storeBytes());
     bytes(
         registry,
         "varve.quota",
-        "What the store may take on its disk; 0 for no bound",
+        "Disk space that the store may use; 0 for no quota",
         s -> s.maxStoreBytes());
   }
 
@@ -89,7 +93,7 @@ public final class StoreMeters implements MeterBinder {
   }
 
   private Ruling ruling() {
-    return watch.stats().verdict().ruling();
+    return monitor.stats().verdict().ruling();
   }
 
   private int stuck() {
@@ -101,7 +105,7 @@ public final class StoreMeters implements MeterBinder {
       String name,
       String description,
       ToLongFunction<WriteMonitorStats> value) {
-    Gauge.builder(name, () -> value.applyAsLong(watch.stats()))
+    Gauge.builder(name, () -> value.applyAsLong(monitor.stats()))
         .baseUnit("bytes")
         .description(description)
         .register(registry);

@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * So timing never takes more than a small, fixed part of a processor. Thread-safe.
  *
  * <p>Taking every n-th transaction would not do: transactions that come in a rhythm, such as those
- * of one group of commits, would be selected by their place in it.
+ * of one batch of commits, would be selected by their place in it.
  */
 final class TimingSampler {
   /**

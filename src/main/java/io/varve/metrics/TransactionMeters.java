@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts and times transactions and groups of commits. Thread-safe.
+ * Counts and times transactions and the phases of their commits. Thread-safe.
  *
  * <p>Every transaction is counted; {@link TimingSampler} selects those that are timed.
  */
@@ -26,12 +26,12 @@ public final class TransactionMeters implements TransactionListener {
   private final LongAdder begun = new LongAdder();
   private final Map<TransactionOutcome, LongAdder> completed = adders(TransactionOutcome.class);
   private final Map<ConflictKind, LongAdder> conflicts = adders(ConflictKind.class);
-  private final TimingSampler share = new TimingSampler();
+  private final TimingSampler sampler = new TimingSampler();
   private final SlowTransactionLog slow;
   private final Timer duration;
 
   /** The durations again, for percentiles that need no Prometheus. */
-  private final DurationBuckets durations = new DurationBuckets(Buckets.ofRequests());
+  private final DurationBuckets durations = new DurationBuckets(HistogramBounds.ofRequests());
 
   private final DistributionSummary operations;
   private final Map<CommitPhase, Timer> phases = new EnumMap<>(CommitPhase.class);
@@ -44,26 +44,26 @@ public final class TransactionMeters implements TransactionListener {
         (outcome, count) ->
             counter("varve.txn.completed", count)
                 .tag("outcome", lowerCase(outcome))
-                .description("Transactions that are over")
+                .description("Completed transactions, by outcome")
                 .register(registry));
     conflicts.forEach(
         (kind, count) ->
             counter("varve.txn.conflicts", count)
                 .tag("kind", lowerCase(kind))
-                .description("Transactions refused, by the first conflict that was found")
+                .description("Conflicts at commit, by the kind of the first one found")
                 .register(registry));
     FunctionCounter.builder("varve.txn.slow", slow, SlowTransactionLog::count)
-        .description("Transactions that were open for longer than the threshold of the log of them")
+        .description("Transactions that took longer than varve.transaction.slow-threshold")
         .register(registry);
     this.duration =
         Timer.builder("varve.txn.duration")
-            .description("From the begin of a transaction to its end")
-            .serviceLevelObjectives(Buckets.ofRequests())
+            .description("Duration of transactions, from begin to end")
+            .serviceLevelObjectives(HistogramBounds.ofRequests())
             .register(registry);
     this.operations =
         DistributionSummary.builder("varve.txn.ops")
-            .description("Reads and writes of a transaction")
-            .serviceLevelObjectives(Buckets.ofCounts())
+            .description("Reads and writes per transaction")
+            .serviceLevelObjectives(HistogramBounds.ofCounts())
             .register(registry);
     for (CommitPhase phase : CommitPhase.values()) {
       phases.put(
@@ -71,7 +71,7 @@ public final class TransactionMeters implements TransactionListener {
           Timer.builder("varve.txn.commit.duration")
               .tag("phase", lowerCase(phase))
               .description("Time that a commit spends in each phase")
-              .serviceLevelObjectives(Buckets.ofPhases())
+              .serviceLevelObjectives(HistogramBounds.ofPhases())
               .register(registry));
     }
   }
@@ -95,7 +95,7 @@ public final class TransactionMeters implements TransactionListener {
   @Override
   public boolean begun() {
     begun.increment();
-    return share.isNext();
+    return sampler.isNext();
   }
 
   @Override
@@ -127,8 +127,8 @@ public final class TransactionMeters implements TransactionListener {
   }
 
   /** Selects the transactions that are timed. */
-  TimingSampler share() {
-    return share;
+  TimingSampler sampler() {
+    return sampler;
   }
 
   TransactionCounts counts() {

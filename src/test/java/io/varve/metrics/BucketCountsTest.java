@@ -76,7 +76,7 @@ final class BucketCountsTest {
         LongStream.generate(() -> (long) (Math.exp(random.nextGaussian()) * 3_000_000))
             .limit(10_000)
             .toArray();
-    DurationBuckets all = new DurationBuckets(Buckets.ofRequests());
+    DurationBuckets all = new DurationBuckets(HistogramBounds.ofRequests());
     Arrays.stream(nanos).forEach(all::add);
     Arrays.sort(nanos);
     for (double part : new double[] {0.5, 0.9, 0.99, 0.999}) {
@@ -88,6 +88,8 @@ final class BucketCountsTest {
   }
 
   private static long bucketOf(long nanos) {
-    return Arrays.stream(Buckets.ofRequests()).filter(bound -> bound.toNanos() < nanos).count();
+    return Arrays.stream(HistogramBounds.ofRequests())
+        .filter(bound -> bound.toNanos() < nanos)
+        .count();
   }
 }

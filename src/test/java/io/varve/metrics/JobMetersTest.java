@@ -85,11 +85,11 @@ final class JobMetersTest {
     runner.runIfDue();
     runner.runIfDue();
     assertThat(runs("failed")).isEqualTo(2);
-    assertThat(gauge("varve.job.failures.in.a.row")).isEqualTo(2);
+    assertThat(gauge("varve.job.consecutive.failures")).isEqualTo(2);
     assertThat(gauge("varve.job.last.success.timestamp")).isEqualTo(START_SECONDS);
     job.failing = false;
     runner.runIfDue();
-    assertThat(gauge("varve.job.failures.in.a.row")).isZero();
+    assertThat(gauge("varve.job.consecutive.failures")).isZero();
   }
 
   @Test

@@ -33,9 +33,9 @@ final class MeteredListenerTest {
     listener.logWritten(3, 500);
     listener.logSynced(2_000_000);
 
-    assertThat(registry.get("varve.commit.group.size").summary().totalAmount()).isEqualTo(4);
-    assertThat(registry.get("varve.commit.group.size").summary().max()).isEqualTo(3);
-    assertThat(registry.get("varve.commit.group.bytes").summary().totalAmount()).isEqualTo(600);
+    assertThat(registry.get("varve.commit.batch.size").summary().totalAmount()).isEqualTo(4);
+    assertThat(registry.get("varve.commit.batch.size").summary().max()).isEqualTo(3);
+    assertThat(registry.get("varve.commit.batch.bytes").summary().totalAmount()).isEqualTo(600);
     assertThat(registry.get("varve.wal.sync.duration").timer().totalTime(TimeUnit.MILLISECONDS))
         .isEqualTo(2);
     assertThat(heard).hasValue(3);

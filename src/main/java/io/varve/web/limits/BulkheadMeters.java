@@ -28,14 +28,14 @@ final class BulkheadMeters implements MeterBinder {
         .limits()
         .forEach(
             (kind, limit) -> {
-              gauge("varve.inflight", limit, ConcurrencyLimit::running, "Calls that run, by class")
+              gauge("varve.inflight", limit, ConcurrencyLimit::running, "Running calls, by class")
                   .tag("class", kind)
                   .register(registry);
               gauge(
                       "varve.inflight.waiting",
                       limit,
                       ConcurrencyLimit::waiting,
-                      "Calls that wait for their turn, by class")
+                      "Queued calls, by class")
                   .tag("class", kind)
                   .register(registry);
               gauge(
@@ -60,22 +60,22 @@ final class BulkheadMeters implements MeterBinder {
                       "Tasks that wait for a thread, by pool")
                   .tag("pool", name)
                   .register(registry);
-              gauge("varve.pool.threads", pool, WorkPool::threads, "Threads at most, by pool")
+              gauge(
+                      "varve.pool.threads",
+                      pool,
+                      WorkPool::threads,
+                      "Maximum number of threads, by pool")
                   .tag("pool", name)
                   .register(registry);
             });
-    gauge(
-            "varve.inflight",
-            bytes,
-            ByteBudget::held,
-            "What bodies and answers of requests take of the heap")
+    gauge("varve.inflight", bytes, ByteBudget::held, "Heap used by request and response bodies")
         .baseUnit("bytes")
         .register(registry);
     gauge(
             "varve.inflight.max",
             bytes,
             ByteBudget::maxBytes,
-            "What bodies and answers of requests may take of the heap")
+            "Heap that request and response bodies may use")
         .baseUnit("bytes")
         .register(registry);
   }

@@ -42,8 +42,7 @@ final class RejectionMeters {
   private static Counter counter(ErrorCode code, MeterRegistry registry) {
     return Counter.builder("varve.requests.rejected")
         .tag("reason", code.name().toLowerCase(Locale.ROOT))
-        .description(
-            "Requests refused for now or for want of a token or a right, by the code of the error")
+        .description("Requests rejected with 401, 403, 429, 503 or 507, by error code")
         .register(registry);
   }
 

@@ -75,7 +75,7 @@ final class AlertRulesTest {
               assertThat(rule.severity()).as(rule.alert()).isIn("warning", "critical");
               assertThat(rule.annotation("summary"))
                   .as(rule.alert())
-                  .containsPattern("\\{\\{ \\$labels\\.(instance|job) }}") // a node, or its group
+                  .containsPattern("\\{\\{ \\$labels\\.(instance|job) }}") // a node, or its cluster
                   .endsWith(".");
               assertThat(rule.annotation("description")).as(rule.alert()).endsWith(".");
             });

@@ -11,16 +11,16 @@ final class ChainPanels {
 
   static Panel[] chain() {
     return new Panel[] {
-      lines("Newest block", "none")
+      lines("Block height", "none")
           .shows("The number of the newest block on each node.")
           .query("{{instance}}", "max by (instance) (varve_evm_block_number{$here})")
           .whenBad(
               "It stands still without transactions. It falls after `evm_revert` or a restore."),
       lines("Chain transactions", RATE)
-          .shows("Transactions a second by outcome, and those that parallel execution ran again.")
+          .shows("Transactions a second by outcome, and those that parallel execution re-executed.")
           .query(
               "{{outcome}}", "sum by (outcome) (rate(varve_evm_transactions_total{$here}[$rate]))")
-          .query("ran again", "sum(rate(varve_evm_reexecutions_total{$here}[$rate]))")
+          .query("re-executed", "sum(rate(varve_evm_reexecutions_total{$here}[$rate]))")
           .whenBad("failed: reverts, or too little gas. refused: nonces, fees, or a full mempool."),
       lines("Mempool", COUNT)
           .shows("Transactions that wait for a block or for an earlier nonce.")

@@ -10,18 +10,18 @@ final class ClusterPanels {
 
   private ClusterPanels() {}
 
-  static Panel[] group() {
+  static Panel[] cluster() {
     return new Panel[] {
       lines("Leader", COUNT)
-          .shows("The node that leads its group and takes the writes; 1 on that node, 0 elsewhere.")
+          .shows("1 on the leader of the cluster, which accepts the writes; 0 on followers.")
           .query("{{instance}}", "max by (instance) (varve_cluster_leading{$here})")
           .whenBad("All at 0: see VarveNoLeader. Several at 1: see VarveSeveralLeaders."),
-      lines("Nodes of the group", COUNT)
-          .shows("Nodes of the group, those that answer its leader, and how many writes need.")
-          .query("nodes", "max(varve_cluster_members{$here})")
-          .query("answering", "max(varve_cluster_answering{$here})")
+      lines("Members", COUNT)
+          .shows("Members of the cluster, those that the leader can reach, and the majority.")
+          .query("members", "max(varve_cluster_members{$here})")
+          .query("reachable", "max(varve_cluster_reachable{$here})")
           .query("majority", "floor(0.5 * max(varve_cluster_members{$here})) + 1")
-          .whenBad("If no more answer than the majority, see VarveNoMargin."),
+          .whenBad("If only a bare majority is reachable, see VarveNoMargin."),
       lines("Leader known", COUNT)
           .shows("Whether each node knows a leader: 1 if it does.")
           .query("{{instance}}", "max by (instance) (varve_cluster_has_leader{$here})")
@@ -30,15 +30,15 @@ final class ClusterPanels {
           .shows("Nodes that could not commit as the leader, and have not caught up since: 1.")
           .query("{{instance}}", "max by (instance) (varve_cluster_stalled{$here})")
           .whenBad("Its disk hangs, or its network drops large packets: see VarveNodeStalled."),
-      lines("Lag of nodes", "s")
-          .shows("Age of the newest state on each node; 0 on the leader. Cut off at a minute.")
+      lines("Replication lag", "s")
+          .shows("Age of the newest state on each node; 0 on the leader. Capped at a minute.")
           .query(
               "{{instance}}", "clamp_max(max by (instance) (varve_cluster_lag_seconds{$here}), 60)")
           .from(1, YELLOW)
           .from(10, RED)
           .whenBad("Above `varve.cluster.max-lag` the node is not ready: see VarveNodeBehind."),
       lines("Missing entries", COUNT)
-          .shows("Log entries that the slowest node has yet to confirm, as the leader knows it.")
+          .shows("Raft log entries that the slowest member has yet to acknowledge.")
           .query("missing", "max(varve_cluster_missing{$here})")
           .whenBad("If it rises, a node is down, or its disk or network is slower than the load."),
       lines("Repairs", COUNT)
@@ -47,7 +47,7 @@ final class ClusterPanels {
           .query("no majority", "max(varve_cluster_comparison_undecided{$here})")
           .whenBad("Above 0: see VarveNodeRepair and VarveNodesDisagree."),
       lines("Term", COUNT)
-          .shows("The number of elections so far.")
+          .shows("The Raft term, which rises with each election.")
           .query("{{instance}}", "max by (instance) (varve_cluster_term{$here})")
           .whenBad("Steps without a restart: nodes lose their leader; see VarveLeaderChanges."),
     };

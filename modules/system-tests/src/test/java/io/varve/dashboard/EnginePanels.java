@@ -3,7 +3,7 @@ package io.varve.dashboard;
 import static io.varve.dashboard.Panel.lines;
 import static io.varve.dashboard.Panel.stack;
 
-/** Panels about what the store does beneath: flush, sorted files, room. */
+/** Panels about what the store does beneath: flush, SST files, disk space. */
 final class EnginePanels {
   private static final String OPS = "ops";
   private static final String SECONDS = "s";
@@ -25,7 +25,7 @@ final class EnginePanels {
               "60 * sum by (result) (" + ofFlush("rate(varve_job_runs_total{", "}[$rate])") + ")")
           .whenBad("Failed ones are in the log; the unflushed data stays in the heap meanwhile."),
       lines("Flushed keys", OPS)
-          .shows("Keys and versions written to sorted files, and versions that were left out.")
+          .shows("Keys and versions written to SST files, and obsolete versions that were dropped.")
           .query("keys", "sum(rate(varve_flush_keys_total{$here}[$rate]))")
           .query("versions", "sum(rate(varve_flush_versions_total{$here}[$rate]))")
           .query("collapsed", "sum(rate(varve_flush_collapsed_total{$here}[$rate]))")
@@ -45,28 +45,28 @@ final class EnginePanels {
               "histogram_quantile(0.99, sum by (le) ("
                   + ofFlush("rate(varve_job_duration_seconds_bucket{", "}[$rate])")
                   + "))")
-          .whenBad("A rise means a slow disk or too little processor time."),
-      lines("Unflushed data", BYTES)
-          .shows("Committed data that is in the heap and not yet in sorted files.")
-          .query("unflushed", "max(varve_overlay_bytes{$here})")
-          .whenBad("At `varve.overlay.max-bytes` (256 MB) writers wait: flush does not keep up."),
+          .whenBad("A rise means a slow disk or too little CPU."),
+      lines("Memtable size", BYTES)
+          .shows("Committed data that is in the heap and not yet in SST files.")
+          .query("memtables", "max(varve_memtable_bytes{$here})")
+          .whenBad("At `varve.memtable.max-bytes` (256 MB) writers wait: flush does not keep up."),
       lines("Age of unflushed data", SECONDS)
-          .shows("Age of the oldest commit that is not in sorted files.")
+          .shows("Age of the oldest commit that is not in SST files.")
           .query("age", "max(varve_flush_lag_seconds{$here})")
           .whenBad(
-              "With the log off it is what a crash would lose. With the log on a small rest may"
-                  + " stay for long, and that is fine."),
+              "With the log off it is what a crash would lose. With the log on a small memtable may"
+                  + " stay unflushed for long, which is fine."),
     };
   }
 
   static Panel[] engine() {
     return new Panel[] {
       lines("Level 0 files", COUNT)
-          .shows("Sorted files that each read looks into.")
+          .shows("SST files at level 0; each read may have to check all of them.")
           .query("files", "max(varve_rocksdb_l0_files{$here})")
           .from(48, YELLOW)
           .from(64, RED)
-          .whenBad("From `varve.stall.level0-slow` (64) on writers are held up: load more slowly."),
+          .whenBad("From `varve.stall.level0-slow` (64) on, writes are delayed: load more slowly."),
       lines("Pending compaction", BYTES)
           .shows("How far compaction is behind.")
           .query("behind", "max(varve_rocksdb_pending_compaction_bytes{$here})")
@@ -74,7 +74,7 @@ final class EnginePanels {
           .from(16.0 * (1 << 30), RED)
           .whenBad("More `varve.rocksdb.max-background-jobs`, a faster disk, or fewer writes."),
       lines("Write stall", SECONDS)
-          .shows("How long each write is held up, and the time RocksDB itself stalled, per second.")
+          .shows("The delay added to each write, and the time RocksDB itself stalled, per second.")
           .query("each write", "max(varve_throttle_seconds{$here})")
           .query(
               "refused, drawn as 100 ms", // the delay is 0 then
@@ -83,9 +83,9 @@ final class EnginePanels {
           .query("in RocksDB", "max(rate(varve_rocksdb_stall_seconds_total{$here}[$rate]))")
           .from(0.05, YELLOW)
           .whenBad("Flush or compaction is behind; see VarveWriteStall."),
-      lines("Cache hit ratio", RATIO)
+      lines("Block cache hit ratio", RATIO)
           .wide()
-          .shows("Blocks of sorted files found in the cache; none while nothing is read from them.")
+          .shows("Blocks of SST files found in the cache; none while nothing is read from them.")
           .query(
               "{{type}}",
               "sum by (type) (rate(varve_rocksdb_block_cache_hit_total{$here}[$rate]))"
@@ -102,14 +102,14 @@ final class EnginePanels {
           .shows("Native memory of the engine by use.")
           .query("memtables", "sum(varve_rocksdb_memtable_bytes{$here})")
           .query("block cache", "sum(varve_rocksdb_block_cache_usage_bytes{$here})")
-          .query("of it pinned", "sum(varve_rocksdb_block_cache_pinned_bytes{$here})")
+          .query("pinned", "sum(varve_rocksdb_block_cache_pinned_bytes{$here})")
           .query("cache capacity", "sum(varve_rocksdb_block_cache_capacity_bytes{$here})")
           .query("table readers", "sum(varve_rocksdb_table_readers_bytes{$here})")
           .whenBad("Table readers that grow with the store: more memory, or larger files."),
-      lines("Sorted files", BYTES)
-          .shows("Bytes of sorted files: those of the newest state, and all that are kept.")
+      lines("SST files", BYTES)
+          .shows("Bytes of SST files: live, and total including obsolete ones.")
           .query("{{kind}}", "sum by (kind) (varve_rocksdb_sst_bytes{$here})")
-          .whenBad("Total far above live: a read hangs and keeps files. See VarveReclaimable."),
+          .whenBad("Total far above live: a read hangs and pins files. See VarveReclaimable."),
       lines("RocksDB internals", COUNT)
           .shows("Handles, versions of the file list, running compactions, background errors.")
           .query("open handles", "sum(varve_rocksdb_open_handles{$here})")
@@ -124,16 +124,15 @@ final class EnginePanels {
     return new Panel[] {
       lines("Disk", BYTES)
           .wide()
-          .shows("Free room, the reserve below which writes are refused, the store and its quota.")
+          .shows("Free space, the reserve below which writes are refused, the store and its quota.")
           .query("free {{instance}}", "max by (instance) (varve_disk_free_bytes{$here})")
           .query("reserve {{instance}}", "max by (instance) (varve_disk_reserve_bytes{$here})")
           .query("store {{instance}}", "max by (instance) (varve_db_bytes{$here})")
           .query("quota {{instance}}", "max by (instance) (varve_quota_bytes{$here} > 0)")
-          .whenBad(
-              "Make room before free meets the reserve: docs/operate/operations.md, full disk."),
+          .whenBad("Free disk space before it falls to the reserve; see VarveDiskLow."),
       lines("Free disk, forecast", BYTES)
           .wide()
-          .shows("Free room now, and in four hours if the last four hours go on.")
+          .shows("Free space now, and in four hours at the trend of the last four hours.")
           .query("now {{instance}}", "max by (instance) (varve_disk_free_bytes{$here})")
           .query(
               "in 4 h {{instance}}",

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a running server exports, and what is said of it elsewhere. It is in a group and has a
+ * What a running server exports, and what is said of it elsewhere. It is in a cluster and has a
  * chain: these have meters too.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -79,12 +79,12 @@ final class MonitoringPictures {
                     "compaction, written",
                     bytes(
                         "rate(varve_rocksdb_compaction_bytes_total{dir=\"write\"}" + WINDOW + ")")))
-        .add(new LineChart("Unflushed data", "MiB").line("overlay", bytes("varve_overlay_bytes")))
+        .add(new LineChart("Memtable size", "MiB").line("memtables", bytes("varve_memtable_bytes")))
         .add(
             new LineChart("Version GC", "per second")
                 .line(
                     "versions removed", points("rate(varve_prune_versions_total" + WINDOW + ")", 1))
-                .line("keys looked at", points("rate(varve_prune_keys_total" + WINDOW + ")", 1)))
+                .line("keys examined", points("rate(varve_prune_keys_total" + WINDOW + ")", 1)))
         .add(
             new LineChart("Keys and versions", "count")
                 .line("versions", points("varve_versions_estimate", 1)))
@@ -93,7 +93,7 @@ final class MonitoringPictures {
                 .line("resident", bytes("varve_process_rss_bytes"))
                 .line("budget", bytes("sum(varve_memory_budget_bytes)")))
         .add(
-            new LineChart("Sorted files", "MiB")
+            new LineChart("SST files", "MiB")
                 .line("live", bytes("varve_rocksdb_sst_bytes{kind=\"live\"}"))
                 .line("all", bytes("varve_rocksdb_sst_bytes{kind=\"total\"}")));
   }

@@ -28,15 +28,17 @@ final class ProcessPanels {
               "{{reason}}", "sum by (reason) (rate(varve_requests_rejected_total{$here}[$rate]))")
           .whenBad("too_many_*: raise `varve.limits.concurrency.*`; write_stall: the disk."),
       lines("Requests in flight", "percentunit")
-          .shows("Calls that run, and that wait for their turn, as a share of their class's limit.")
+          .shows("Running and queued calls, as a share of their class's limit.")
           .query(
               "{{class}}", "max by (class) (varve_inflight{$here} / varve_inflight_limit{$here})")
           .query(
               "{{class}} waiting",
               "max by (class) (varve_inflight_waiting{$here} / varve_inflight_limit{$here})")
-          .whenBad("Calls that wait for long get 429: more room for the class, or fewer callers."),
+          .whenBad(
+              "Calls that wait for long get 429: raise the limit of the class, or use fewer"
+                  + " callers."),
       lines("Bytes in flight", BYTES)
-          .shows("Bodies and answers under way.")
+          .shows("Bytes of request and response bodies in flight.")
           .query("in flight", "sum(varve_inflight_bytes{$here})")
           .query("limit", "sum(varve_inflight_max_bytes{$here})")
           .whenBad("Near the limit large requests wait: send them one by one, or give more heap."),
@@ -47,7 +49,7 @@ final class ProcessPanels {
           .query("max", "sum(jvm_memory_max_bytes{area=\"heap\",$here} > 0 $varve)")
           .whenBad("Used that stays near max after collections: more heap, or lower bounds."),
       lines("GC pauses", SECONDS)
-          .shows("Time in pauses per second, and the longest pause of late.")
+          .shows("Time in pauses per second, and the longest recent pause.")
           .query(
               "paused per second",
               "sum(rate(jvm_gc_pause_seconds_sum{$here}[$rate]) $varve)"
@@ -57,9 +59,9 @@ final class ProcessPanels {
               "max(jvm_gc_pause_seconds_max{$here} $varve) or 0 * sum(varve_build_info{$here})")
           .whenBad("Pauses of over 0.1 s are in every p99.9: more heap, or a smaller read cache."),
       lines("CPU", COUNT)
-          .shows("Processors in use, and those that there are.")
+          .shows("Processors in use, and processors available.")
           .query("used", "sum(process_cpu_usage{$here} * system_cpu_count{$here} $varve)")
-          .query("there are", "sum(system_cpu_count{$here} $varve)")
+          .query("available", "sum(system_cpu_count{$here} $varve)")
           .whenBad("At the limit latency rises for all: more processors or fewer requests."),
       lines("Open files", COUNT)
           .shows("Files and connections that the process has open.")
@@ -85,7 +87,7 @@ final class ProcessPanels {
           .from(60, YELLOW)
           .from(300, RED)
           .whenBad("If it rises, a client reads slower than others write: see VarveWatchLag."),
-      lines("Watched commits", "ops")
+      lines("Watch events", "ops")
           .shows("Commits sent to watchers, each as often as it was sent, and watches that ended.")
           .query("sent", "sum(rate(varve_watch_events_total{$here}[$rate]))")
           .query(
@@ -94,24 +96,25 @@ final class ProcessPanels {
     };
   }
 
-  static Panel[] followers() {
+  static Panel[] mirrors() {
     return new Panel[] {
-      lines("Followers", COUNT)
-          .shows("Ranges that are kept equal to ranges of other stores, by what they do.")
-          .query("{{state}}", "sum by (state) (varve_followers{$here})")
-          .whenBad("One that is blocked waits for you: see VarveSyncBlocked."),
-      lines("Sync lag", SECONDS)
-          .shows("How far the last of them is behind its source.")
-          .query("lag", "max(varve_sync_lag_seconds{$here})")
+      lines("Mirrors", COUNT)
+          .shows("Mirrors of ranges of other stores, by state.")
+          .query("{{state}}", "sum by (state) (varve_mirrors{$here})")
+          .whenBad("A blocked mirror needs an operator: see VarveMirrorBlocked."),
+      lines("Mirror lag", SECONDS)
+          .shows("The largest lag of a mirror behind its source.")
+          .query("lag", "max(varve_mirror_lag_seconds{$here})")
           .from(60, YELLOW)
           .from(300, RED)
           .whenBad(
-              "The source cannot be reached, or writes faster than this store: see VarveSyncLag."),
+              "The source cannot be reached, or writes faster than this store: see"
+                  + " VarveMirrorLag."),
       lines("Mirrored changes", "ops")
-          .shows("Keys that were changed by commits of other stores, and these commits.")
-          .query("keys", "sum(rate(varve_sync_changes_total{$here}[$rate]))")
-          .query("commits", "sum(rate(varve_sync_commits_total{$here}[$rate]))")
-          .whenBad("None while the sources are written: see VarveSyncLag."),
+          .shows("Key changes and commits that mirrors apply from their sources.")
+          .query("keys", "sum(rate(varve_mirror_changes_total{$here}[$rate]))")
+          .query("commits", "sum(rate(varve_mirror_commits_total{$here}[$rate]))")
+          .whenBad("None while the sources are written: see VarveMirrorLag."),
     };
   }
 
@@ -127,8 +130,8 @@ final class ProcessPanels {
           .whenBad(
               "An idle flush, and compaction, need not run; the others follow their interval."),
       lines("Job failures", COUNT)
-          .shows("Failures in a row of each job.")
-          .query("{{job}}", "max by (job) (" + named("varve_job_failures_in_a_row{$here}") + ")")
+          .shows("Consecutive failures of each job.")
+          .query("{{job}}", "max by (job) (" + named("varve_job_consecutive_failures{$here}") + ")")
           .from(1, YELLOW)
           .from(3, RED)
           .whenBad("The log has the error of each; see VarveJobFailing."),
@@ -143,22 +146,24 @@ final class ProcessPanels {
                   + "), 1e-9)")
           .whenBad("Prune at its budget does not keep up: raise `varve.prune.budget`."),
       lines("Job runs", "opm")
-          .shows("Runs per minute by job and result, without the frequent expire and watch.")
+          .shows("Runs per minute by job and result, without the frequent expire and monitor.")
           .query(
               "{{job}} {{result}}",
               "60 * sum by (job, result) ("
                   + named(
-                      "rate(varve_job_runs_total{job!~\"expire|watch\","
-                          + "exported_job!~\"expire|watch\",$here}[$rate])")
+                      "rate(varve_job_runs_total{job!~\"expire|monitor\","
+                          + "exported_job!~\"expire|monitor\",$here}[$rate])")
                   + ")")
-          .whenBad("Skipped ones met a run that was not done: runs take longer than the interval."),
+          .whenBad("Skipped runs mean that the job takes longer than its interval."),
       lines("Checkpoints", COUNT)
-          .shows("Checkpoints that there are, and verifications that failed.")
-          .query("there are", "sum(varve_checkpoints{$here})")
+          .shows("The number of checkpoints, and of failed verifications.")
+          .query("checkpoints", "sum(varve_checkpoints{$here})")
           .query("failed to verify", "sum(varve_checkpoint_verify_failures_total{$here})")
-          .whenBad("Any failure: make another one and check the disk; see VarveVerifyFailed."),
-      lines("Damaged files", COUNT)
-          .shows("Files that failed the scrub, and stores that are read-only because of damage.")
+          .whenBad(
+              "Any failure: create a new checkpoint and check the disk; see VarveVerifyFailed."),
+      lines("Corrupt files", COUNT)
+          .shows(
+              "Files that failed the scrub, and stores that are read-only because of corruption.")
           .query("failed the scrub", "sum(varve_scrub_failed_files{$here})")
           .query("read-only stores", "sum(varve_store_damaged{$here})")
           .whenBad("Above 0: see VarveStoreDamaged."),

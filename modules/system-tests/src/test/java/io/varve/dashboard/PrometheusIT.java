@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * From the store to the panel, with the real thing: a server under load, a Prometheus that scrapes
  * it, and every query of the dashboard and of the alert rules asked through Prometheus. The server
- * is a group of one with a chain, for there are panels about both.
+ * is a cluster of one with a chain, for there are panels about both.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PrometheusIT {
@@ -222,7 +222,7 @@ final class PrometheusIT {
         load.committed.doubleValue()
             + blocks
             + 3; // the retention, the secret of page tokens, the hold
-    assertThat(value("sum(varve_commit_group_size_sum)")).isEqualTo(records);
+    assertThat(value("sum(varve_commit_batch_size_sum)")).isEqualTo(records);
     assertThat(value("max(varve_revision_current)")).isEqualTo(records);
     assertThat(value("sum(varve_txn_commit_duration_seconds_count{phase=\"wal\"})"))
         .isEqualTo(load.committed.doubleValue());
@@ -242,7 +242,7 @@ final class PrometheusIT {
   }
 
   @Test
-  void upkeep_isThatOfTheLoad() {
+  void maintenance_isThatOfTheLoad() {
     WatchedLoad load = load();
     assertThat(value("sum(varve_job_runs_total{exported_job=\"flush\",result=\"ok\"})"))
         .isEqualTo(load.flushes.doubleValue());
@@ -253,7 +253,7 @@ final class PrometheusIT {
     assertThat(value("sum(varve_flush_versions_total) + sum(varve_flush_collapsed_total)"))
         .isPositive()
         .isLessThanOrEqualTo(load.committed.doubleValue() + load.chainWrites());
-    // The load asks for more, but a group drops nothing that its settings keep.
+    // The load asks for more, but a cluster drops nothing that its settings keep.
     assertThat(value("sum(varve_prune_versions_total)")).isZero();
     assertThat(value("sum(varve_wal_bytes_total)"))
         .isBetween((double) load.bytesPut(), 3.0 * load.bytesPut());

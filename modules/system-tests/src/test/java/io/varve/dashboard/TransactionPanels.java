@@ -43,7 +43,7 @@ final class TransactionPanels {
           .whenBad(
               "If it is not open, `/actuator/health` tells the reason; see VarveEngineNotOpen."),
       number("Alarm", COUNT)
-          .shows("What holds writes up or refuses them.")
+          .shows("The alarm that delays or refuses writes.")
           .query(
               "alarm",
               "max(varve_alarm{type=\"stall\",$here}"
@@ -55,7 +55,7 @@ final class TransactionPanels {
           .map(2, "quota", RED)
           .map(3, "disk", RED)
           .map(4, "writes hang", RED)
-          .whenBad("`/actuator/health/writes` tells more; make room, or slow writers down."),
+          .whenBad("`/actuator/health/writes` tells more; free disk space, or slow writers down."),
       number("Uptime", SECONDS)
           .shows("Time since the start of the process; of several, the youngest.")
           .query("uptime", "min(time() - process_start_time_seconds{$here} $varve)")
@@ -74,7 +74,7 @@ final class TransactionPanels {
           .from(8000, ORANGE)
           .whenBad("Near `varve.transaction.max-active` clients forget to end them: look for 429."),
       number("HTTP errors", RATIO)
-          .shows("Share of requests to /v1 that were answered with 5xx.")
+          .shows("Share of requests to /v1 that failed with 5xx.")
           .query(
               "5xx",
               requests(OURS + ",status=~\"5..\"") + " / clamp_min(" + requests(OURS) + ", 1e-9)")
@@ -105,20 +105,20 @@ final class TransactionPanels {
           .from(0.95, GREEN)
           .whenBad("The next panel tells which outcome; conflicts are no fault of the store."),
       lines("Transactions by outcome", OPS)
-          .shows("Ended transactions by outcome; aborted ones were given up by their owner.")
+          .shows("Ended transactions by outcome; aborted ones were rolled back by their owner.")
           .query("{{outcome}}", "sum by (outcome) (rate(varve_txn_completed_total{$here}[$rate]))")
           .whenBad("Errors: read the log. Expired: clients are slower than their timeout."),
       lines("Revision", COUNT)
-          .shows("The newest revision, and the newest one in sorted files.")
+          .shows("The newest revision, and the newest one in SST files.")
           .query("current {{instance}}", "max by (instance) (varve_revision_current{$here})")
           .query("flushed {{instance}}", "max by (instance) (varve_revision_flushed{$here})")
           .whenBad("A fall means a restore; a jump of a million, a start after a crash."),
       lines("Durability lag", COUNT)
-          .shows("Commits that a power failure would take back.")
+          .shows("Commits that a power failure would lose.")
           .query("lag", "max(varve_revision_durability_lag{$here})")
           .whenBad(
               "With `varve.wal.sync: commit` it stays near the number of writers;"
-                  + " if it rises, the disk does not sync: look at WAL sync p99."),
+                  + " if it rises, the disk does not sync: look at Log sync p99."),
       lines("Slow transactions", OPS)
           .shows("Transactions above `varve.transaction.slow-threshold`; each is in the log.")
           .query("slow", "sum(rate(varve_txn_slow_total{$here}[$rate]))")
@@ -135,13 +135,14 @@ final class TransactionPanels {
           .query("p99", quantile("0.99", "varve_txn_duration_seconds_bucket{$here}"))
           .whenBad("Compare with the commit phases: what is left is the clients' own time."),
       lines("HTTP latency", SECONDS)
-          .shows("Time to answer requests to /v1, scans and bulk loads among them, but no watches.")
+          .shows(
+              "Response time of requests to /v1, scans and bulk loads among them, but no watches.")
           .query("p50", httpQuantile("0.5"))
           .query("p99", httpQuantile("0.99"))
           .query("p99.9", httpQuantile("0.999"))
           .whenBad("HTTP p99 by path tells which calls; see VarveRequestsSlow."),
       lines("HTTP p99 by path", SECONDS)
-          .shows("The same by path.")
+          .shows("The 99th percentile of the response time, by path.")
           .query(
               "{{uri}}",
               "histogram_quantile(0.99, sum by (uri, le)"
@@ -149,32 +150,33 @@ final class TransactionPanels {
                   + TIMED
                   + ",$here}[$rate])"
                   + " $varve))")
-          .whenBad("A slow path of scans or bulk loads is slow by what it is asked for."),
+          .whenBad("Scans and bulk loads take time in proportion to their size."),
       lines("Commit p99 by phase", SECONDS)
           .shows(
-              "Where a commit spends its time: admission, checks, queue, memory, log, publishing.")
+              "Where a commit spends its time: admission, validation, queue, memtable, log,"
+                  + " publishing.")
           .query(
               "{{phase}}",
               "histogram_quantile(0.99, sum by (phase, le)"
                   + " (rate(varve_txn_commit_duration_seconds_bucket{$here}[$rate])))")
           .from(0.25, YELLOW)
           .from(1, RED)
-          .whenBad("wal: the disk. queue: more writers than it serves. admit: it is held up."),
-      lines("WAL sync p99", SECONDS)
-          .shows("Synced writes of the log; none with the log off.")
+          .whenBad("wal: the disk. queue: more writers than it serves. admit: a write stall."),
+      lines("Log sync p99", SECONDS)
+          .shows("Time to write and sync a batch of the commit log; none with the log off.")
           .query("p50", quantile("0.5", "varve_wal_sync_duration_seconds_bucket{$here}"))
           .query("p99", quantile("0.99", "varve_wal_sync_duration_seconds_bucket{$here}"))
           .from(0.5, YELLOW)
           .from(1, RED)
           .whenBad("The disk is slow or shared: see VarveWalSyncSlow."),
-      lines("Group size and queue", COUNT)
-          .shows("Commits that share a write of the log, and those that wait for it.")
+      lines("Batch size and queue", COUNT)
+          .shows("Commits per batch of the commit log, and commits that wait for the log.")
           .query(
-              "group, mean",
-              "sum(rate(varve_commit_group_size_sum{$here}[$rate]))"
-                  + " / clamp_min(sum(rate(varve_commit_group_size_count{$here}[$rate])), 1e-9)")
+              "batch, mean",
+              "sum(rate(varve_commit_batch_size_sum{$here}[$rate]))"
+                  + " / clamp_min(sum(rate(varve_commit_batch_size_count{$here}[$rate])), 1e-9)")
           .query("queue", "sum(varve_commit_queue_length{$here})")
-          .whenBad("A queue that stays far above the group: the log is the bottleneck."),
+          .whenBad("A queue that stays far above the batch size: the log is the bottleneck."),
     };
   }
 
@@ -185,12 +187,13 @@ final class TransactionPanels {
           .query("{{kind}}", "sum by (kind) (rate(varve_txn_conflicts_total{$here}[$rate]))")
           .whenBad("Shorter transactions, or `add` for a hot key; too_old asks for shorter ones."),
       lines("Version GC", OPS)
-          .shows("Versions that prune removed, and keys that it looked at.")
+          .shows("Versions that prune removed, and keys that it examined.")
           .query("versions", "sum(rate(varve_prune_versions_total{$here}[$rate]))")
           .query("keys", "sum(rate(varve_prune_keys_total{$here}[$rate]))")
-          .whenBad("Nothing while Keys and versions grows: something old holds it, or it fails."),
+          .whenBad(
+              "Nothing while Keys and versions grows: an old reader blocks prune, or prune fails."),
       lines("Pruned bytes", BYTES_PER_SECOND)
-          .shows("Bytes that prune marked as gone; compaction then gives the room back.")
+          .shows("Bytes that prune deleted; compaction then frees the disk space.")
           .query("pruned", "sum(rate(varve_prune_bytes_total{$here}[$rate]))")
           .whenBad("If the disk fills in spite of it, compact: `POST /v1/admin/compact`."),
       lines("Keys and versions", COUNT)
@@ -199,13 +202,13 @@ final class TransactionPanels {
           .query("keys", "sum(varve_keys_estimate{$here})")
           .whenBad("Versions that grow without keys: see Oldest readers, then `varve.prune.*`."),
       lines("Oldest readers", SECONDS)
-          .shows("Age of the oldest transaction and snapshot, and of what keeps versions.")
+          .shows("Age of the oldest transaction and snapshot, and of what retains versions.")
           .query("transaction", "max(varve_txn_oldest_age_seconds{$here})")
           .query("snapshot", "max(varve_oldest_snapshot_age_seconds{$here})")
           .query("held by {{holder}}", "max by (holder) (varve_gc_hold_age_seconds{$here})")
           .whenBad("Release it: `GET /v1/admin/holds`, or end the stream or the transaction."),
       lines("Prunable window", COUNT)
-          .shows("Revisions between the one that prune has reached and the newest; snapshots.")
+          .shows("Revisions between the safe point and the newest one, and open snapshots.")
           .query(
               "revisions", "max(varve_revision_current{$here} - varve_revision_compacted{$here})")
           .query("snapshots", "sum(varve_snapshots{$here})")

@@ -21,8 +21,8 @@ final class VarveDashboard {
             Row.of("Capacity", EnginePanels.capacity()),
             Row.of("Requests and process", ProcessPanels.process()),
             Row.of("Watchers", ProcessPanels.watchers()),
-            Row.of("Followers", ProcessPanels.followers()),
-            Row.of("Group", ClusterPanels.group()),
+            Row.of("Mirrors", ProcessPanels.mirrors()),
+            Row.of("Cluster", ClusterPanels.cluster()),
             Row.of("Jobs and checkpoints", ProcessPanels.jobs()),
             Row.of("Chain", ChainPanels.chain()),
             Row.of("JSON-RPC", ChainPanels.rpc())));

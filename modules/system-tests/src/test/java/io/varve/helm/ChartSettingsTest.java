@@ -172,6 +172,25 @@ final class ChartSettingsTest {
   }
 
   @Test
+  void deprecatedFollowers_giveTheSettingsOfMirrors() {
+    assertThat(settingsOfAMirror("followers"))
+        .containsValue("http://a:8080")
+        .isEqualTo(settingsOfAMirror("mirrors"));
+  }
+
+  private static Map<String, String> settingsOfAMirror(String value) {
+    Map<String, String> set =
+        Map.of(
+            value + ".a.url",
+            "http://a:8080",
+            value + ".a.prefix",
+            "p/",
+            value + ".a.tokenSecret",
+            "reader");
+    return settings(Chart.render(MINIMAL, set));
+  }
+
+  @Test
   void config_winsOverNamedValues() {
     Map<String, String> settings =
         settings(

@@ -5,10 +5,10 @@ import java.util.Arrays;
 import java.util.stream.LongStream;
 
 /** The bounds of histograms, the same for all of a kind, so that they can be compared. */
-final class Buckets {
+final class HistogramBounds {
   private static final long MICROS_PER_MS = 1000;
 
-  private Buckets() {}
+  private HistogramBounds() {}
 
   /** Bounds for requests, transactions and their waits: half a millisecond to ten seconds. */
   static Duration[] ofRequests() {
@@ -61,12 +61,12 @@ final class Buckets {
             .toArray());
   }
 
-  /** Bounds for counts, up to the most that one transaction or one group may hold. */
+  /** Bounds for counts, up to the most that one transaction or one batch may hold. */
   static double[] ofCounts() {
     return new double[] {1, 2, 4, 8, 16, 32, 64, 128, 512, 2_048, 10_000, 60_000};
   }
 
-  /** Bounds for the bytes of a group of commits: 256 bytes to 64 MiB. */
+  /** Bounds for the bytes of a batch of commits: 256 bytes to 64 MiB. */
   static double[] ofBytes() {
     return new double[] {
       256, 1_024, 4_096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 16_777_216, 67_108_864
