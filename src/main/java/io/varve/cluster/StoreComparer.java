@@ -229,7 +229,7 @@ final class StoreComparer {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
     }
-    StateDigest digest = StateDigest.of(open, revision, () -> sendProgress(responses));
+    StateDigest digest = open.digest(revision, () -> sendProgress(responses));
     responses.accept(encode(digest.keys(), digest.sha256()));
   }
 

@@ -1,32 +1,37 @@
 package io.varve.mvcc;
 
+import io.varve.commit.CommitObserver;
+import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
+import io.varve.memtable.MemTables;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Applies log records to a store, in order. Stores that apply the same log hold the same data. A
  * start applies the records that are not flushed, and a follower those of its leader. Used by one
  * thread at a time.
- *
- * @param parts the store
- * @param mayFlush called after each record: writes the overlay out when it has become large
  */
-record CommitApplier(StoreParts parts, Runnable mayFlush) {
+record CommitApplier(
+    ReentrantLock commitLock,
+    MemTables memTables,
+    CommitObserver observer,
+    Holds holds,
+    Watermarks watermarks) {
   /** Applies a record and makes it visible. */
   void apply(LogRecord logged) {
-    parts.commitLock.lock();
+    commitLock.lock();
     try {
-      parts.overlay.apply(logged);
+      memTables.apply(logged);
       if (logged instanceof Commit commit) {
-        parts.observer.ordered(commit);
+        observer.ordered(commit);
       }
     } finally {
-      parts.commitLock.unlock();
+      commitLock.unlock();
     }
     if (logged instanceof LogRecord.HoldChange change) {
-      parts.holds.apply(change);
+      holds.apply(change);
     }
-    parts.visibility.publish(logged.revision());
-    mayFlush.run();
+    watermarks.publish(logged.revision());
   }
 }

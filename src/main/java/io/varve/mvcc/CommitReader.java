@@ -3,14 +3,21 @@ package io.varve.mvcc;
 import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
 import io.varve.log.CommitLog;
+import io.varve.log.LogBounds;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
+import io.varve.model.CommitRecord;
+import io.varve.model.CommitRecord.KeyWrite;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommitReader {
   private final MemTables overlay;
-  private final OpenedLog opened;
+  private final LongSupplier damagedUpTo;
   private final CommitLog log;
   private final Watermarks visibility;
   private final Snapshots snapshots;
@@ -27,13 +34,14 @@ public final class CommitReader {
 
   CommitReader(
       MemTables overlay,
-      OpenedLog opened,
+      CommitLog log,
+      LongSupplier damagedUpTo,
       Watermarks visibility,
       Snapshots snapshots,
       LogPins pins) {
     this.overlay = overlay;
-    this.opened = opened;
-    this.log = opened.log();
+    this.damagedUpTo = damagedUpTo;
+    this.log = log;
     this.visibility = visibility;
     this.snapshots = snapshots;
     this.pins = pins;
@@ -54,7 +62,7 @@ public final class CommitReader {
 
   /** The revision above which commits are still in the log, without known damage. */
   public long base() {
-    return opened.soundAbove();
+    return Math.max(log.bounds().base(), damagedUpTo.getAsLong());
   }
 
   /**
@@ -77,6 +85,62 @@ public final class CommitReader {
       throw StoreErrors.commitTrimmed(revision, new Revision(base + 1));
     }
     return new Reader(revision.value());
+  }
+
+  /**
+   * Returns the commit of {@code revision} with at most {@code maxWrites} of its writes to keys in
+   * {@code shown}. If it changed no such key, only its time is returned. Throws REVISION_PRUNED if
+   * the commit was trimmed from the log, and NOT_FOUND if the revision is not that of a commit: a
+   * change of something other than keys has a revision too.
+   */
+  CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
+    snapshots.requireReached(revision);
+    try {
+      return describe(revision, shown, maxWrites);
+    } catch (StoreException e) {
+      throw snapshots.damage().note(e);
+    }
+  }
+
+  private CommitRecord describe(Revision revision, KeyRanges shown, int maxWrites) {
+    // In this order: a commit leaves the overlay only after it is in the log.
+    Commit commit = overlay.commit(revision.value());
+    if (commit == null) {
+      commit = logged(revision);
+    }
+    List<KeyWrite> writes =
+        commit.writes().stream()
+            .filter(write -> shown.contains(write.key()))
+            .limit(maxWrites + 1L)
+            .map(write -> new KeyWrite(write.key(), write.value() == null))
+            .toList();
+    List<KeyRange> deletedRanges =
+        commit.deletedRanges().stream().flatMap(range -> shown.within(range).stream()).toList();
+    boolean isHidden =
+        writes.isEmpty()
+            && deletedRanges.isEmpty()
+            && !(commit.writes().isEmpty() && commit.deletedRanges().isEmpty());
+    return new CommitRecord(
+        revision,
+        Instant.ofEpochMilli(commit.timeMs()),
+        isHidden ? null : commit.transactionId(),
+        isHidden ? null : commit.label(),
+        deletedRanges,
+        writes.stream().limit(maxWrites).toList(),
+        writes.size() > maxWrites);
+  }
+
+  private Commit logged(Revision revision) {
+    LogBounds bounds = log.bounds();
+    if (revision.value() > 0 && revision.value() <= bounds.base()) {
+      long oldest = bounds.first() == 0 ? bounds.base() + 1 : bounds.first();
+      throw StoreErrors.commitTrimmed(revision, new Revision(oldest));
+    }
+    Commit commit = revision.value() == 0 ? null : log.get(revision.value());
+    if (commit == null) {
+      throw StoreErrors.noSuchCommit(revision);
+    }
+    return commit;
   }
 
   /** Keeps the log after {@code revision} for a later reader. */

@@ -10,6 +10,7 @@ import io.varve.model.StoreId;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * that was cut short looks like the effect of a crash; only the other files of the store show the
  * loss. Changes nothing.
  */
-record DatabaseLoss(StorageService storage, MvccSettings settings) {
-  /** Implements {@link MvccStore#hasLostWrites}. */
+record DatabaseLoss(StorageService storage, StoreLogs logs, Path directory) {
+  /** Whether the engine has lost synced writes that the log does not replay. */
   boolean exists() {
     if (new StoreMeta(storage).storeId() == null) {
       return false;
@@ -40,7 +41,7 @@ record DatabaseLoss(StorageService storage, MvccSettings settings) {
   private @Nullable String ofVersions() {
     StoreMeta meta = new StoreMeta(storage);
     long flushed = VersionedKeyCodec.flushed(storage);
-    LogReplication cluster = settings.logs().replication();
+    LogReplication cluster = logs.replication();
     byte[] position = meta.position();
     if (cluster != null && (position == null || cluster.revisionAt(position) <= flushed)) {
       return null; // the Raft log has all that follows
@@ -52,7 +53,7 @@ record DatabaseLoss(StorageService storage, MvccSettings settings) {
   private long baseOfLog(StoreMeta meta) {
     try {
       LogIdentity log = new LogIdentity(requireNonNull(meta.storeId()), meta.log().id());
-      return SegmentedCommitLog.baseOf(settings.logs().directory().open(log));
+      return SegmentedCommitLog.baseOf(logs.directory().open(log));
     } catch (IOException e) {
       throw StoreErrors.io("open the log", String.valueOf(e.getMessage()), e);
     }
@@ -86,12 +87,12 @@ record DatabaseLoss(StorageService storage, MvccSettings settings) {
    * side file and its log still have the id; with a new one, that log would be ignored.
    */
   @Nullable StoreId formerStoreId() {
-    if (new StoreMeta(storage).storeId() != null || settings.logs().replication() != null) {
+    if (new StoreMeta(storage).storeId() != null || logs.replication() != null) {
       return null;
     }
     try {
-      for (StoreId id : SyncedFile.storeIds(settings.directory())) {
-        if (!settings.logs().directory().open(new LogIdentity(id, 1)).list().isEmpty()) {
+      for (StoreId id : SyncedFile.storeIds(directory)) {
+        if (!logs.directory().open(new LogIdentity(id, 1)).list().isEmpty()) {
           return id;
         }
       }

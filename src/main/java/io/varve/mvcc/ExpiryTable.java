@@ -25,6 +25,8 @@ import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -203,14 +205,14 @@ final class ExpiryTable {
    * Removes the rows whose versions Varve 0.2.0 has pruned, once in the life of a store. Returns
    * false if the time ran out; the next call continues, also after a restart.
    */
-  boolean sweep(PruneRun run) {
+  boolean sweep(LongSupplier flushed, BooleanSupplier mayContinue) {
     byte[] stored = storage.get(ColumnFamily.META, SWEPT_KEY);
     byte[] next = stored == null ? PREFIX : stored;
     while (next.length > 0) {
       StorageBatch rows = new StorageBatch();
-      next = sweepStep(next, run.flushed(), rows);
+      next = sweepStep(next, flushed.getAsLong(), rows);
       write(rows.put(ColumnFamily.META, SWEPT_KEY, next));
-      if (next.length > 0 && !run.mayGoOn()) {
+      if (next.length > 0 && !mayContinue.getAsBoolean()) {
         return false;
       }
     }

@@ -6,6 +6,7 @@ import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.memtable.ImmutableMemTables.KeyVisitor;
 import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTables;
 import io.varve.memtable.VersionNode;
 import io.varve.model.Expiry;
 import io.varve.model.Key;
@@ -15,14 +16,15 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.SortedRows;
 import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes frozen overlay generations out as sorted files. Used by one maintenance thread. */
-record Flusher(StoreParts parts, GcSafePoint floor, ToLongFunction<Retention> cutoff) {
+final class Flusher {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
    * and must not outrun it. Then one synced batch writes the time index, the outcomes, the
@@ -36,6 +38,60 @@ record Flusher(StoreParts parts, GcSafePoint floor, ToLongFunction<Retention> cu
    * generations leave the view of readers.
    */
 
+  private final StorageService storage;
+  private final MemTables memTables;
+  private final SnapshotRegistry registry;
+  private final ReadCache cache;
+  private final ExpiryTable expiries;
+  private final IdempotencyTable idempotency;
+  private final RetentionCutoff cutoff;
+  private final Retention retention;
+  private final GcSafePoint floor;
+
+  /** Written by the maintenance thread, read by all. */
+  private volatile long flushed;
+
+  Flusher(
+      StorageService storage,
+      MemTables memTables,
+      SnapshotRegistry registry,
+      ReadCache cache,
+      ExpiryTable expiries,
+      IdempotencyTable idempotency,
+      RetentionCutoff cutoff,
+      Retention retention) {
+    this.storage = storage;
+    this.memTables = memTables;
+    this.registry = registry;
+    this.cache = cache;
+    this.expiries = expiries;
+    this.idempotency = idempotency;
+    this.cutoff = cutoff;
+    this.retention = retention;
+    this.floor = new GcSafePoint(new StoreMeta(storage), registry);
+    this.flushed = VersionedKeyCodec.flushed(storage);
+  }
+
+  /** The revision up to which everything is in SST files. */
+  long flushed() {
+    return flushed;
+  }
+
+  /** Freezes the overlay, calls {@code prepare} with its last revision, and writes it out. */
+  FlushResult flush(LongConsumer prepare) {
+    FlushResult result = FlushResult.none(new Revision(flushed));
+    long[] held = registry.held(); // before the freeze, for what is frozen may hold some of these
+    if (memTables.freeze() != null) {
+      List<MemTable> oldestFirst = memTables.view().frozen();
+      ImmutableMemTables frozen = new ImmutableMemTables(oldestFirst);
+      prepare.accept(frozen.lastRevision());
+      result = flush(frozen, held);
+      flushed = frozen.lastRevision();
+    }
+    memTables.trim(registry.oldestReader());
+    return result;
+  }
+
   /**
    * Writes out the frozen generations of the overlay, all of whose commits are visible and synced
    * in the log.
@@ -43,21 +99,21 @@ record Flusher(StoreParts parts, GcSafePoint floor, ToLongFunction<Retention> cu
    * @param held the revisions in use before they were frozen. A hold whose row is written here may
    *     have been released since, and a checkpoint will have the row without the release
    */
-  FlushResult flush(ImmutableMemTables frozen, long[] held) {
+  private FlushResult flush(ImmutableMemTables frozen, long[] held) {
     long started = System.nanoTime();
     StorageBatch rows = new StorageBatch();
-    new TimeIndex(parts.storage).addFlushed(rows, frozen.oldestFirst());
+    new TimeIndex(storage).addFlushed(rows, frozen.oldestFirst());
     List<LogRecord> changes = stateChanges(frozen);
     changes.forEach(change -> StoreMeta.putState(rows, change));
-    List<Expiry> expiring = parts.expiries.addFlushed(rows, frozen);
-    parts.outcomes.flush(rows, frozen);
-    parts.expiries.noteFlushed(expiring);
+    List<Expiry> expiring = expiries.addFlushed(rows, frozen);
+    idempotency.flush(rows, frozen);
+    expiries.noteFlushed(expiring);
 
     Written written = ingestVersions(frozen, planCollapse(frozen, held));
     frozen.forEachKey(this::cacheNewest, this::cacheNewest);
-    long oldestSnapshot = parts.registry.oldestReader();
+    long oldestSnapshot = registry.oldestReader();
     for (MemTable generation : frozen.oldestFirst()) {
-      parts.overlay.drop(generation, oldestSnapshot);
+      memTables.drop(generation, oldestSnapshot);
     }
     return new FlushResult(
         new Revision(frozen.lastRevision()),
@@ -83,7 +139,7 @@ record Flusher(StoreParts parts, GcSafePoint floor, ToLongFunction<Retention> cu
 
   private void cacheNewest(Key key, List<VersionNode> newestFirst) {
     VersionNode newest = newestFirst.getFirst();
-    parts.cache.replace(key, newest.revision(), newest.value());
+    cache.replace(key, newest.revision(), newest.value());
   }
 
   /**
@@ -99,11 +155,11 @@ record Flusher(StoreParts parts, GcSafePoint floor, ToLongFunction<Retention> cu
    * publishes the floor that dropping them requires.
    */
   private @Nullable RetentionFilter planCollapse(ImmutableMemTables frozen, long[] heldBefore) {
-    long oldEnough = cutoff.applyAsLong(parts.settings.retention());
+    long oldEnough = cutoff.of(retention);
     if (oldEnough < frozen.firstRevision()) {
       return null;
     }
-    int keepVersions = parts.settings.retention().keepVersions();
+    int keepVersions = retention.keepVersions();
     long[] held = GcSafePoint.union(heldBefore, floor.held());
     RetentionFilter plan = new RetentionFilter(keepVersions, oldEnough, held);
     long raised = floorOf(plan, frozen);
@@ -141,7 +197,7 @@ record Flusher(StoreParts parts, GcSafePoint floor, ToLongFunction<Retention> cu
   private record Written(long versions, long collapsed, long bytes) {}
 
   private Written ingestVersions(ImmutableMemTables frozen, @Nullable RetentionFilter fate) {
-    try (SortedIngest files = parts.storage.ingest(ColumnFamily.VERSIONS)) {
+    try (SortedIngest files = storage.ingest(ColumnFamily.VERSIONS)) {
       if (fate != null) {
         files.put(VersionedKeyCodec.FLOOR, VersionedKeyCodec.revisionBytes(floor.current()));
       }
@@ -169,8 +225,7 @@ record Flusher(StoreParts parts, GcSafePoint floor, ToLongFunction<Retention> cu
    */
   private long writeWithRangeDeletes(
       ImmutableMemTables frozen, SortedRows target, VersionRows versions) {
-    FlushedRangeDeletes deletes =
-        new FlushedRangeDeletes(parts.storage, frozen, parts.cache, target);
+    FlushedRangeDeletes deletes = new FlushedRangeDeletes(storage, frozen, cache, target);
     KeyVisitor both =
         (key, newestFirst) -> {
           deletes.writeBelow(key);

@@ -6,6 +6,7 @@ import io.varve.log.CommitLog;
 import io.varve.log.DeferredCommitLog;
 import io.varve.log.LogBounds;
 import io.varve.log.LogIdentity;
+import io.varve.log.LogListener;
 import io.varve.log.MissingCommitLog;
 import io.varve.log.file.LogDirectory;
 import io.varve.log.file.LogFiles;
@@ -15,6 +16,7 @@ import io.varve.log.segment.LogThreads;
 import io.varve.log.segment.SegmentedCommitLog;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
+import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
@@ -23,6 +25,7 @@ import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the log of a store and plans how the store is recovered. Used once, by one thread. */
@@ -37,9 +40,12 @@ final class LogOpener {
   private final StorageService storage;
   private final StoreMeta meta;
   private final StoreLogs logs;
-  private final MvccSettings settings;
+  private final Durability durability;
+  private final Retention retention;
+  private final boolean acceptDataLoss;
   private final InstantSource clock;
-  private final LogEvents events;
+  private final LogListener events;
+  private final Consumer<String> warning;
   private final StoreId storeId;
   private final long flushed;
 
@@ -52,20 +58,32 @@ final class LogOpener {
   /** The log that was read or made last; closed if the start fails. */
   private @Nullable SegmentedCommitLog current;
 
+  /**
+   * Prepares to open the log of the store in {@code storage}.
+   *
+   * @param events receives the events of the opened log
+   * @param warning receives a description of corruption that loses no commit
+   */
   LogOpener(
       StorageService storage,
-      StoreMeta meta,
-      MvccSettings settings,
+      StoreId storeId,
+      StoreLogs logs,
+      Durability durability,
+      Retention retention,
+      boolean acceptDataLoss,
       InstantSource clock,
-      LogEvents events,
-      StoreId storeId) {
+      LogListener events,
+      Consumer<String> warning) {
     this.storage = storage;
-    this.meta = meta;
-    this.logs = settings.logs();
-    this.settings = settings;
+    this.storeId = storeId;
+    this.logs = logs;
+    this.durability = durability;
+    this.retention = retention;
+    this.acceptDataLoss = acceptDataLoss;
     this.clock = clock;
     this.events = events;
-    this.storeId = storeId;
+    this.warning = warning;
+    this.meta = new StoreMeta(storage);
     this.flushed = VersionedKeyCodec.flushed(storage);
   }
 
@@ -84,7 +102,7 @@ final class LogOpener {
     boolean isOpen = false;
     try {
       StoreMeta.LogRow row = meta.log();
-      boolean mayBeMade = mayWrite && (!row.isMade() || settings.acceptDataLoss());
+      boolean mayBeMade = mayWrite && (!row.isMade() || acceptDataLoss);
       claim = logs.directory().claim(identity(row), mayBeMade);
       OpenedLog opened =
           mayWrite ? open(row, threads, synced, before) : openToRead(row, threads, synced, before);
@@ -116,7 +134,7 @@ final class LogOpener {
     try {
       SegmentedCommitLog log = read(row, threads);
       RecoveryPlan plan = plan(log, damage(log, synced), synced, before);
-      return new OpenedLog(log, threads, claim, events, plan);
+      return new OpenedLog(log, threads, claim, plan);
     } catch (StoreException e) {
       if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
         throw e;
@@ -128,7 +146,7 @@ final class LogOpener {
   private OpenedLog withoutLog(
       LogThreads threads, @Nullable String damage, long synced, @Nullable ReopenState before) {
     CommitLog none = new MissingCommitLog(flushed, lastCommitMs());
-    return new OpenedLog(none, threads, claim, events, plan(none, damage, synced, before));
+    return new OpenedLog(none, threads, claim, plan(none, damage, synced, before));
   }
 
   private String whereMissing(StoreException noLog) {
@@ -155,12 +173,12 @@ final class LogOpener {
       if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
         throw e;
       }
-      if (settings.acceptDataLoss()) {
+      if (acceptDataLoss) {
         return replaced(row, threads, synced, before, StoreErrors.damage(e));
       }
       return withoutLog(threads, whereMissing(e), synced, before);
     }
-    if (log.bounds().base() > flushed && settings.acceptDataLoss()) {
+    if (log.bounds().base() > flushed && acceptDataLoss) {
       // Continued, it would be read at no later start: its records follow others that are gone.
       String damage = beginsAfterFlushed(log);
       long end = log.bounds().last();
@@ -202,7 +220,7 @@ final class LogOpener {
     }
     long handedOut = Math.max(end, meta.ceiling().revision());
     RecoveryPlan plan = new RecoveryPlan(end, end, handedOut, null, null, false);
-    return new OpenedLog(whole(log), threads, claim, events, plan);
+    return new OpenedLog(whole(log), threads, claim, plan);
   }
 
   private @Nullable SegmentedCommitLog readWhole(StoreMeta.LogRow row, LogThreads threads)
@@ -229,7 +247,7 @@ final class LogOpener {
     SegmentedCommitLog log = SegmentedCommitLog.open(files(row), settings(row, threads), start);
     current = log;
     if (log.passedDamage() != null) {
-      events.passedDamage(
+      warning.accept(
           "Flushed records of the log in " + logs.directory() + " are gone: " + log.passedDamage());
     }
     return log;
@@ -264,13 +282,13 @@ final class LogOpener {
       if (!log.isWriting()) {
         if ((plan.isDamaged() || log.passedDamage() != null) && flushed > pruned()) {
           // The log may now begin after records that prune has not looked at.
-          meta.writeFullPrune(StoreMeta.FullPrune.start(settings.retention()));
+          meta.writeFullPrune(StoreMeta.FullPrune.start(retention));
         }
-        log.startWriting(plan.onDisk(), settings.acceptDataLoss());
+        log.startWriting(plan.onDisk(), acceptDataLoss);
       }
       deleteReplaced();
     }
-    return new OpenedLog(whole(log), threads, claim, events, plan);
+    return new OpenedLog(whole(log), threads, claim, plan);
   }
 
   /** Describes which file lacks something that was on stable storage; null if none does. */
@@ -290,7 +308,7 @@ final class LogOpener {
     if (logs.replication() != null) {
       return logs.replication().over(log);
     }
-    return settings.durability() == Durability.FLUSH_ONLY ? new DeferredCommitLog(log) : log;
+    return durability == Durability.FLUSH_ONLY ? new DeferredCommitLog(log) : log;
   }
 
   private long lastCommitMs() {
@@ -308,7 +326,7 @@ final class LogOpener {
    * operator has accepted that.
    */
   private void requireFlushed(long synced) {
-    if (flushed < synced && !settings.acceptDataLoss()) {
+    if (flushed < synced && !acceptDataLoss) {
       throw StoreErrors.corruptedWithAlternative(
           ("revision %s was on stable storage, but the store ends at revision %s and has no log in"
                   + " %s.")
@@ -324,7 +342,7 @@ final class LogOpener {
     current = log;
     // What was written between the two is found by a scan of all keys.
     boolean skips = flushed > pruned();
-    meta.logWasMade(row, skips ? StoreMeta.FullPrune.start(settings.retention()) : null);
+    meta.logWasMade(row, skips ? StoreMeta.FullPrune.start(retention) : null);
     return log;
   }
 
@@ -357,7 +375,7 @@ final class LogOpener {
     return new LogSettings(
         identity(row),
         logs.segmentBytes(),
-        settings.durability() == Durability.SYNC_ON_COMMIT && !isOfGroup(),
+        durability == Durability.SYNC_ON_COMMIT && !isOfGroup(),
         clock,
         new SecureRandom()::nextLong,
         threads.writer(),
@@ -384,6 +402,6 @@ final class LogOpener {
               new StoreMeta.Ceiling(before.handedOut(), lostSight),
               damage);
     }
-    return RecoveryPlan.of(found, settings.acceptDataLoss());
+    return RecoveryPlan.of(found, acceptDataLoss);
   }
 }

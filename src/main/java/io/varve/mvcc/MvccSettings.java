@@ -74,6 +74,11 @@ public record MvccSettings(
         1L << 20);
   }
 
+  /** Whether the store is that of a node in a cluster. */
+  boolean isReplica() {
+    return logs.replication() != null;
+  }
+
   public MvccSettings with(Durability changed) {
     return replacing(changed);
   }

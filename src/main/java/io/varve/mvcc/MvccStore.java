@@ -2,13 +2,22 @@ package io.varve.mvcc;
 
 import static java.util.stream.Collectors.joining;
 
+import io.varve.commit.CommitObserver;
 import io.varve.commit.CommitPipeline;
+import io.varve.commit.RevisionAllocator;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
+import io.varve.log.CommitLog;
+import io.varve.log.LogRecord;
 import io.varve.log.SegmentReport;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableView;
+import io.varve.memtable.MemTables;
 import io.varve.model.CommitRecord;
 import io.varve.model.Durability;
 import io.varve.model.Expiry;
+import io.varve.model.FirstDamage;
+import io.varve.model.Invariant;
 import io.varve.model.Key;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
@@ -20,6 +29,7 @@ import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
 import io.varve.model.Value;
+import io.varve.storage.ReadOnlyStorage;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
@@ -28,6 +38,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,14 +56,210 @@ import org.slf4j.LoggerFactory;
 public final class MvccStore implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MvccStore.class);
 
-  private final StoreParts parts;
-  private final Upkeep upkeep;
-  private final Supplier<@Nullable ReopenState> survivors;
+  private final ReentrantLock commitLock = new ReentrantLock();
+  private final StoreStateMachine state = new StoreStateMachine();
+  private final Watermarks watermarks = new Watermarks();
+  private final FirstDamage damage = new FirstDamage();
 
-  MvccStore(StoreParts parts, Upkeep upkeep, Supplier<@Nullable ReopenState> survivors) {
-    this.survivors = survivors;
-    this.parts = parts;
-    this.upkeep = upkeep;
+  private final StoreId storeId;
+  private final MvccSettings settings;
+  private final InstantSource clock;
+  private final StorageService storage;
+  private final ReadOnlyStorage readOnlyStorage;
+  private final OpenedLog openedLog;
+  private final SyncedFile syncedFile;
+
+  private final StoreMeta meta;
+  private final StoreFormat format;
+  private final IdempotencyTable idempotency;
+  private final ExpiryTable expiries;
+  private final LostHistory lost;
+
+  private final MemTables memTables;
+  private final SnapshotRegistry registry;
+  private final Snapshots snapshots;
+  private final CommitReader commitReader;
+
+  private final RevisionAllocator revisions;
+  private final CommitPipeline commits;
+  private final LogSync logSync;
+  private final MetadataLog metadataLog;
+  private final Holds holds;
+  private final CommitApplier applier;
+
+  private final RetentionCutoff cutoff;
+  private final Garbage garbage;
+  private final MaintenanceCoordinator maintenance;
+
+  /** Returns the {@link #survivors}. Set by {@link #recover}, before the store is shared. */
+  private volatile Supplier<@Nullable ReopenState> survivors = this::currentReopenState;
+
+  /** Wires a store, which is not usable before {@link #recover}. */
+  MvccStore(
+      StorageService storage,
+      StoreId storeId,
+      OpenedLog openedLog,
+      LogEvents events,
+      SyncedFile syncedFile,
+      MvccSettings settings,
+      InstantSource clock,
+      MvccListener listener) {
+    this.storeId = storeId;
+    this.settings = settings;
+    this.clock = clock;
+    this.storage = storage;
+    this.readOnlyStorage = new ReadOnlyStorage(storage);
+    this.openedLog = openedLog;
+    this.syncedFile = syncedFile;
+    CommitLog commitLog = openedLog.log();
+
+    CommitClock commitClock = new CommitClock();
+    meta = new StoreMeta(storage);
+    format = new StoreFormat(meta, settings.logs().replication());
+    idempotency =
+        new IdempotencyTable(
+            storage, settings.isReplica() ? commitClock : clock, settings.outcomes());
+    expiries = new ExpiryTable(storage, clock);
+    lost = new LostHistory(storage, clock);
+
+    // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
+    memTables = new MemTables(commitLock, settings.overlay().maxBytes());
+    revisions =
+        new RevisionAllocator(
+            commitLock, reservation(meta, settings), clock, settings.revisionBlock());
+    registry = new SnapshotRegistry(new KeyChanges(commitLog)::noneBetween);
+    CommitTimes times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
+    ReadCache cache = new ReadCache(settings.cacheMaxBytes());
+    LogPins pins = new LogPins(clock);
+    snapshots =
+        new Snapshots(
+            storage,
+            commitLog,
+            memTables,
+            cache,
+            registry,
+            watermarks,
+            revisions,
+            state,
+            lost,
+            times,
+            format,
+            damage,
+            clock);
+    commitReader =
+        new CommitReader(memTables, commitLog, events::damagedUpTo, watermarks, snapshots, pins);
+
+    CommitObserver observer =
+        new StoreCommitObserver(format, snapshots, idempotency, expiries, commitClock, listener);
+    commits =
+        new CommitPipeline(
+            commitLock,
+            memTables,
+            settings.overlay(),
+            revisions,
+            commitLog,
+            watermarks,
+            state,
+            observer);
+    logSync = new LogSync(commitLog, syncedFile, watermarks, state, commits);
+    metadataLog = new MetadataLog(memTables, meta, commits, logSync, settings.isReplica());
+    holds =
+        new Holds(
+            storage, metadataLog, registry, snapshots::register, state, clock, settings.holds());
+    applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
+
+    cutoff = new RetentionCutoff(times, clock, metadataLog::groupFloor);
+    garbage = new Garbage(storage, this::removedMetaBytes);
+    Flusher flusher =
+        new Flusher(
+            storage,
+            memTables,
+            registry,
+            cache,
+            expiries,
+            idempotency,
+            cutoff,
+            settings.retention());
+    GarbageCollector collector =
+        new GarbageCollector(
+            storage,
+            commitLog,
+            memTables,
+            registry,
+            times,
+            expiries,
+            garbage,
+            cutoff,
+            settings.retention(),
+            settings.log(),
+            pins,
+            holds::lowestFrom,
+            flusher::flushed);
+    maintenance =
+        new MaintenanceCoordinator(
+            flusher, collector, state, watermarks, commitLog, logSync, commits);
+  }
+
+  private static LongConsumer reservation(StoreMeta meta, MvccSettings settings) {
+    if (settings.isReplica()) {
+      // Revisions that the group has not agreed on were never seen, so the next leader may assign
+      // them again.
+      return _ -> {};
+    }
+    boolean visibleEarly = settings.durability().visibleBeforeDurable();
+    return ceiling -> meta.writeCeiling(new StoreMeta.Ceiling(ceiling, visibleEarly));
+  }
+
+  /**
+   * Recovers the state from the files, and from what the previous store has left.
+   *
+   * @param synced the revision in the side file
+   * @param unwritable why no file may be changed, or null if files may
+   */
+  void recover(
+      long synced,
+      @Nullable ReopenState before,
+      @Nullable StoreException unwritable,
+      MvccListener listener) {
+    // A log that is only read is not synced again; the side file says how much of it was.
+    watermarks.markDurable(Math.min(synced, commitLog().bounds().last()));
+    LogReplay replay =
+        new LogReplay(
+            openedLog,
+            before,
+            applier,
+            memTables,
+            registry,
+            watermarks,
+            state,
+            maintenance,
+            settings.overlay());
+    StoreRecovery recovery =
+        new StoreRecovery(
+            openedLog.plan(),
+            maintenance.flushed(),
+            replay,
+            storage,
+            commitLog(),
+            syncedFile,
+            settings,
+            clock,
+            state,
+            watermarks,
+            revisions,
+            memTables,
+            registry,
+            lost,
+            holds,
+            metadataLog,
+            expiries,
+            idempotency);
+    if (unwritable == null) {
+      recovery.recover();
+    } else {
+      recovery.recoverReadOnly(unwritable, listener);
+      survivors = () -> before;
+    }
   }
 
   /**
@@ -84,7 +292,7 @@ public final class MvccStore implements AutoCloseable {
       @Nullable ReopenState before) {
     try {
       MvccStore store =
-          StoreRecovery.open(storage, settings, clock, idOfNewStore, listener, before, null);
+          StoreLoader.open(storage, settings, clock, idOfNewStore, listener, before, null);
       var _ = store.stopIfDamaged();
       return store;
     } catch (RuntimeException | Error e) {
@@ -114,7 +322,7 @@ public final class MvccStore implements AutoCloseable {
       if (id == null) {
         throw reason;
       }
-      return StoreRecovery.open(storage, settings, clock, id, listener, before, reason);
+      return StoreLoader.open(storage, settings, clock, id, listener, before, reason);
     } catch (RuntimeException | Error e) {
       storage.close();
       throw e;
@@ -126,14 +334,14 @@ public final class MvccStore implements AutoCloseable {
    * opened for writing, which deletes the SST files that it has lost track of. Only reads.
    */
   public static boolean hasLostWrites(StorageService storage, MvccSettings settings) {
-    return new DatabaseLoss(storage, settings).exists();
+    return new DatabaseLoss(storage, settings.logs(), settings.directory()).exists();
   }
 
   // Reading.
 
   /** The newest visible state. */
   public Snapshot snapshot() {
-    return parts.snapshots.newest();
+    return snapshots.newest();
   }
 
   /**
@@ -141,7 +349,7 @@ public final class MvccStore implements AutoCloseable {
    * only writer of {@code key}. An expired key is renewed too.
    */
   public @Nullable Value renewNewest(Key key, long expiresAtMs) {
-    return parts.snapshots.renew(key, Revision.MAX_VALUE, ExpiryFilter.NONE, expiresAtMs);
+    return snapshots.renewNewest(key, expiresAtMs);
   }
 
   /**
@@ -151,12 +359,12 @@ public final class MvccStore implements AutoCloseable {
    * visible never will be, so this is the newest visible state.
    */
   public Snapshot snapshotOfOrdered() {
-    return parts.snapshots.ofOrdered();
+    return snapshots.ofOrdered();
   }
 
   /** The state at {@code revision}; throws REVISION_IN_FUTURE, REVISION_LOST or REVISION_PRUNED. */
   public Snapshot snapshotAt(Revision revision) {
-    return parts.snapshots.at(revision);
+    return snapshots.at(revision);
   }
 
   /**
@@ -164,7 +372,7 @@ public final class MvccStore implements AutoCloseable {
    * REVISION_PRUNED, or REVISION_LOST if a crash or a restore took back what was visible then.
    */
   public Snapshot snapshotAt(Instant time) {
-    return parts.snapshots.at(time);
+    return snapshots.at(time);
   }
 
   /**
@@ -173,50 +381,61 @@ public final class MvccStore implements AutoCloseable {
    * trimmed, or NOT_FOUND if no commit has this revision.
    */
   public CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
-    parts.snapshots.requireReached(revision);
-    try {
-      return parts.history.commit(revision, shown, maxWrites);
-    } catch (StoreException e) {
-      throw parts.damage.note(e);
+    return commitReader.commit(revision, shown, maxWrites);
+  }
+
+  /**
+   * Computes the digest of what readers see at {@code revision}, which stays readable meanwhile.
+   * Throws what {@link #snapshotAt(Revision)} and a scan throw.
+   *
+   * @param afterPage called after each page of keys; may throw to end the computation
+   */
+  public StateDigest digest(Revision revision, Runnable afterPage) {
+    try (Snapshot snapshot = snapshotAt(revision)) {
+      return StateDigest.of(snapshot, afterPage);
     }
   }
 
   /** The commits that survive any crash, in order. */
   public CommitReader durableCommits() {
-    return parts.durableCommits;
+    return commitReader;
   }
 
   /** The newest revision that can be read. */
   public Revision visible() {
-    return new Revision(parts.visibility.visible());
+    return new Revision(watermarks.visible());
   }
 
   /** The newest revision that survives a power failure. */
   public Revision durable() {
-    return new Revision(parts.visibility.durable());
+    return new Revision(watermarks.durable());
   }
 
   /** Returns a read-only view of the engine, which is closed with this store. */
   public StorageService storage() {
-    return parts.readOnlyStorage;
+    return readOnlyStorage;
   }
 
-  StoreParts parts() {
-    return parts;
+  CommitLog commitLog() {
+    return openedLog.log();
+  }
+
+  CommitApplier applier() {
+    return applier;
   }
 
   /** The clock that dates commits and decides what has expired. */
   public InstantSource clock() {
-    return parts.clock;
+    return clock;
   }
 
   public StoreId storeId() {
-    return parts.storeId;
+    return storeId;
   }
 
   /** The first id of this store: a restore gives it another {@link #storeId}, and keeps this. */
   public StoreId lineageId() {
-    return parts.meta.lineageId();
+    return meta.lineageId();
   }
 
   /**
@@ -224,8 +443,19 @@ public final class MvccStore implements AutoCloseable {
    * ifNone} becomes it.
    */
   public byte[] secret(byte[] ifNone) {
-    byte[] secret = parts.state.secret();
-    return secret == null ? upkeep.secret(ifNone) : secret;
+    byte[] secret = metadataLog.secret();
+    return secret == null ? maintenance.betweenSteps(() -> createSecret(ifNone)) : secret;
+  }
+
+  private byte[] createSecret(byte[] ifNone) {
+    state.requireNotClosed();
+    byte[] secret = metadataLog.secret();
+    if (secret == null && state.isOpen()) {
+      metadataLog.write(
+          (revision, previous, timeMs) ->
+              new LogRecord.PageTokenSecret(revision, previous, timeMs, ifNone));
+    }
+    return secret == null ? ifNone : secret;
   }
 
   /**
@@ -233,15 +463,30 @@ public final class MvccStore implements AutoCloseable {
    * no group.
    */
   public Replica replica() {
-    if (!parts.isOfGroup()) {
+    if (!settings.isReplica()) {
       throw new IllegalStateException("The store is alone.");
     }
-    return new Replica(parts, upkeep);
+    return new Replica(
+        settings,
+        meta,
+        commitLog(),
+        commitLock,
+        state,
+        watermarks,
+        revisions,
+        memTables,
+        commits,
+        applier,
+        registry,
+        metadataLog,
+        holds,
+        cutoff,
+        maintenance);
   }
 
   /** What an acknowledged commit has survived. */
   public Durability durability() {
-    return parts.settings.durability();
+    return settings.durability();
   }
 
   /**
@@ -249,41 +494,41 @@ public final class MvccStore implements AutoCloseable {
    * limit}, or if the store takes no writes any more.
    */
   public boolean awaitVisible(Revision revision, Duration limit) throws InterruptedException {
-    return parts.visibility.await(revision.value(), limit);
+    return watermarks.await(revision.value(), limit);
   }
 
   public CommitPipeline commits() {
-    return parts.commits;
+    return commits;
   }
 
   /** Learns which runs of keys were deleted. To be called when a commit is visible. */
   public void afterVisible() {
-    parts.deleted.look();
+    snapshots.afterVisible();
   }
 
   /** Syncs the log up to the newest visible revision. A failed sync is not tried again. */
   public void syncLog() {
-    parts.gate.requireWritable();
-    parts.logSync.sync(parts.visibility.visible());
+    state.requireWritable();
+    logSync.sync(watermarks.visible());
   }
 
   /** Notes the durable revision in the side file, if it moved. One thread at a time. */
   public void noteSynced() {
-    parts.logSync.noteSynced();
+    logSync.noteSynced();
   }
 
   public IdempotencyTable outcomes() {
-    return parts.outcomes;
+    return idempotency;
   }
 
   /** Removes expired outcomes and returns how many; none while the store takes no writes. */
   public int expireOutcomes() {
-    return parts.gate.isLive() ? parts.outcomes.expireOverdue() : 0;
+    return state.isLive() ? idempotency.expireOverdue() : 0;
   }
 
   /** Returns up to {@code limit} wanted expired versions; none while the store takes no writes. */
   public List<Expiry> expired(int limit, Predicate<Expiry> wanted) {
-    return parts.gate.isOpen() ? parts.expiries.due(limit, wanted) : List.of();
+    return state.isOpen() ? expiries.due(limit, wanted) : List.of();
   }
 
   /**
@@ -291,7 +536,7 @@ public final class MvccStore implements AutoCloseable {
    * many of the first {@code limit} it forgot.
    */
   public int forgetReplaced(int limit, Predicate<Expiry> wanted) {
-    List<Expiry> due = parts.gate.isLive() ? parts.expiries.due(limit, wanted) : List.of();
+    List<Expiry> due = state.isLive() ? expiries.due(limit, wanted) : List.of();
     if (due.isEmpty()) {
       return 0;
     }
@@ -310,31 +555,31 @@ public final class MvccStore implements AutoCloseable {
    * crash can make them the newest again.
    */
   public void forgetExpired(List<Expiry> done, Revision revision) {
-    parts.logSync.sync(revision.value());
-    parts.expiries.remove(done);
+    logSync.sync(revision.value());
+    expiries.remove(done);
   }
 
   /** Revisions that stay readable until they are released or expire. */
   public Holds holds() {
-    return parts.holds;
+    return holds;
   }
 
-  // Upkeep.
+  // Maintenance.
 
   /** Estimated heap bytes of unflushed data. */
   public long overlayBytes() {
-    return parts.overlay.view().bytes();
+    return memTables.view().bytes();
   }
 
   /** The age of the oldest commit that is not flushed; zero if there is none. */
   public Duration unflushedAge() {
-    long oldestMs = parts.overlay.view().oldestCommitMs();
-    return Duration.ofMillis(oldestMs == 0 ? 0 : parts.clock.millis() - oldestMs);
+    long oldestMs = memTables.view().oldestCommitMs();
+    return Duration.ofMillis(oldestMs == 0 ? 0 : clock.millis() - oldestMs);
   }
 
   /** Writes every ordered commit to sorted files. Waits for the commits to become visible. */
   public FlushResult flush() {
-    return upkeep.flush();
+    return maintenance.flush();
   }
 
   /**
@@ -343,12 +588,22 @@ public final class MvccStore implements AutoCloseable {
    * no log.
    */
   public StoreCheckpoint checkpoint(Path directory) {
-    return upkeep.checkpoint(directory);
+    return maintenance.betweenSteps(() -> flushAndCopy(directory));
+  }
+
+  private StoreCheckpoint flushAndCopy(Path directory) {
+    var _ = flush();
+    storage.checkpoint(directory);
+    return new StoreCheckpoint(
+        storeId,
+        new Revision(maintenance.flushed()),
+        new Revision(meta.ceiling().revision()), // at or above the one in the copy
+        format.version());
   }
 
   /** Removes versions that are no longer needed, and old log records. Lets flushes go first. */
   public PruneResult prune(PruneRequest request) {
-    return upkeep.prune(request);
+    return maintenance.prune(request);
   }
 
   /**
@@ -356,12 +611,12 @@ public final class MvccStore implements AutoCloseable {
    * the store closes meanwhile.
    */
   public void compact() {
-    compacting(parts.garbage::compactAll);
+    compacting(garbage::compactAll);
   }
 
   /** Whether {@link #compactGarbage} would do anything. */
   public boolean isWorthCompacting(long freeBytes) {
-    return parts.gate.isLive() && parts.garbage.isWorthCompacting(freeBytes);
+    return state.isLive() && garbage.isWorthCompacting(freeBytes);
   }
 
   /**
@@ -369,72 +624,72 @@ public final class MvccStore implements AutoCloseable {
    * they fit into {@code freeBytes}. Returns the bytes of all SST files afterwards.
    */
   public long compactGarbage(long freeBytes) {
-    compacting(() -> parts.garbage.compact(freeBytes));
-    return parts.storage.stats().totalSstBytes();
+    compacting(() -> garbage.compact(freeBytes));
+    return storage.stats().totalSstBytes();
   }
 
   private void compacting(Runnable compaction) {
-    parts.gate.requireLive();
+    state.requireLive();
     try {
       compaction.run();
     } catch (StoreException e) {
-      parts.gate.requireNotClosed();
+      state.requireNotClosed();
       throw e;
     }
   }
 
   /** Bytes of the outcomes and expiries that were removed since the store was opened. */
   public long removedMetaBytes() {
-    return parts.removedMetaBytes();
+    return idempotency.expiredBytes() + expiries.removedBytes();
   }
 
   /** How many keys have flushed versions, deleted ones included. Reads a few thousand rows. */
   public long estimateFlushedKeys() {
-    parts.gate.requireNotClosed();
-    return KeyEstimate.of(parts.storage);
+    state.requireNotClosed();
+    return KeyEstimate.of(storage);
   }
 
   public StoreStatus status() {
-    return status(parts.storage.stats());
+    return status(storage.stats());
   }
 
   /** Returns the current status, with statistics of the engine that were just read. */
   public StoreStatus status(StorageStats engine) {
-    MemTableView view = parts.overlay.view();
-    long visible = parts.visibility.visible();
+    MemTableView view = memTables.view();
+    long visible = watermarks.visible();
     return new StoreStatus(
-        parts.storeId,
-        parts.gate.state(),
-        parts.gate.reason(),
-        parts.settings.durability(),
+        storeId,
+        state.state(),
+        state.reason(),
+        settings.durability(),
         new StoreStatus.Revisions(
             new Revision(visible),
-            new Revision(parts.visibility.durable()),
-            new Revision(parts.maintenance.flushed()),
-            new Revision(parts.registry.floor()),
-            parts.lost.ranges()),
+            new Revision(watermarks.durable()),
+            new Revision(maintenance.flushed()),
+            new Revision(registry.floor()),
+            lost.ranges()),
         new StoreStatus.Unflushed(
             view.bytes(),
             view.unflushed().stream().mapToLong(MemTable::versions).sum(),
             view.unflushed().stream().mapToLong(MemTable::keyCount).sum(),
             view.oldestCommitMs()),
         new StoreStatus.Snapshots(
-            parts.registry.size(),
-            new Revision(parts.registry.oldest(visible)),
-            parts.registry.oldestReaderAgeNanos(),
-            parts.holds.count()),
-        parts.revisions.clockStepsBack(),
-        parts.log.log().bytes(),
+            registry.size(),
+            new Revision(registry.oldest(visible)),
+            registry.oldestReaderAgeNanos(),
+            holds.count()),
+        revisions.clockStepsBack(),
+        commitLog().bytes(),
         engine);
   }
 
   public StoreState state() {
-    return parts.gate.state();
+    return state.state();
   }
 
   /** Why the store is not open; empty while it is. */
   public String stateReason() {
-    return parts.gate.reason();
+    return state.reason();
   }
 
   /**
@@ -442,8 +697,8 @@ public final class MvccStore implements AutoCloseable {
    * was opened, or null. Throws STORE_UNAVAILABLE once the engine is closed.
    */
   public @Nullable StoreException damage() {
-    StoreException ofRead = parts.damage.get();
-    return ofRead == null ? parts.storage.damage() : ofRead;
+    StoreException ofRead = damage.get();
+    return ofRead == null ? storage.damage() : ofRead;
   }
 
   /**
@@ -451,12 +706,12 @@ public final class MvccStore implements AutoCloseable {
    * first damaged one, which {@link #damage} returns from then on.
    */
   public void verifyFiles() {
-    parts.storage.files().forEach(parts.storage::verify);
+    storage.files().forEach(storage::verify);
   }
 
   /** Verifies like {@link #verifyFiles}, but only the small files that every opening reads. */
   public void verifyManifest() {
-    parts.storage.files().stream().limit(1).forEach(parts.storage::verify);
+    storage.files().stream().limit(1).forEach(storage::verify);
   }
 
   /**
@@ -465,16 +720,16 @@ public final class MvccStore implements AutoCloseable {
    * repaired, and damage to the log does not count, since flushed records are redundant.
    */
   public boolean stopIfDamaged() {
-    StoreException damage = parts.storage.damage();
-    if (damage == null || parts.isOfGroup()) {
+    StoreException damage = storage.damage();
+    if (damage == null || settings.isReplica()) {
       return false;
     }
-    if (parts.gate.stayReadOnly(damage.detail())) {
+    if (state.stayReadOnly(damage.detail())) {
       log.error("The store stays read-only. {}", damage.getMessage());
-      parts.commits.stop();
-      parts.commits.awaitSettled();
+      commits.stop();
+      commits.awaitSettled();
       try {
-        parts.logSync.sync(parts.visibility.visible()); // no flush will follow
+        logSync.sync(watermarks.visible()); // no flush will follow
       } catch (StoreException e) {
         log.error("Commits above revision {} may be lost at the next start.", durable(), e);
       }
@@ -485,24 +740,24 @@ public final class MvccStore implements AutoCloseable {
   /** Returns the tasks that verify the files of the engine and of the log. */
   public List<ScrubTask> scrubTasks() {
     List<ScrubTask> tasks = new ArrayList<>();
-    for (StorageFile file : parts.storage.files()) {
+    for (StorageFile file : storage.files()) {
       tasks.add(new ScrubTask("db/" + file.name(), () -> verify(file)));
     }
-    for (String segment : parts.log.log().segments()) {
+    for (String segment : commitLog().segments()) {
       tasks.add(new ScrubTask("log/" + segment, () -> verifySegment(segment)));
     }
     return tasks;
   }
 
   private long verify(StorageFile file) {
-    parts.storage.verify(file);
+    storage.verify(file);
     return file.bytes();
   }
 
   private long verifySegment(String segment) {
-    SegmentReport report = parts.log.log().verify(segment);
+    SegmentReport report = commitLog().verify(segment);
     if (!report.damage().isEmpty()) {
-      if (parts.gate.isLive()) {
+      if (state.isLive()) {
         var _ = flush(); // the heap has the only intact copy of an unflushed record
       }
       String damage =
@@ -514,12 +769,12 @@ public final class MvccStore implements AutoCloseable {
 
   /** Tells clients why the reopening has to wait. Returns whether that is news. */
   public boolean explainWaiting(String reason) {
-    return parts.gate.explainWaiting(reason);
+    return state.explainWaiting(reason);
   }
 
   /** Whether an error has made the store read-only, and opening it again may cure that. */
   public boolean needsReopening() {
-    return parts.gate.needsReopening();
+    return state.needsReopening();
   }
 
   /**
@@ -527,7 +782,7 @@ public final class MvccStore implements AutoCloseable {
    * compaction: see {@link StorageStats#backgroundErrors}.
    */
   public void engineFailed() {
-    parts.commits.becomeReadOnly(
+    commits.becomeReadOnly(
         "The storage engine has failed in the background.", StoreErrors.engineFailed());
   }
 
@@ -536,8 +791,16 @@ public final class MvccStore implements AutoCloseable {
    * closes the engine, and waits for calls under way. Idempotent.
    */
   public void abandon(String reason) {
-    parts.gate.closeToBeReplaced(reason);
-    upkeep.abandon();
+    state.closeToBeReplaced(reason);
+    commits.stop();
+    commits.giveUp(); // closing takes for as long as the disk hangs
+    try {
+      closeEngine(); // first, so that a flush or prune under way ends at its next call
+    } finally {
+      maintenance.exclusively(
+          () -> Invariant.check(!state.isLive(), "an abandoned store takes no writes"));
+      openedLog.close();
+    }
   }
 
   /**
@@ -548,19 +811,59 @@ public final class MvccStore implements AutoCloseable {
     return survivors.get();
   }
 
+  private ReopenState currentReopenState() {
+    List<MemTable> unflushed =
+        settings.durability() == Durability.FLUSH_ONLY
+            ? memTables.view().unflushed().reversed()
+            : List.of();
+    return new ReopenState(
+        storeId, watermarks.durable(), revisions.lastAssigned(), watermarks.visible(), unflushed);
+  }
+
   /** The highest revision that was assigned. */
   public Revision handedOut() {
-    return new Revision(parts.revisions.lastAssigned());
+    return new Revision(revisions.lastAssigned());
   }
 
   /** Closes the store like {@link #close()}, and then refuses all calls with {@code reason}. */
   public void closeToBeReplaced(String reason) {
-    upkeep.close(() -> parts.gate.closeToBeReplaced(reason));
+    maintenance.exclusively(() -> flushAndClose(() -> state.closeToBeReplaced(reason)));
   }
 
   /** Flushes, notes the highest assigned revision, and closes the engine. Idempotent. */
   @Override
   public void close() {
-    upkeep.close(parts.gate::close);
+    maintenance.exclusively(() -> flushAndClose(state::close));
+  }
+
+  private void flushAndClose(Runnable markClosed) {
+    if (state.state() == StoreState.CLOSED) {
+      return;
+    }
+    try {
+      if (state.isLive()) {
+        var _ = flush();
+        revisions.close();
+        syncedFile.raiseTo(commitLog().bounds().durable());
+      }
+    } finally {
+      markClosed.run();
+      commits.stop();
+      closeFiles();
+    }
+  }
+
+  private void closeFiles() {
+    try {
+      openedLog.close();
+    } finally {
+      closeEngine();
+    }
+  }
+
+  private void closeEngine() {
+    try (storage) {
+      readOnlyStorage.close(); // the engine would wait for its cursors
+    }
   }
 }

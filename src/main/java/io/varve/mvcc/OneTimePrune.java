@@ -25,11 +25,12 @@ final class OneTimePrune {
   /** The revisions in use for which the last pass has left versions; empty if none is known. */
   private long[] waitsFor = {};
 
-  OneTimePrune(StoreParts parts, VersionPruner pruner) {
-    this.meta = parts.meta;
-    this.snapshots = parts.registry;
+  OneTimePrune(
+      StoreMeta meta, SnapshotRegistry snapshots, VersionPruner pruner, int settingsKeepVersions) {
+    this.meta = meta;
+    this.snapshots = snapshots;
     this.pruner = pruner;
-    this.settingsKeepVersions = parts.settings.retention().keepVersions();
+    this.settingsKeepVersions = settingsKeepVersions;
   }
 
   /** Stores a request, which replaces an unfinished one. */

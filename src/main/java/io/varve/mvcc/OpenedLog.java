@@ -10,21 +10,10 @@ import io.varve.log.segment.LogThreads;
  * @param log takes commits unless the plan says that the store is read-only
  * @param threads its threads, which end after it
  * @param claim keeps other stores out until the threads have ended
- * @param events the receiver of its events
  * @param plan how the store is recovered
  */
-record OpenedLog(
-    CommitLog log,
-    LogThreads threads,
-    LogDirectory.Claim claim,
-    LogEvents events,
-    RecoveryPlan plan)
+record OpenedLog(CommitLog log, LogThreads threads, LogDirectory.Claim claim, RecoveryPlan plan)
     implements AutoCloseable {
-  /** The revision above which the log has every record, as far as is known. */
-  long soundAbove() {
-    return Math.max(log.bounds().base(), events.damagedUpTo());
-  }
-
   /** Closes the log, ends its threads, and releases the claim. */
   @Override
   public void close() {

@@ -1,8 +1,15 @@
 package io.varve.mvcc;
 
+import io.varve.commit.CommitPipeline;
+import io.varve.commit.RevisionAllocator;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
+import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
+import io.varve.memtable.MemTables;
 import io.varve.model.Revision;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,22 +18,61 @@ import org.jspecify.annotations.Nullable;
  * that the group never agreed on. Used by one thread at a time unless a method says otherwise.
  */
 public final class Replica {
-  private final StoreParts parts;
-  private final Upkeep upkeep;
+  private final MvccSettings settings;
+  private final StoreMeta meta;
+  private final CommitLog log;
+  private final ReentrantLock commitLock;
+  private final StoreStateMachine state;
+  private final Watermarks watermarks;
+  private final RevisionAllocator revisions;
+  private final MemTables memTables;
+  private final CommitPipeline commits;
   private final CommitApplier applier;
+  private final SnapshotRegistry registry;
+  private final MetadataLog metadataLog;
+  private final Holds holds;
+  private final RetentionCutoff cutoff;
+  private final MaintenanceCoordinator maintenance;
 
   /** The revision of the record with which this store last raised the floor. */
   private long raisedAt;
 
-  Replica(StoreParts parts, Upkeep upkeep) {
-    this.parts = parts;
-    this.upkeep = upkeep;
-    this.applier = new CommitApplier(parts, () -> {});
+  Replica(
+      MvccSettings settings,
+      StoreMeta meta,
+      CommitLog log,
+      ReentrantLock commitLock,
+      StoreStateMachine state,
+      Watermarks watermarks,
+      RevisionAllocator revisions,
+      MemTables memTables,
+      CommitPipeline commits,
+      CommitApplier applier,
+      SnapshotRegistry registry,
+      MetadataLog metadataLog,
+      Holds holds,
+      RetentionCutoff cutoff,
+      MaintenanceCoordinator maintenance) {
+    this.settings = settings;
+    this.meta = meta;
+    this.log = log;
+    this.commitLock = commitLock;
+    this.state = state;
+    this.watermarks = watermarks;
+    this.revisions = revisions;
+    this.memTables = memTables;
+    this.commits = commits;
+    this.applier = applier;
+    this.registry = registry;
+    this.metadataLog = metadataLog;
+    this.holds = holds;
+    this.cutoff = cutoff;
+    this.maintenance = maintenance;
   }
 
   /** The newest revision that this store has applied. Thread-safe. */
   public Revision applied() {
-    return new Revision(parts.visibility.visible());
+    return new Revision(watermarks.visible());
   }
 
   /**
@@ -34,22 +80,22 @@ public final class Replica {
    * Thread-safe.
    */
   public Revision flushed() {
-    return new Revision(parts.maintenance.flushed());
+    return new Revision(maintenance.flushed());
   }
 
   /** Applies records that follow those applied before, and that its log has already. */
   public void apply(List<? extends LogRecord> records) {
     for (LogRecord logged : records) {
-      parts.visibility.markDurable(logged.revision());
+      watermarks.markDurable(logged.revision());
       applier.apply(logged);
       if (logged instanceof LogRecord.PageTokenSecret) {
-        parts.state.forgetSecret();
+        metadataLog.forgetSecret();
       }
     }
-    if (parts.overlay.view().bytes() >= parts.settings.overlay().maxBytes()) {
-      var _ = upkeep.flush();
+    if (memTables.view().bytes() >= settings.overlay().maxBytes()) {
+      var _ = maintenance.flush();
     } else {
-      parts.commits.applied();
+      commits.applied();
     }
   }
 
@@ -58,14 +104,14 @@ public final class Replica {
    * does not follow.
    */
   public boolean lead() {
-    parts.commitLock.lock();
+    commitLock.lock();
     try {
-      long applied = parts.visibility.visible();
-      long handedOut = Math.max(parts.revisions.lastAssigned(), applied);
-      parts.revisions.startAt(handedOut, applied, parts.log.log().bounds().lastTimeMs());
-      return parts.gate.lead();
+      long applied = watermarks.visible();
+      long handedOut = Math.max(revisions.lastAssigned(), applied);
+      revisions.startAt(handedOut, applied, log.bounds().lastTimeMs());
+      return state.lead();
     } finally {
-      parts.commitLock.unlock();
+      commitLock.unlock();
     }
   }
 
@@ -74,8 +120,8 @@ public final class Replica {
    * group; used while the store leads.
    */
   public void settle() {
-    parts.state.putInForce(parts.settings.retention());
-    var _ = parts.holds.expireOverdue();
+    metadataLog.putInForce(settings.retention());
+    var _ = holds.expireOverdue();
   }
 
   /**
@@ -85,27 +131,25 @@ public final class Replica {
    * @param atMost the {@link #oldestRead} of the other stores
    */
   public void raiseFloor(long atMost) {
-    long now = parts.state.groupFloor();
+    long now = metadataLog.groupFloor();
     long next =
-        Math.min(
-            parts.maintenance.oldEnough(parts.settings.retention()),
-            Math.min(parts.registry.oldestReader(), atMost));
+        Math.min(cutoff.byAge(settings.retention()), Math.min(registry.oldestReader(), atMost));
     // The record of the last floor took a revision too, and is no reason for another one.
     boolean isNoOther = next == raisedAt && now == raisedAt - 1;
     if (next > now && !isNoOther) {
-      raisedAt = parts.holds.raiseFloor(next);
+      raisedAt = holds.raiseFloor(next);
     }
   }
 
   /** The oldest revision that is being read, or the newest one if that is older. Thread-safe. */
   public long oldestRead() {
-    long newest = parts.visibility.visible(); // first: a reader that comes later has at least this
-    return Math.min(newest, parts.registry.oldestReader());
+    long newest = watermarks.visible(); // first: a reader that comes later has at least this
+    return Math.min(newest, registry.oldestReader());
   }
 
   /** The position that {@link #notePosition} noted last, or null. */
   public byte @Nullable [] position() {
-    return parts.meta.position();
+    return meta.position();
   }
 
   /**
@@ -113,11 +157,11 @@ public final class Replica {
    * store includes it. The store must have flushed everything before the position. Thread-safe.
    */
   public void notePosition(byte[] position) {
-    parts.meta.writePosition(position);
+    meta.writePosition(position);
   }
 
   /** Forgets the position, on stable storage: the store is no longer the one of a group. */
   public void forgetPosition() {
-    parts.meta.forgetPosition();
+    meta.forgetPosition();
   }
 }

@@ -3,6 +3,9 @@ package io.varve.mvcc;
 import io.varve.commit.RevisionAllocator;
 import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
+import io.varve.log.Commit;
+import io.varve.log.CommitLog;
+import io.varve.memtable.MemTables;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.FirstDamage;
@@ -11,6 +14,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -18,21 +22,93 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens snapshots, and refuses revisions and times that cannot be read. Thread-safe. */
-record Snapshots(
-    SnapshotRegistry registry,
-    Watermarks visibility,
-    RevisionAllocator revisions,
-    StoreStateMachine gate,
-    LostHistory lost,
-    CommitTimes times,
-    VersionReader reader,
-    VersionScan scan,
-    RecentChanges recent,
-    StoreFormat format,
-    FirstDamage damage,
-    InstantSource clock) {
+final class Snapshots {
   /** How far the clock of a client, or of another node, may be ahead of this one. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
+
+  private final SnapshotRegistry registry;
+  private final Watermarks visibility;
+  private final RevisionAllocator revisions;
+  private final StoreStateMachine gate;
+  private final LostHistory lost;
+  private final CommitTimes times;
+  private final StoreFormat format;
+  private final FirstDamage damage;
+  private final InstantSource clock;
+  private final VersionReader reader;
+  private final VersionScan scan;
+  private final RecentChanges recent;
+  private final RecentDeletes recentDeletes;
+
+  Snapshots(
+      StorageService storage,
+      CommitLog log,
+      MemTables memTables,
+      ReadCache cache,
+      SnapshotRegistry registry,
+      Watermarks visibility,
+      RevisionAllocator revisions,
+      StoreStateMachine gate,
+      LostHistory lost,
+      CommitTimes times,
+      StoreFormat format,
+      FirstDamage damage,
+      InstantSource clock) {
+    this.registry = registry;
+    this.visibility = visibility;
+    this.revisions = revisions;
+    this.gate = gate;
+    this.lost = lost;
+    this.times = times;
+    this.format = format;
+    this.damage = damage;
+    this.clock = clock;
+    TombstoneRunCache runs = new TombstoneRunCache(memTables);
+    this.scan = new VersionScan(memTables, runs, storage);
+    this.recentDeletes =
+        new RecentDeletes(runs, scan, registry, visibility, RecentDeletes.LOOK_AFTER);
+    this.reader = new VersionReader(memTables, cache, storage, times);
+    this.recent = new RecentChanges(log, reader);
+  }
+
+  SnapshotRegistry registry() {
+    return registry;
+  }
+
+  CommitTimes times() {
+    return times;
+  }
+
+  VersionReader reader() {
+    return reader;
+  }
+
+  VersionScan scan() {
+    return scan;
+  }
+
+  RecentChanges recent() {
+    return recent;
+  }
+
+  FirstDamage damage() {
+    return damage;
+  }
+
+  /** Updates the cached runs of deleted keys; see {@link RecentDeletes#written}. */
+  void ordered(Commit commit) {
+    recentDeletes.written(commit);
+  }
+
+  /** Caches the runs of keys that were deleted lately. To be called when a commit is visible. */
+  void afterVisible() {
+    recentDeletes.look();
+  }
+
+  /** Renews {@code key} as {@link Snapshot#renew} does, after all ordered commits. */
+  @Nullable Value renewNewest(Key key, long expiresAtMs) {
+    return renew(key, Revision.MAX_VALUE, ExpiryFilter.NONE, expiresAtMs);
+  }
 
   private Snapshot reading(SnapshotRegistry.Lease lease) {
     return new Snapshot(lease, this);

@@ -42,27 +42,24 @@ public record StateDigest(long keys, String sha256) {
   private static final ScanOptions PAGE = new ScanOptions(1000, 1 << 20, false);
 
   /**
-   * Computes the digest of what readers of an open store see at {@code revision}, flushed or not.
-   * Takes no lock, and keeps the revision readable until it returns. Throws what {@link
-   * MvccStore#snapshotAt(Revision)} and a scan throw.
+   * Computes the digest of what {@code snapshot} shows, flushed or not. No commit may depend on the
+   * snapshot. Takes no lock, and throws what a scan throws.
    *
    * @param afterPage called after each page of keys; may throw to end the computation
    */
-  public static StateDigest of(MvccStore store, Revision revision, Runnable afterPage) {
+  public static StateDigest of(Snapshot snapshot, Runnable afterPage) {
+    snapshot.onlyKeeps();
     MessageDigest hash = newHash();
     long keys = 0;
-    try (Snapshot snapshot = store.snapshotAt(revision)) {
-      snapshot.onlyKeeps();
-      KeyRange rest = KeyRange.ALL;
-      while (rest != null) {
-        ScanPage page = snapshot.scan(rest, PAGE);
-        for (Entry entry : page.entries()) {
-          add(hash, entry.key(), entry.revision().value(), entry.value());
-        }
-        keys += page.entries().size();
-        rest = page.rest();
-        afterPage.run();
+    KeyRange rest = KeyRange.ALL;
+    while (rest != null) {
+      ScanPage page = snapshot.scan(rest, PAGE);
+      for (Entry entry : page.entries()) {
+        add(hash, entry.key(), entry.revision().value(), entry.value());
       }
+      keys += page.entries().size();
+      rest = page.rest();
+      afterPage.run();
     }
     return new StateDigest(keys, HexFormat.of().formatHex(hash.digest()));
   }

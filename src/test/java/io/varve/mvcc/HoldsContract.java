@@ -517,8 +517,8 @@ abstract class HoldsContract extends CrashFixture {
             clock,
             StoreId.of(2),
             MvccListener.NONE);
-    try (LogCursor records = store().parts().log.log().readAfter(0)) {
-      var applier = new CommitApplier(other.parts(), () -> {});
+    try (LogCursor records = store().commitLog().readAfter(0)) {
+      var applier = other.applier();
       for (LogRecord next = records.next(); next != null; next = records.next()) {
         applier.apply(next);
       }

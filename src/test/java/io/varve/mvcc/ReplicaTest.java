@@ -73,7 +73,7 @@ final class ReplicaTest {
   /** Gives the follower what it does not have. */
   private void follow() {
     List<LogRecord> missing = StoreCommits.logged(leader, follower.replica().applied().value());
-    var _ = follower.parts().log.log().write(missing);
+    var _ = follower.commitLog().write(missing);
     follower.replica().apply(missing);
   }
 

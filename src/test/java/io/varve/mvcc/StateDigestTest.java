@@ -48,9 +48,13 @@ final class StateDigestTest {
   }
 
   private MvccStore open() {
+    return open(InMemoryStorageService.create());
+  }
+
+  private MvccStore open(InMemoryStorageService storage) {
     MvccStore store =
         MvccStore.open(
-            InMemoryStorageService.over(new InMemoryStorageService.State()),
+            storage,
             MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, new MemoryLogs(1))
                 .with(new Retention(1, Duration.ofSeconds(1))),
             () -> now,
@@ -69,7 +73,7 @@ final class StateDigestTest {
   }
 
   private static StateDigest digest(MvccStore store) {
-    return StateDigest.of(store, store.visible(), () -> {});
+    return store.digest(store.visible(), () -> {});
   }
 
   private StateDigest digestOfCommits(Write... writes) {
@@ -141,8 +145,7 @@ final class StateDigestTest {
     StateDigest undisturbed = digest(store);
 
     StateDigest disturbed =
-        StateDigest.of(
-            store,
+        store.digest(
             revision,
             () -> {
               commit(store, many(2600, Value.of("new")));
@@ -150,7 +153,7 @@ final class StateDigestTest {
             });
 
     assertThat(disturbed).isEqualTo(undisturbed);
-    assertThatThrownBy(() -> StateDigest.of(store, revision, () -> {}))
+    assertThatThrownBy(() -> store.digest(revision, () -> {}))
         .as("the revision is released afterwards")
         .isInstanceOfSatisfying(
             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.REVISION_PRUNED));
@@ -161,16 +164,17 @@ final class StateDigestTest {
     MvccStore store = open();
     commit(store, many(3, Value.wrap(new byte[1 << 20], null)));
     AtomicInteger pages = new AtomicInteger();
-    assertThat(StateDigest.of(store, store.visible(), pages::incrementAndGet).keys()).isEqualTo(3);
+    assertThat(store.digest(store.visible(), pages::incrementAndGet).keys()).isEqualTo(3);
     assertThat(pages).hasValue(3);
   }
 
   @Test
   void rowThatCannotBeDecoded_isRememberedAsDamage() {
-    MvccStore store = open();
+    InMemoryStorageService storage = InMemoryStorageService.create();
+    MvccStore store = open(storage);
     long revision = commit(store, put("k", Value.of("v")));
     var _ = store.flush();
-    try (SortedIngest rows = store.parts().storage.ingest(ColumnFamily.VERSIONS)) {
+    try (SortedIngest rows = storage.ingest(ColumnFamily.VERSIONS)) {
       rows.put(VersionedKeyCodec.encode(Key.of("k"), revision), new byte[] {-1, -1});
       rows.commit();
     }

@@ -88,7 +88,7 @@ public final class StoreCommits {
   /** The records of the log above {@code revision}, whatever they change. */
   public static List<LogRecord> logged(MvccStore store, long revision) {
     List<LogRecord> records = new ArrayList<>();
-    try (LogCursor cursor = store.parts().log.log().readAfter(revision)) {
+    try (LogCursor cursor = store.commitLog().readAfter(revision)) {
       for (LogRecord next = cursor.next(); next != null; next = cursor.next()) {
         records.add(next);
       }

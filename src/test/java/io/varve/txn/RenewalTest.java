@@ -185,7 +185,7 @@ final class RenewalTest {
     private void flush() {
       var _ = store.flush();
       assertThat(StateDigest.of(store.storage(), store.visible()))
-          .isEqualTo(StateDigest.of(store, store.visible(), () -> {}));
+          .isEqualTo(store.digest(store.visible(), () -> {}));
     }
 
     private void write() {

@@ -2,36 +2,41 @@ package io.varve.mvcc;
 
 import io.varve.log.CommitLog;
 import io.varve.log.LogRetention;
-import io.varve.memtable.ImmutableMemTables;
-import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTables;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.mvcc.VersionPruner.ScanEnd;
-import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageService;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Runs flush, prune and log trim in the right order. Used by one thread at a time. */
-final class Maintenance {
+/**
+ * Runs a prune: removes obsolete versions, trims the commit log, and sweeps the tables of {@code
+ * meta}, in this order. Used by one thread at a time.
+ */
+final class GarbageCollector {
   /** A scan is worth it if it frees a part of the log larger than the store divided by this. */
   private static final int WORTH_A_SCAN = 64;
 
-  private final StoreParts parts;
-  private final MemTables overlay;
-  private final SnapshotRegistry snapshots;
-  private final StoreMeta meta;
-  private final MvccSettings settings;
+  private final StorageService storage;
   private final CommitLog log;
-  private final Flusher flusher;
+  private final MemTables memTables;
+  private final SnapshotRegistry registry;
+  private final CommitTimes times;
+  private final ExpiryTable expiries;
+  private final Garbage garbage;
+  private final RetentionCutoff cutoff;
+  private final Retention retention;
+  private final LogRetention logRetention;
+  private final LogPins pins;
+  private final LongUnaryOperator lowestHoldFrom;
+  private final LongSupplier flushed;
+  private final StoreMeta meta;
   private final VersionPruner pruner;
   private final OneTimePrune oneTime;
   private final TimeIndexSweep timeSweep;
-
-  /** Written by the maintenance thread, read by all. */
-  private volatile long flushed;
 
   /** Records up to here may have left the log before prune looked at them. */
   private long skippedTo;
@@ -56,70 +61,53 @@ final class Maintenance {
     UNFINISHED
   }
 
-  Maintenance(StoreParts parts) {
-    this.parts = parts;
-    this.overlay = parts.overlay;
-    this.snapshots = parts.registry;
-    this.meta = parts.meta;
-    this.settings = parts.settings;
-    this.log = parts.log.log();
-    this.flushed = VersionedKeyCodec.flushed(parts.storage);
-    GcSafePoint floor = new GcSafePoint(meta, snapshots);
-    this.flusher = new Flusher(parts, floor, this::cutoff);
+  /**
+   * Continues from the progress that is stored.
+   *
+   * @param lowestHoldFrom returns the lowest held revision at or above its argument
+   * @param flushed returns the flushed revision
+   */
+  GarbageCollector(
+      StorageService storage,
+      CommitLog log,
+      MemTables memTables,
+      SnapshotRegistry registry,
+      CommitTimes times,
+      ExpiryTable expiries,
+      Garbage garbage,
+      RetentionCutoff cutoff,
+      Retention retention,
+      LogRetention logRetention,
+      LogPins pins,
+      LongUnaryOperator lowestHoldFrom,
+      LongSupplier flushed) {
+    this.storage = storage;
+    this.log = log;
+    this.memTables = memTables;
+    this.registry = registry;
+    this.times = times;
+    this.expiries = expiries;
+    this.garbage = garbage;
+    this.cutoff = cutoff;
+    this.retention = retention;
+    this.logRetention = logRetention;
+    this.pins = pins;
+    this.lowestHoldFrom = lowestHoldFrom;
+    this.flushed = flushed;
+    this.meta = new StoreMeta(storage);
     PruneStep step =
         new PruneStep(
-            parts.storage,
-            floor,
-            parts.expiries,
-            parts.garbage,
-            key -> overlay.view().hasVersion(key));
-    this.pruner = new VersionPruner(parts.storage, log, step);
-    this.oneTime = new OneTimePrune(parts, pruner);
-    this.timeSweep = new TimeIndexSweep(parts.storage);
+            storage,
+            new GcSafePoint(meta, registry),
+            expiries,
+            garbage,
+            key -> memTables.view().hasVersion(key));
+    this.pruner = new VersionPruner(storage, log, step);
+    this.oneTime = new OneTimePrune(meta, registry, pruner, retention.keepVersions());
+    this.timeSweep = new TimeIndexSweep(storage);
     // What was skipped is behind us once no scan is left to be done.
     this.skippedTo =
         meta.fullPrune() == null ? 0 : Math.max(log.bounds().base(), pruner.scannedTo());
-  }
-
-  /** The revision up to which everything is in sorted files. */
-  long flushed() {
-    return flushed;
-  }
-
-  /** The floor of the run before: the removals on disk may name a higher one than {@code meta}. */
-  long floorOnDisk() {
-    byte[] removed = parts.storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.FLOOR);
-    return Math.max(meta.prunedTo(), VersionedKeyCodec.revisionOf(removed));
-  }
-
-  /**
-   * The last revision up to which superseded versions may go: older than keep-age, and not above
-   * the floor of the group.
-   */
-  private long cutoff(Retention retention) {
-    return Math.min(oldEnough(retention), parts.state.groupFloor());
-  }
-
-  /**
-   * The last revision whose commit is older than keep-age, whatever other stores of a group need.
-   */
-  long oldEnough(Retention retention) {
-    return parts.times.lastRevisionAt(parts.clock.millis() - retention.keepAge().toMillis());
-  }
-
-  /** Freezes the overlay, calls {@code prepare} with its last revision, and writes it out. */
-  FlushResult flush(LongConsumer prepare) {
-    FlushResult result = FlushResult.none(new Revision(flushed));
-    long[] held = snapshots.held(); // before the freeze, for what is frozen may hold some of these
-    if (overlay.freeze() != null) {
-      List<MemTable> oldestFirst = overlay.view().frozen();
-      ImmutableMemTables frozen = new ImmutableMemTables(oldestFirst);
-      prepare.accept(frozen.lastRevision());
-      result = flusher.flush(frozen, held);
-      flushed = frozen.lastRevision();
-    }
-    overlay.trim(snapshots.oldestReader());
-    return result;
   }
 
   /** Prunes; {@code giveWay} is called between steps, and may let a flush run. */
@@ -129,28 +117,28 @@ final class Maintenance {
     Retention asked = request.retention();
     boolean complete;
     if (request.dryRun()) {
-      Retention rule = asked == null ? settings.retention() : asked;
+      Retention rule = asked == null ? retention : asked;
       StoreMeta.FullPrune scan = StoreMeta.FullPrune.start(rule);
       complete =
           pruner.followKeys(scan, run(rule, request, giveWay), tally, _ -> {})
               != ScanEnd.OUT_OF_TIME;
     } else {
       if (asked != null) {
-        oneTime.request(asked, cutoff(asked), flushed);
+        oneTime.request(asked, cutoff.of(asked), flushed());
       }
       complete = prune(request, giveWay, tally);
       complete &= oneTime.resume(request.budget(), giveWay, tally);
       complete &= trimLog(request.log());
-      complete &= pruneSideTables(run(settings.retention(), request, giveWay));
-      parts.garbage.store();
+      complete &= pruneSideTables(run(retention, request, giveWay));
+      garbage.store();
     }
-    overlay.trim(snapshots.oldestReader());
+    memTables.trim(registry.oldestReader());
     return new PruneResult(
         tally.keys,
         tally.versions,
         tally.bytes,
         new Revision(log.bounds().base() == 0 ? 0 : log.bounds().base() + 1),
-        new Revision(snapshots.floor()),
+        new Revision(registry.floor()),
         new Revision(pruner.position()),
         complete,
         request.dryRun(),
@@ -159,12 +147,12 @@ final class Maintenance {
 
   /** Removes the rows of {@code meta} that have outlived their versions. */
   private boolean pruneSideTables(PruneRun run) {
-    parts.times.thin(snapshots);
-    return parts.expiries.sweep(run) && timeSweep.resume(run);
+    times.thin(registry);
+    return expiries.sweep(run::flushed, run::mayGoOn) && timeSweep.resume(run);
   }
 
   private boolean prune(PruneRequest request, Runnable giveWay, VersionPruner.Tally tally) {
-    PruneRun run = run(settings.retention(), request, giveWay);
+    PruneRun run = run(retention, request, giveWay);
     pruner.retryDeferred(run, tally);
     // A scan for what was skipped judges the keys of newer records too: these come after it.
     boolean scansFirst = skippedTo > 0 && meta.fullPrune() != null;
@@ -177,7 +165,7 @@ final class Maintenance {
       return complete && scan == ScanProgress.TOO_EARLY && request.retention() != null;
     }
     return scansFirst
-        ? pruner.followLog(run(settings.retention(), request, giveWay), tally, this::orderScan)
+        ? pruner.followLog(run(retention, request, giveWay), tally, this::orderScan)
         : complete;
   }
 
@@ -190,12 +178,12 @@ final class Maintenance {
       PruneRequest request,
       Runnable giveWay,
       VersionPruner.Tally tally) {
-    Retention rule = settings.retention();
+    Retention rule = retention;
     StoreMeta.FullPrune start = StoreMeta.FullPrune.start(rule);
     StoreMeta.FullPrune from = stored.retention().equals(rule) ? stored : start;
     PruneRun scan = run(rule, request, giveWay);
     if (from.isAtStart()) {
-      scanning = new FullScan(scan.cutoff(), flushed);
+      scanning = new FullScan(scan.cutoff(), flushed());
     }
     ScanEnd end = pruner.followKeys(from, scan, tally, meta::writeFullPrune);
     boolean mustRepeat = wasTooEarly(scan);
@@ -226,27 +214,27 @@ final class Maintenance {
 
   /** Trims the log. Returns whether prune has looked at all that was removed. */
   private boolean trimLog(LogTrim trim) {
-    long done = Math.min(flushed, pruner.position());
+    long done = Math.min(flushed(), pruner.position());
     // A hold keeps the log from the record of its revision on, up to the size in the settings.
-    long belowHolds = Math.min(done, parts.holds.lowestFrom(log.bounds().base()) - 1);
+    long belowHolds = Math.min(done, lowestHoldFrom.applyAsLong(log.bounds().base()) - 1);
     switch (trim) {
       case BY_SETTINGS -> {
-        log.trimBelow(Math.min(belowHolds, parts.pins.lowest()), settings.log());
-        log.trimBelow(Math.min(done, parts.pins.lowest()), settings.log().atAnyAge());
-        long upTo = Math.min(flushed, parts.pins.lowest());
+        log.trimBelow(Math.min(belowHolds, pins.lowest()), logRetention);
+        log.trimBelow(Math.min(done, pins.lowest()), logRetention.atAnyAge());
+        long upTo = Math.min(flushed(), pins.lowest());
         // A store that is written faster than prune can follow would keep all of its log.
-        if (isWorthAScan(log.trimmableBytes(upTo) - settings.log().keepBytes())) {
-          skipTo(flushed);
-          log.trimBelow(upTo, settings.log());
+        if (isWorthAScan(log.trimmableBytes(upTo) - logRetention.keepBytes())) {
+          skipTo(flushed());
+          log.trimBelow(upTo, logRetention);
           return false;
         }
       }
       case DONE_WITH -> log.trimBelow(belowHolds, LogRetention.NOTHING);
       case FLUSHED -> {
         log.trimBelow(done, LogRetention.NOTHING);
-        if (isWorthAScan(log.trimmableBytes(flushed))) {
-          skipTo(flushed);
-          log.trimBelow(flushed, LogRetention.NOTHING);
+        if (isWorthAScan(log.trimmableBytes(flushed()))) {
+          skipTo(flushed());
+          log.trimBelow(flushed(), LogRetention.NOTHING);
           return false;
         }
       }
@@ -259,7 +247,7 @@ final class Maintenance {
    * each.
    */
   private boolean isWorthAScan(long bytes) {
-    return bytes > 0 && bytes > parts.storage.stats().totalSstBytes() / WORTH_A_SCAN;
+    return bytes > 0 && bytes > storage.stats().totalSstBytes() / WORTH_A_SCAN;
   }
 
   /**
@@ -268,7 +256,7 @@ final class Maintenance {
    */
   private void skipTo(long revision) {
     if (meta.fullPrune() == null) {
-      meta.writeFullPrune(StoreMeta.FullPrune.start(settings.retention()));
+      meta.writeFullPrune(StoreMeta.FullPrune.start(retention));
     }
     skippedTo = Math.max(skippedTo, revision);
     pruner.leaveToScan(revision);
@@ -276,12 +264,16 @@ final class Maintenance {
 
   /** Begins a scan of all keys, in place of unreadable records up to {@code revision}. */
   private void orderScan(long revision) {
-    meta.writeFullPrune(StoreMeta.FullPrune.start(settings.retention()));
+    meta.writeFullPrune(StoreMeta.FullPrune.start(retention));
     skippedTo = Math.max(skippedTo, revision);
   }
 
   private PruneRun run(Retention rule, PruneRequest request, Runnable giveWay) {
     return new PruneRun(
-        rule, cutoff(rule), this::flushed, request.dryRun(), request.budget(), giveWay);
+        rule, cutoff.of(rule), flushed, request.dryRun(), request.budget(), giveWay);
+  }
+
+  private long flushed() {
+    return flushed.getAsLong();
   }
 }

@@ -1,0 +1,138 @@
+package io.varve.mvcc;
+
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
+import io.varve.log.CommitLog;
+import io.varve.log.LogCursor;
+import io.varve.log.LogRecord;
+import io.varve.memtable.MemTableLimits;
+import io.varve.memtable.MemTables;
+import io.varve.model.StoreErrors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the records above the flushed revision when a store is opened: those of the log, then
+ * those that are only in the heap of the previous store. With the log off, visible commits that
+ * were not flushed are nowhere else. Used once, by one thread.
+ */
+final class LogReplay {
+  private final CommitLog log;
+  private final long flushed;
+  private final @Nullable ReopenState before;
+  private final long onDisk;
+  private final CommitApplier applier;
+  private final MemTables memTables;
+  private final SnapshotRegistry registry;
+  private final Watermarks watermarks;
+  private final StoreStateMachine state;
+  private final MaintenanceCoordinator maintenance;
+
+  /** Estimated heap bytes at which the overlay is written out before the start goes on. */
+  private final long mostBytes;
+
+  /** Leases for holds that may still have to be replayed; null until a flush needs them. */
+  private @Nullable List<SnapshotRegistry.Lease> heldAhead;
+
+  LogReplay(
+      OpenedLog opened,
+      @Nullable ReopenState before,
+      CommitApplier applier,
+      MemTables memTables,
+      SnapshotRegistry registry,
+      Watermarks watermarks,
+      StoreStateMachine state,
+      MaintenanceCoordinator maintenance,
+      MemTableLimits limits) {
+    this.before = before;
+    this.applier = applier;
+    this.memTables = memTables;
+    this.registry = registry;
+    this.watermarks = watermarks;
+    this.state = state;
+    this.maintenance = maintenance;
+    this.log = opened.log();
+    this.onDisk = opened.plan().onDisk();
+    this.flushed = maintenance.flushed();
+    this.mostBytes = Math.max(limits.flushBytes(), limits.maxBytes() / 4 * 3);
+  }
+
+  void run() {
+    forEachUnflushed(LogCursor::next, this::apply, this::takeOver);
+    if (heldAhead != null) {
+      heldAhead.forEach(SnapshotRegistry.Lease::close); // the holds have leases of their own now
+    }
+  }
+
+  private void apply(LogRecord logged) {
+    applier.apply(logged);
+    flushIfLarge();
+  }
+
+  /**
+   * Passes on the records above the flushed revision: those that {@code read} takes from the log,
+   * then those carried over from the store before.
+   */
+  private void forEachUnflushed(
+      Function<LogCursor, @Nullable LogRecord> read,
+      Consumer<LogRecord> logged,
+      Consumer<LogRecord> carried) {
+    if (log.bounds().base() <= flushed) {
+      try (LogCursor unflushed = log.readAfter(flushed)) {
+        for (LogRecord next = read.apply(unflushed); next != null; next = read.apply(unflushed)) {
+          logged.accept(next);
+        }
+      }
+    }
+    if (before != null) {
+      before.forEachAbove(onDisk, carried);
+    }
+  }
+
+  /**
+   * Flushes the overlay only if it is large: no request waits for the first flush after the start.
+   */
+  private void flushIfLarge() {
+    if (state.isLive() && memTables.view().bytes() >= mostBytes) {
+      keepHeldRevisions();
+      var _ = maintenance.flush();
+    }
+  }
+
+  /**
+   * Registers every hold that is still to be replayed. Must run before the first flush, which
+   * leaves out versions that no reader needs. Most starts do not flush, and need not read the log
+   * twice.
+   */
+  private void keepHeldRevisions() {
+    if (heldAhead == null) {
+      List<SnapshotRegistry.Lease> held = new ArrayList<>();
+      Consumer<LogRecord> keep =
+          logged -> {
+            if (logged instanceof LogRecord.HoldChange change && change.hold() != null) {
+              held.add(registry.resume(change.hold().revision().value()));
+            }
+          };
+      forEachUnflushed(LogCursor::nextStateChange, keep, keep);
+      heldAhead = held;
+    }
+  }
+
+  /** Writes a record that was carried over to the log, and then applies it. */
+  private void takeOver(LogRecord carried) {
+    if (carried.previous() != watermarks.visible()) {
+      throw StoreErrors.corrupted(
+          "the commits between revisions "
+              + watermarks.visible()
+              + " and "
+              + carried.revision()
+              + " are missing.",
+          null);
+    }
+    var _ = log.write(List.of(carried));
+    apply(carried);
+  }
+}

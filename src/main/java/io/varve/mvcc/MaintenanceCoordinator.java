@@ -1,0 +1,144 @@
+package io.varve.mvcc;
+
+import io.varve.commit.CommitPipeline;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
+import io.varve.log.CommitLog;
+import io.varve.model.Invariant;
+import io.varve.model.StoreErrors;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * Runs flush and prune, and keeps them from running at the same time as each other, a checkpoint,
+ * or the closing of the store. Thread-safe. Lock order: prune lock, step lock, commit lock.
+ */
+final class MaintenanceCoordinator {
+  /** Held for a whole prune, and for closing. */
+  private final ReentrantLock pruneLock = new ReentrantLock();
+
+  /** Held for a flush, a step of a prune, and closing. Fair, so that none of them starves. */
+  private final ReentrantLock stepLock = new ReentrantLock(true);
+
+  private final Flusher flusher;
+  private final GarbageCollector collector;
+  private final StoreStateMachine state;
+  private final Watermarks watermarks;
+  private final CommitLog log;
+  private final LogSync logSync;
+  private final CommitPipeline commits;
+
+  MaintenanceCoordinator(
+      Flusher flusher,
+      GarbageCollector collector,
+      StoreStateMachine state,
+      Watermarks watermarks,
+      CommitLog log,
+      LogSync logSync,
+      CommitPipeline commits) {
+    this.flusher = flusher;
+    this.collector = collector;
+    this.state = state;
+    this.watermarks = watermarks;
+    this.log = log;
+    this.logSync = logSync;
+    this.commits = commits;
+  }
+
+  /** The revision up to which everything is in SST files. */
+  long flushed() {
+    return flusher.flushed();
+  }
+
+  FlushResult flush() {
+    stepLock.lock();
+    try {
+      state.requireLive();
+      FlushResult result = flusher.flush(this::prepareFlush);
+      commits.freedRoom();
+      return result;
+    } finally {
+      stepLock.unlock();
+    }
+  }
+
+  /**
+   * Waits until {@code revision} is visible and on stable storage in the log: ingested files are
+   * durable at once and must not outrun it.
+   */
+  private void prepareFlush(long revision) {
+    awaitVisible(revision);
+    logSync.syncHere(revision);
+    Invariant.check(
+        log.bounds().durable() >= revision,
+        "the log is durable before a flush",
+        revision,
+        log.bounds().durable());
+  }
+
+  private void awaitVisible(long revision) {
+    try {
+      while (!watermarks.await(revision, Duration.ofSeconds(1))) {
+        state.requireLive();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    }
+  }
+
+  /**
+   * Removes versions that are no longer needed, and old log records. Lets flushes go first between
+   * its steps.
+   */
+  PruneResult prune(PruneRequest request) {
+    pruneLock.lock();
+    try {
+      return pruneInSteps(request);
+    } finally {
+      pruneLock.unlock();
+    }
+  }
+
+  private PruneResult pruneInSteps(PruneRequest request) {
+    stepLock.lock();
+    try {
+      state.requireLive();
+      return collector.prune(request, this::giveWay);
+    } finally {
+      stepLock.unlock();
+    }
+  }
+
+  /** Lets a waiting flush run between two steps of a prune, since commits may wait for it. */
+  private void giveWay() {
+    if (stepLock.hasQueuedThreads()) {
+      stepLock.unlock();
+      stepLock.lock();
+      state.requireLive();
+    }
+  }
+
+  /** Runs {@code work} while no other thread flushes or runs a step of a prune. */
+  <T> T betweenSteps(Supplier<T> work) {
+    stepLock.lock();
+    try {
+      return work.get();
+    } finally {
+      stepLock.unlock();
+    }
+  }
+
+  /** Waits until the flush and the whole prune in progress have ended, and runs {@code work}. */
+  void exclusively(Runnable work) {
+    pruneLock.lock();
+    stepLock.lock();
+    try {
+      work.run();
+    } finally {
+      stepLock.unlock();
+      pruneLock.unlock();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.varve.mvcc;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import io.varve.storage.StorageService;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Opens a store: checks its files for lost writes, opens its log, creates it, and recovers it. */
+final class StoreLoader {
+  private StoreLoader() {}
+
+  /**
+   * Opens a store as {@link MvccStore#open} does; {@code storage} stays open on failure.
+   *
+   * @param unwritable why no file may be changed, or null if files may
+   */
+  static MvccStore open(
+      StorageService storage,
+      MvccSettings settings,
+      InstantSource clock,
+      StoreId idOfNewStore,
+      MvccListener listener,
+      @Nullable ReopenState before,
+      @Nullable StoreException unwritable) {
+    StoreMeta meta = new StoreMeta(storage);
+    DatabaseLoss loss = new DatabaseLoss(storage, settings.logs(), settings.directory());
+    StoreId id = meta.openOrCreate(requireNonNullElse(loss.formerStoreId(), idOfNewStore));
+    boolean isOfGroup = settings.isReplica();
+    String lostMetadata = loss.ofMetadata();
+    if (isOfGroup && !settings.acceptDataLoss()) {
+      loss.refuse(); // the node takes a copy from another
+    }
+    boolean isOther = before == null || !before.storeId().equals(id);
+    // In a group, the others have what this store promised, and what they lack was never seen.
+    ReopenState left = isOther || isOfGroup ? null : before;
+    if (left != null && unwritable == null) {
+      meta.probe(); // what has failed may fail again, and should do so here
+    }
+    SyncedFile synced = new SyncedFile(settings.directory(), id);
+    // After a restore, the side file is that of the store before.
+    Consumer<String> warning = meta.log().isMade() ? listener::passedDamage : _ -> {};
+    long vouchedFor = isOfGroup ? 0 : synced.read(warning); // a cluster has what it vouches for
+    LogEvents events = new LogEvents(listener);
+    OpenedLog log =
+        new LogOpener(
+                storage,
+                id,
+                settings.logs(),
+                settings.durability(),
+                settings.retention(),
+                settings.acceptDataLoss(),
+                clock,
+                events,
+                events::passedDamage)
+            .open(vouchedFor, left, lostMetadata, unwritable == null);
+    try {
+      MvccStore store = new MvccStore(storage, id, log, events, synced, settings, clock, listener);
+      events.bind(store.commits());
+      store.recover(vouchedFor, left, unwritable, listener);
+      return store;
+    } catch (RuntimeException | Error e) {
+      log.close();
+      throw e;
+    }
+  }
+}
