@@ -76,8 +76,8 @@ echo "The held block still says $(balance_of_ben "$last_week"). The block before
 rpc eth_getBalance "\"$ada\",\"0x1\"" || true
 
 say "A second store follows the storage of the token, and Ada pays 25"
-start $((port + 1)) --varve.sync.token.url="$VARVE_URL" \
-  --varve.sync.token.prefix="b64:$(key evm/dev/s "$token")" --varve.sync.token.into=token/
+start $((port + 1)) --varve.mirrors.token.url="$VARVE_URL" \
+  --varve.mirrors.token.prefix="b64:$(key evm/dev/s "$token")" --varve.mirrors.token.into=token/
 pay_ben 25
 paid="$(rpc eth_getBlockByNumber '"latest",false' | field revision)"
 until [[ "$(curl -sSf "$mirror/v1/admin/sync" | field revision)" -ge $paid ]]; do sleep 0.2; done

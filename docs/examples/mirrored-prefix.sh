@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A prefix of one store, mirrored by another one. That one is at VARVE_FOLLOWER_URL and has the settings
-#   varve.sync.settings.url=<VARVE_URL>
-#   varve.sync.settings.prefix=settings/
+#   varve.mirrors.settings.url=<VARVE_URL>
+#   varve.mirrors.settings.prefix=settings/
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 VARVE_FOLLOWER_URL="${VARVE_FOLLOWER_URL:-http://127.0.0.1:8081}"
 

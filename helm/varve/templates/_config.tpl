@@ -141,7 +141,7 @@ checkpoint:
   dir: /var/lib/varve-checkpoints
   {{- end }}
 {{- with include "varve.mirrors" . | fromYaml }}
-sync:
+mirrors:
   {{- range $name, $mirror := . }}
   {{ $name | quote }}:
     url: {{ toJson $mirror.url }}

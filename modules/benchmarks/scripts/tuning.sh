@@ -13,12 +13,12 @@ caches() {
 
 updates() {
   "${tuning[@]}" --keys 100000 --count 250000 --all wal.sync=interval \
-    defaults prune.keep-versions=1 flush.max-bytes=12MB,overlay.max-bytes=50MB,cache.max-bytes=12MB
+    defaults prune.keep-versions=1 flush.max-bytes=12MB,memtable.max-bytes=50MB,cache.max-bytes=12MB
 }
 
 large() {
   "${tuning[@]}" --keys 1000 --value-bytes 65536 --count 8000 --all wal.sync=interval \
-    defaults prune.keep-versions=1 overlay.max-bytes=1024MB flush.max-bytes=256MB,overlay.max-bytes=1024MB
+    defaults prune.keep-versions=1 memtable.max-bytes=1024MB flush.max-bytes=256MB,memtable.max-bytes=1024MB
 }
 
 # Each sync takes 10 ms longer.

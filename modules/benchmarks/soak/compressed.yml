@@ -12,6 +12,6 @@ varve:
     segment-bytes: 2MB
   page:
     lease: 2500ms
-  outcomes:
+  idempotency:
     keep-requests: 1h
     keep-transactions: 150s

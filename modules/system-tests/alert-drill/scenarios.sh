@@ -237,7 +237,7 @@ checkpoint() {
 
 mirror() {
   use mirror 8012
-  local follow=(--varve.sync.copy.{url=http://127.0.0.1:8011,prefix=shared/})
+  local follow=(--varve.mirrors.copy.{url=http://127.0.0.1:8011,prefix=shared/})
   start
   put shared/mine
   use source 8011
@@ -250,7 +250,7 @@ mirror() {
   crash && start "${follow[@]}"
   # shellcheck disable=SC2016
   remedy 'A restart with `overwrite`'
-  crash && start "${follow[@]}" --varve.sync.copy.overwrite=true
+  crash && start "${follow[@]}" --varve.mirrors.copy.overwrite=true
   note remedy 'None; counted from a second restart' Restarted.warning@mirror
   pause 120
   use source 8011

@@ -54,7 +54,7 @@ final class DiskFullIT {
             // one
             // compaction takes eleven files, and has to fit into the reserve.
             "--varve.flush.max-bytes=512KB",
-            "--varve.overlay.max-bytes=4MB",
+            "--varve.memtable.max-bytes=4MB",
             "--varve.rocksdb.meta-write-buffer=1MB",
             "--varve.rocksdb.sst-target-size=256KB",
             "--varve.log.keep-bytes=1MB",

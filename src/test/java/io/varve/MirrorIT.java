@@ -50,9 +50,9 @@ final class MirrorIT {
     int port = FreePorts.find(1).getFirst();
     BreakingNetwork network = new BreakingNetwork(port);
     String[] following = {
-      "--varve.sync.bank.url=http://127.0.0.1:" + network.port(),
-      "--varve.sync.bank.prefix=accounts/",
-      "--varve.sync.bank.into=mirror/"
+      "--varve.mirrors.bank.url=http://127.0.0.1:" + network.port(),
+      "--varve.mirrors.bank.prefix=accounts/",
+      "--varve.mirrors.bank.into=mirror/"
     };
     Random random = new Random(11);
     AtomicBoolean isDone = new AtomicBoolean();
@@ -162,16 +162,16 @@ final class MirrorIT {
               start(
                   "two",
                   port,
-                  "--varve.sync.from-one.url=http://127.0.0.1:" + one.port(),
-                  "--varve.sync.from-one.prefix=a/",
-                  "--varve.sync.from-one.into=b/");
+                  "--varve.mirrors.from-one.url=http://127.0.0.1:" + one.port(),
+                  "--varve.mirrors.from-one.prefix=a/",
+                  "--varve.mirrors.from-one.into=b/");
           ServerProcess three =
               start(
                   "three",
                   0,
-                  "--varve.sync.from-two.url=http://127.0.0.1:" + two.port(),
-                  "--varve.sync.from-two.prefix=b/",
-                  "--varve.sync.from-two.into=c/")) {
+                  "--varve.mirrors.from-two.url=http://127.0.0.1:" + two.port(),
+                  "--varve.mirrors.from-two.prefix=b/",
+                  "--varve.mirrors.from-two.into=c/")) {
         await()
             .atMost(ServerProcess.PATIENCE)
             .until(() -> entries(three.api(), "c/").equals(Map.of("x", "1")));
@@ -195,18 +195,18 @@ final class MirrorIT {
     ServerProcess one = start("one", first);
     int second = FreePorts.find(1).getFirst();
     String[] back = {
-      "--varve.sync.back.url=http://127.0.0.1:" + second,
-      "--varve.sync.back.prefix=b/",
-      "--varve.sync.back.into=a/",
-      "--varve.sync.back.overwrite=true"
+      "--varve.mirrors.back.url=http://127.0.0.1:" + second,
+      "--varve.mirrors.back.prefix=b/",
+      "--varve.mirrors.back.into=a/",
+      "--varve.mirrors.back.overwrite=true"
     };
     try (ServerProcess two =
         start(
             "two",
             second,
-            "--varve.sync.there.url=http://127.0.0.1:" + first,
-            "--varve.sync.there.prefix=a/",
-            "--varve.sync.there.into=b/")) {
+            "--varve.mirrors.there.url=http://127.0.0.1:" + first,
+            "--varve.mirrors.there.prefix=a/",
+            "--varve.mirrors.there.into=b/")) {
       one.api().put("/v1/kv/a/x", "1");
       await()
           .atMost(ServerProcess.PATIENCE)
@@ -230,8 +230,8 @@ final class MirrorIT {
                 "follower",
                 0,
                 // The first node of the source is down.
-                "--varve.sync.all.url=http://127.0.0.1:1,http://127.0.0.1:" + source.port(),
-                "--varve.sync.all.prefix=a/")) {
+                "--varve.mirrors.all.url=http://127.0.0.1:1,http://127.0.0.1:" + source.port(),
+                "--varve.mirrors.all.prefix=a/")) {
       source.api().put("/v1/kv/a/x", "1");
       awaitState(follower.api(), "FOLLOWING");
       tell(follower.api(), "pause");
@@ -257,8 +257,10 @@ final class MirrorIT {
   @Test
   void follower_survivesTheReplacementOfEitherStore() throws IOException, InterruptedException {
     int port = FreePorts.find(1).getFirst();
-    String url = "--varve.sync.all.url=http://127.0.0.1:" + port;
-    String[] settings = {url, "--varve.sync.all.prefix=a/", "--varve.sync.all.overwrite=true"};
+    String url = "--varve.mirrors.all.url=http://127.0.0.1:" + port;
+    String[] settings = {
+      url, "--varve.mirrors.all.prefix=a/", "--varve.mirrors.all.overwrite=true"
+    };
     ServerProcess source = start("source", port);
     try (ServerProcess follower = start("follower", 0, settings)) {
       Api here = follower.api();

@@ -52,7 +52,7 @@ final class StreamsHeapIT {
             "server",
             List.of("-Xmx512m", "-XX:+UseSerialGC"),
             "--varve.flush.max-bytes=48MB",
-            "--varve.overlay.max-bytes=96MB",
+            "--varve.memtable.max-bytes=96MB",
             "--varve.cache.max-bytes=32MB")) {
       load(server);
       scan(server);

@@ -76,7 +76,7 @@ public final class ForceStandalone {
       throw StoreErrors.unavailable(
           "This store belongs to a group, and other nodes may have newer writes. Start it with"
               + " varve.cluster.enabled=true. If the other nodes are lost, or this store shall"
-              + " leave them, start it with varve.recovery.leave-group=true.");
+              + " leave them, start it with varve.recovery.leave-cluster=true.");
     }
   }
 

@@ -46,7 +46,7 @@ final class ClusterMode implements ApplicationContextInitializer<ConfigurableApp
     StoreProperties store = binder.bindOrCreate("varve", StoreProperties.class);
     boolean isCluster =
         !StandaloneMode.applies(
-            ids.size(), store.dataDir(), cluster.directory(store), store.recovery().leaveGroup());
+            ids.size(), store.dataDir(), cluster.directory(store), store.recovery().leaveCluster());
     environment
         .getPropertySources()
         .addFirst(new MapPropertySource("cluster-mode", Map.of(ENABLED, isCluster)));

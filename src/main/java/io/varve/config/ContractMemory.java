@@ -28,7 +28,7 @@ record ContractMemory(long heapBytes) {
     long gas = Math.max(evm.call().gasCap(), transactionGas(evm));
     return threads(
         "varve.evm.call.gas-cap",
-        BYTES_PER_GAS * gas + evm.rpc().maxAnswerBytes().toBytes(),
+        BYTES_PER_GAS * gas + evm.rpc().maxResponseBytes().toBytes(),
         wanted);
   }
 

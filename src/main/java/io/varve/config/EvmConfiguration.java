@@ -41,7 +41,7 @@ final class EvmConfiguration {
   @Bean
   ChainSettings chainSettings(EvmProperties evm, MemoryBudget memory) {
     memory.checkPartOfHeap("varve.evm.mempool.max-bytes", evm.mempool().maxBytes());
-    memory.checkPartOfHeap("varve.evm.rpc.max-answer-bytes", evm.rpc().maxAnswerBytes());
+    memory.checkPartOfHeap("varve.evm.rpc.max-response-bytes", evm.rpc().maxResponseBytes());
     int processors = Runtime.getRuntime().availableProcessors();
     return evm.toSettings(new ContractMemory(memory.heapBytes()).blockThreads(evm, processors));
   }

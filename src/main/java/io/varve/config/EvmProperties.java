@@ -149,7 +149,7 @@ public record EvmProperties(
    *
    * @param maxBatch calls in one request
    * @param maxRequestBytes bytes of a request
-   * @param maxAnswerBytes bytes of all results of a request; it bounds traces too
+   * @param maxResponseBytes bytes of all results of a request; it bounds traces too
    * @param timeout age of a request after which none of its calls begins
    * @param maxFilters filters of all callers together
    * @param maxFiltersPerCaller filters of one caller; without tokens all callers count as one
@@ -158,7 +158,7 @@ public record EvmProperties(
   public record Rpc(
       @Min(1) @Max(10_000) @DefaultValue("1000") int maxBatch,
       @NotNull @MinSize("1KB") @DefaultValue("5MB") DataSize maxRequestBytes,
-      @NotNull @MinSize("4KB") @DefaultValue("32MB") DataSize maxAnswerBytes,
+      @NotNull @MinSize("4KB") @DefaultValue("32MB") DataSize maxResponseBytes,
       @NotNull @DurationMin(millis = 1) @DurationMax(hours = 1) @DefaultValue("30s")
           Duration timeout,
       @Min(0) @DefaultValue("512") int maxFilters,
@@ -171,7 +171,7 @@ public record EvmProperties(
       return new RpcLimits(
           maxBatch,
           LimitsProperties.bounded("varve.evm.rpc.max-request-bytes", maxRequestBytes, max),
-          LimitsProperties.bounded("varve.evm.rpc.max-answer-bytes", maxAnswerBytes, max),
+          LimitsProperties.bounded("varve.evm.rpc.max-response-bytes", maxResponseBytes, max),
           timeout,
           maxFilters,
           maxFiltersPerCaller,

@@ -134,7 +134,7 @@ public record LimitsProperties(
         store.page().lease(),
         transactions.maxAttempts(),
         bytesInFlightOrDefault(),
-        store.outcomes().keepRequests(),
+        store.idempotency().keepRequests(),
         concurrency,
         threads.toSettings(Runtime.getRuntime().availableProcessors(), concurrency.waiting()));
   }

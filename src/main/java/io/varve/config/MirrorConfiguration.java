@@ -25,7 +25,7 @@ final class MirrorConfiguration {
   MirrorRegistry followers(
       MirrorProperties properties, StoreManager sessions, SslBundles bundles, InstantSource clock) {
     List<Mirror> followers =
-        properties.sync().entrySet().stream()
+        properties.mirrors().entrySet().stream()
             .filter(entry -> entry.getValue().enabled())
             .map(
                 entry ->
@@ -38,7 +38,7 @@ final class MirrorConfiguration {
     return new MirrorRegistry(sessions, followers);
   }
 
-  private static VarveClient client(MirrorProperties.Follower source, SslBundles bundles) {
+  private static VarveClient client(MirrorProperties.Mirror source, SslBundles bundles) {
     VarveClient.Builder client =
         VarveClient.builder(
             source.url().getFirst(), source.url().stream().skip(1).toArray(URI[]::new));

@@ -20,11 +20,11 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Ranges that follow another store.
  *
- * @param sync followers, each under a name of its own
+ * @param mirrors followers, each under a name of its own
  */
 @Validated
 @ConfigurationProperties("varve")
-public record MirrorProperties(@DefaultValue Map<String, @Valid Follower> sync) {
+public record MirrorProperties(@DefaultValue Map<String, @Valid Mirror> mirrors) {
   /**
    * What to follow, and where to keep it.
    *
@@ -37,7 +37,7 @@ public record MirrorProperties(@DefaultValue Map<String, @Valid Follower> sync) 
    * @param enabled whether to follow; the range stays read-only in any case
    * @param overwrite whether keys that exist in the range when the follower begins may be deleted
    */
-  public record Follower(
+  public record Mirror(
       @NotEmpty List<URI> url,
       @Nullable Path tokenFile,
       @Nullable String sslBundle,
@@ -52,12 +52,12 @@ public record MirrorProperties(@DefaultValue Map<String, @Valid Follower> sync) 
       return new MirrorSettings(name, source, there, here, overwrite);
     }
 
-    private static Key key(String follower, String setting, String text) {
+    private static Key key(String mirror, String setting, String text) {
       try {
         return KeyPrefix.parse(text);
       } catch (IllegalArgumentException e) {
         throw new InvalidConfigurationPropertyValueException(
-            "varve.sync." + follower + "." + setting, text, "It " + e.getMessage() + ".");
+            "varve.mirrors." + mirror + "." + setting, text, "It " + e.getMessage() + ".");
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.security.SecurityProperties;
+import io.varve.settings.DeprecatedSettings;
 import io.varve.settings.KnownSettings;
 import io.varve.settings.WrittenSetting;
 import io.varve.web.http.FieldValidation;
@@ -81,7 +82,7 @@ final class SettingsCheck implements EnvironmentPostProcessor {
     boolean namesEvm = all.stream().anyMatch(written -> written.isAtOrBelow("varve.evm"));
     KnownSettings known = new KnownSettings(namesEvm ? allRecords() : RECORDS);
     for (WrittenSetting written : all) {
-      if (!isOfServer(written, ownsProcess)) {
+      if (!isOfServer(written, ownsProcess) || DeprecatedSettings.contains(written)) {
         continue;
       }
       Class<?> type = known.typeOf(written);

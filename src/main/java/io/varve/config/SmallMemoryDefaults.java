@@ -47,8 +47,8 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     }
   }
 
-  private static final Setting OVERLAY =
-      new Setting("varve.overlay.max-bytes", 256 * MIB, 16 * MIB);
+  private static final Setting MEMTABLE =
+      new Setting("varve.memtable.max-bytes", 256 * MIB, 16 * MIB);
   private static final Setting FLUSH = new Setting("varve.flush.max-bytes", 64 * MIB, 5 * MIB);
   private static final Setting CACHE = new Setting("varve.cache.max-bytes", 64 * MIB, MIB);
   private static final Setting OPEN_TRANSACTIONS =
@@ -58,12 +58,12 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
       new Setting("varve.rocksdb.block-cache", 128 * MIB, 16 * MIB);
   private static final Setting META_BUFFER =
       new Setting("varve.rocksdb.meta-write-buffer", 4 * MIB, MIB);
-  private static final Setting SORTED_FILE =
+  private static final Setting SST_FILE =
       new Setting("varve.rocksdb.sst-target-size", 64 * MIB, MIB);
   private static final Setting MEMPOOL =
       new Setting("varve.evm.mempool.max-bytes", 32 * MIB, 2 * MIB);
-  private static final Setting RPC_ANSWER =
-      new Setting("varve.evm.rpc.max-answer-bytes", 32 * MIB, 2 * MIB);
+  private static final Setting RPC_RESPONSE =
+      new Setting("varve.evm.rpc.max-response-bytes", 32 * MIB, 2 * MIB);
   private static final Setting LOGS = new Setting("varve.evm.call.max-log-bytes", 8 * MIB, MIB / 2);
 
   /** The limits on gas that may be lowered, with their defaults. */
@@ -73,16 +73,16 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   /** All sizes that this class may change. */
   static final List<Setting> SETTINGS =
       List.of(
-          OVERLAY,
+          MEMTABLE,
           FLUSH,
           CACHE,
           OPEN_TRANSACTIONS,
           BATCH,
           BLOCK_CACHE,
           META_BUFFER,
-          SORTED_FILE,
+          SST_FILE,
           MEMPOOL,
-          RPC_ANSWER,
+          RPC_RESPONSE,
           LOGS);
 
   @Override
@@ -104,16 +104,16 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     // Flushed data stays for open transactions, up to as much again. And a small heap needs room
     // for
     // the service itself, and for the copies of a large value that is read.
-    long overlayBytes =
+    long memtableBytes =
         Math.clamp((heapBytes - FIXED_HEAP_BYTES) / 3, heapBytes / 10, heapBytes / 4);
-    OVERLAY.put(values, Math.min(overlayBytes, diskBytes / 16));
+    MEMTABLE.put(values, Math.min(memtableBytes, diskBytes / 16));
     FLUSH.put(values, Math.min(heapBytes / 16, diskBytes / 128));
-    SORTED_FILE.put(values, diskBytes / 256);
+    SST_FILE.put(values, diskBytes / 256);
     CACHE.put(values, heapBytes / 16);
     OPEN_TRANSACTIONS.put(values, heapBytes / 8);
     BATCH.put(values, heapBytes / 64);
     MEMPOOL.put(values, heapBytes / 32);
-    RPC_ANSWER.put(values, heapBytes / 16);
+    RPC_RESPONSE.put(values, heapBytes / 16);
     LOGS.put(values, heapBytes / 128);
     long gas = heapBytes / 12; // one execution with its trace then fits the share of ContractMemory
     GAS_DEFAULTS.forEach(

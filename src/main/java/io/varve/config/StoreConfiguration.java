@@ -193,7 +193,7 @@ final class StoreConfiguration {
           new TransactionRegistry(
               store,
               manager,
-              transactions.toRegistrySettings(properties.outcomes().keepTransactions()),
+              transactions.toRegistrySettings(properties.idempotency().keepTransactions()),
               random,
               clock),
           new IdempotentRequests(store, transactions.commitTimeout()),

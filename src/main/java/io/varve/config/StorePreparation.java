@@ -38,12 +38,12 @@ record StorePreparation(
           "varve.restore",
           checkpointToRestore,
           "The other nodes of the group would have another store: restore it with"
-              + " varve.cluster.enabled=false and varve.recovery.leave-group=true, and begin a new"
-              + " group with it.");
+              + " varve.cluster.enabled=false and varve.recovery.leave-cluster=true, and begin a"
+              + " new group with it.");
     }
     ForceStandalone departure =
         group == null && Files.exists(groupDirectory)
-            ? new ForceStandalone(groupDirectory, store.recovery().leaveGroup())
+            ? new ForceStandalone(groupDirectory, store.recovery().leaveCluster())
             : null;
     try (RocksDbLock _ = RocksDbLock.take(store.engineDirectory())) {
       if (checkpointToRestore == null || !checkpoints.willRestoreAtStart(checkpointToRestore)) {

@@ -31,11 +31,11 @@ import org.springframework.validation.annotation.Validated;
  * @param dataDir directory of the store; created if it does not exist
  * @param wal whether and how commits are written to the write-ahead log
  * @param rocksdb settings of the storage engine
- * @param overlay limits on unflushed data
+ * @param memtable limits on unflushed data
  * @param cache the cache of flushed versions
  * @param flush when unflushed data is written to sorted files
  * @param prune which superseded versions stay
- * @param outcomes limits on kept outcomes
+ * @param idempotency limits on kept outcomes
  * @param holds limits on holds
  * @param page how long pages can be continued
  * @param disk limits on the disk space of the store
@@ -52,11 +52,11 @@ public record StoreProperties(
     @NotNull @DefaultValue("./data") Path dataDir,
     @Valid @DefaultValue Wal wal,
     @Valid @DefaultValue RocksDb rocksdb,
-    @Valid @DefaultValue Overlay overlay,
+    @Valid @DefaultValue MemTable memtable,
     @Valid @DefaultValue Cache cache,
     @Valid @DefaultValue Flush flush,
     @Valid @DefaultValue Prune prune,
-    @Valid @DefaultValue Outcomes outcomes,
+    @Valid @DefaultValue Idempotency idempotency,
     @Valid @DefaultValue Holds holds,
     @Valid @DefaultValue Page page,
     @Valid @DefaultValue Disk disk,
@@ -116,7 +116,7 @@ public record StoreProperties(
    * @param maxBytes estimated heap bytes of unflushed data at which writers wait, and in the end
    *     are refused; above varve.flush.max-bytes
    */
-  public record Overlay(@NotNull @MinSize("1B") @DefaultValue("256MB") DataSize maxBytes) {}
+  public record MemTable(@NotNull @MinSize("1B") @DefaultValue("256MB") DataSize maxBytes) {}
 
   /**
    * The cache of flushed versions.
@@ -165,7 +165,7 @@ public record StoreProperties(
    * @param maxCount outcomes kept at a time
    * @param maxBytes bytes of outcomes kept at a time, on disk
    */
-  public record Outcomes(
+  public record Idempotency(
       @NotNull @DurationMin(seconds = 1) @DefaultValue("24h") Duration keepRequests,
       @NotNull @DurationMin(seconds = 1) @DefaultValue("1h") Duration keepTransactions,
       @Min(1) @DefaultValue("5000000") long maxCount,
@@ -246,11 +246,11 @@ public record StoreProperties(
    *
    * @param acceptDataLoss whether to accept writes although commits that were on stable storage are
    *     missing, or the store leaves its cluster while it awaits a repair
-   * @param leaveGroup whether a store that is started without varve.cluster.enabled may leave a
+   * @param leaveCluster whether a store that is started without varve.cluster.enabled may leave a
    *     group that has other members
    */
   public record Recovery(
-      @DefaultValue("false") boolean acceptDataLoss, @DefaultValue("false") boolean leaveGroup) {}
+      @DefaultValue("false") boolean acceptDataLoss, @DefaultValue("false") boolean leaveCluster) {}
 
   /** The checkpoint to restore before the store opens, or null. */
   @Nullable String checkpointToRestore() {
@@ -293,23 +293,23 @@ public record StoreProperties(
   }
 
   MvccSettings toSettings(LogRetention log) {
-    if (overlay.maxBytes().compareTo(flush.maxBytes()) <= 0) {
+    if (memtable.maxBytes().compareTo(flush.maxBytes()) <= 0) {
       throw new InvalidConfigurationPropertyValueException(
-          "varve.overlay.max-bytes",
-          overlay.maxBytes(),
+          "varve.memtable.max-bytes",
+          memtable.maxBytes(),
           "It must be above varve.flush.max-bytes, which is " + flush.maxBytes() + ".");
     }
     return new MvccSettings(
             dataDir,
             wal.toDurability(),
             new MemTableLimits(
-                flush.maxBytes().toBytes(), flush.maxCommits(), overlay.maxBytes().toBytes()),
+                flush.maxBytes().toBytes(), flush.maxCommits(), memtable.maxBytes().toBytes()),
             cache.maxBytes().toBytes(),
             new Retention(prune.keepVersions(), prune.keepAge()),
             log,
             recovery.acceptDataLoss(),
             revisionBlock)
-        .with(new IdempotencyLimits(outcomes.maxCount(), outcomes.maxBytes().toBytes()))
+        .with(new IdempotencyLimits(idempotency.maxCount(), idempotency.maxBytes().toBytes()))
         .with(new HoldLimits(holds.max(), holds.maxTtl()));
   }
 }

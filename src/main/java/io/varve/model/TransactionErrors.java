@@ -105,7 +105,7 @@ public final class TransactionErrors {
             + " requests with an Idempotency-Key ("
             + bytes
             + " bytes), which is the limit. Try again later, send the request without this header,"
-            + " or raise varve.outcomes.",
+            + " or raise varve.idempotency.",
         context("outcomes", count, "outcomeBytes", bytes, "retryAfterMs", retryAfterMs));
   }
 

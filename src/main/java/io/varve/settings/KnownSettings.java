@@ -6,7 +6,6 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -77,10 +76,7 @@ public final class KnownSettings {
             .orElseThrow();
     return "The setting %s is not known; the nearest one is %s."
         .formatted(
-            written.name(),
-            written.isVariable()
-                ? nearest.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT)
-                : nearest);
+            written.name(), written.isVariable() ? WrittenSetting.toVariable(nearest) : nearest);
   }
 
   /** Returns the Levenshtein distance. */

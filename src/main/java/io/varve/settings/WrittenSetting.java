@@ -42,6 +42,11 @@ public record WrittenSetting(
     return new WrittenSetting(name, isVariable, List.copyOf(elements), source);
   }
 
+  /** Returns the environment variable for the setting {@code name}. */
+  static String toVariable(String name) {
+    return name.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
+  }
+
   /** Returns whether this is {@code prefix} or below it. The prefix has no dashes. */
   public boolean isAtOrBelow(String prefix) {
     return (String.join(".", elements) + ".").startsWith(prefix + ".");

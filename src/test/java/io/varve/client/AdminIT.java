@@ -35,8 +35,8 @@ final class AdminIT {
             List.of("-Xmx256m"),
             "--varve.flush.interval=1d",
             "--varve.prune.interval=1d",
-            "--varve.sync.settings.url=http://127.0.0.1:1",
-            "--varve.sync.settings.prefix=settings/");
+            "--varve.mirrors.settings.url=http://127.0.0.1:1",
+            "--varve.mirrors.settings.prefix=settings/");
     client = VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()));
     admin = client.admin();
   }

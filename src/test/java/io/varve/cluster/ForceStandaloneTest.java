@@ -50,7 +50,7 @@ final class ForceStandaloneTest {
       assertThatThrownBy(() -> node.leave(false))
           .isInstanceOf(StoreException.class)
           .hasMessageContaining("other nodes may have newer writes")
-          .hasMessageContaining("varve.recovery.leave-group");
+          .hasMessageContaining("varve.recovery.leave-cluster");
       node.start(); // nothing has changed
       node.awaitMembers(3);
       assertThat(node.member().state().isOutOfService()).isFalse();

@@ -3,6 +3,7 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.settings.DeprecatedSettings;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -36,10 +37,10 @@ final class SettingsCheckTest {
     "varve.cluster.nodid, varve.cluster.node-id",
     "varve.cluster.member[0], varve.cluster.members",
     "varve.flush.interval[0], varve.flush.interval",
-    "varve.sync.west.prefx, varve.sync.west.prefix",
+    "varve.mirrors.west.prefx, varve.mirrors.west.prefix",
     "varve.security.tokens.app.role, varve.security.tokens.app.roles",
     "VARVE_CHECKPOINT_INTERVALL, VARVE_CHECKPOINT_INTERVAL",
-    "VARVE_SYNC_WEST_URLS, VARVE_SYNC_WEST_URL",
+    "VARVE_MIRRORS_WEST_URLS, VARVE_MIRRORS_WEST_URL",
     "VARVE_LIMITS_PER_CALLER_BYTESPERSECOND, VARVE_LIMITS_PERCALLER_BYTESPERSECOND",
     "VARVE_PORT, VARVE_EVM_PORT"
   })
@@ -55,9 +56,11 @@ final class SettingsCheckTest {
         "varve.prune.keep_age=PT30S",
         "varve.checkpoint.interval=0",
         "varve.flush=",
-        "varve.sync=",
+        "varve.mirrors=",
+        "varve.sync.west.url=http://localhost",
+        "VARVE_OVERLAY_MAX_BYTES=1GB",
         "varve.cluster.members[2]=c=localhost:1",
-        "varve.sync[eu.west].url[0]=http://localhost",
+        "varve.mirrors[eu.west].url[0]=http://localhost",
         "varve.evm.balances.0x00000000000000000000000000000000000000aB=1",
         "varve.client.url=http://localhost",
         "logging.level.varve.audit=info",
@@ -66,7 +69,7 @@ final class SettingsCheckTest {
         "VARVE=/opt/varve/bin/varve",
         "VARVE_STALL_LEVEL0_SLOW=2",
         "VARVE_CLUSTER_MEMBERS_0_=a=localhost:1",
-        "VARVE_SYNC_WEST_TOKEN_FILE=token",
+        "VARVE_MIRRORS_WEST_TOKEN_FILE=token",
         "VARVE_JAVA_OPTIONS=-Xmx1g",
         "VARVE_URL=http://localhost"
       })
@@ -88,6 +91,13 @@ final class SettingsCheckTest {
   }
 
   @Test
+  void renamedSetting_isCheckedUnderItsNewName() {
+    assertRefused(
+        "The setting varve.memtable.max-bytes is 30, without a unit.",
+        "varve.overlay.max-bytes=30");
+  }
+
+  @Test
   void durationThatWouldOverflow_isRefused() {
     assertRefused(
         "The setting varve.page.lease is 999999d, which is above 100 years.",
@@ -105,7 +115,7 @@ final class SettingsCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"VARVE", "VARVE_HEADLESS", "VARVE_CLUSTER", "VARVE_EVM", "VARVE_SYNC"})
+  @ValueSource(strings = {"VARVE", "VARVE_HEADLESS", "VARVE_CLUSTER", "VARVE_EVM", "VARVE_MIRRORS"})
   void variablesOfAKubernetesService_areNoSettings(String service) {
     ConfigurableEnvironment environment =
         environment(
@@ -163,6 +173,7 @@ final class SettingsCheckTest {
         .replace(VARIABLES, new SystemEnvironmentPropertySource(VARIABLES, variables));
     environment.getPropertySources().replace(SYSTEM, new MapPropertySource(SYSTEM, properties));
     new ServiceLinks().postProcessEnvironment(environment, new SpringApplication());
+    new DeprecatedSettings().postProcessEnvironment(environment, new SpringApplication());
     return environment;
   }
 }

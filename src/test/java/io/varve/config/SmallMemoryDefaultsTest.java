@@ -127,12 +127,12 @@ final class SmallMemoryDefaultsTest {
   @Test
   void whatSomebodyHasSet_wins() {
     StandardEnvironment environment = new StandardEnvironment();
-    environment.getSystemProperties().put("varve.overlay.max-bytes", "7MB");
+    environment.getSystemProperties().put("varve.memtable.max-bytes", "7MB");
     try {
       new SmallMemoryDefaults().postProcessEnvironment(environment, new SpringApplication());
-      assertThat(environment.getProperty("varve.overlay.max-bytes")).isEqualTo("7MB");
+      assertThat(environment.getProperty("varve.memtable.max-bytes")).isEqualTo("7MB");
     } finally {
-      environment.getSystemProperties().remove("varve.overlay.max-bytes");
+      environment.getSystemProperties().remove("varve.memtable.max-bytes");
     }
   }
 

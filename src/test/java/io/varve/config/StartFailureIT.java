@@ -102,11 +102,11 @@ final class StartFailureIT {
   void badSetting_namesIt(CapturedOutput output) {
     Throwable failure =
         catchThrowable(
-            () -> start(temp.resolve("unused"), "--varve.overlay.max-bytes=32MB").close());
+            () -> start(temp.resolve("unused"), "--varve.memtable.max-bytes=32MB").close());
     assertThat(failure).isNotNull();
     assertThat(output.getAll())
         .contains("APPLICATION FAILED TO START")
-        .contains("varve.overlay.max-bytes")
+        .contains("varve.memtable.max-bytes")
         .contains("It must be above varve.flush.max-bytes");
   }
 

@@ -64,7 +64,7 @@ final class FeatureModelIT {
   @Test
   void everyView_agreesWithTheModel() throws Exception {
     String[] mirroring = {
-      "--varve.sync.all.url=http://127.0.0.1:" + port, "--varve.sync.all.prefix=k/"
+      "--varve.mirrors.all.url=http://127.0.0.1:" + port, "--varve.mirrors.all.prefix=k/"
     };
     servers.add(ServerProcess.launch(newDirectory(), "mirror", List.of(), mirroring));
     start(newDirectory());

@@ -149,8 +149,8 @@ final class ExamplesIT {
                 other,
                 "follower",
                 HEAP,
-                "--varve.sync.settings.url=" + url(source),
-                "--varve.sync.settings.prefix=settings/")) {
+                "--varve.mirrors.settings.url=" + url(source),
+                "--varve.mirrors.settings.prefix=settings/")) {
       Map<String, String> both =
           Map.of("VARVE_URL", url(source), "VARVE_FOLLOWER_URL", url(follower));
       assertThat(run("mirrored-prefix.sh", both))

@@ -26,7 +26,7 @@ import org.springframework.test.context.TestPropertySource;
     properties = {
       "varve.evm.state-root=true",
       "varve.evm.call.gas-cap=500000",
-      "varve.evm.rpc.max-answer-bytes=200KB",
+      "varve.evm.rpc.max-response-bytes=200KB",
       "varve.evm.rpc.max-filters-per-caller=512"
     })
 @DirtiesContext

@@ -70,10 +70,10 @@ final class EveryCallFuzzIT {
             "--varve.cluster.enabled=true",
             "--varve.cluster.node-id=n1",
             "--varve.cluster.members=n1=127.0.0.1:" + ports.get(2),
-            "--varve.sync.settings.url=" + source,
-            "--varve.sync.settings.prefix=settings/",
-            "--varve.sync.leaving.url=" + source,
-            "--varve.sync.leaving.prefix=leaving/"));
+            "--varve.mirrors.settings.url=" + source,
+            "--varve.mirrors.settings.prefix=settings/",
+            "--varve.mirrors.leaving.url=" + source,
+            "--varve.mirrors.leaving.prefix=leaving/"));
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> new Api(ports.get(1)).get("/readyz").status() == 200);

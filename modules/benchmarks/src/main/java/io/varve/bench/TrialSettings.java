@@ -17,7 +17,7 @@ import java.util.Objects;
  */
 record TrialSettings(RocksDbSettings engine, MvccSettings store) {
   static final String NAMES =
-      "cache.max-bytes, flush.max-bytes, overlay.max-bytes, prune.keep-versions,"
+      "cache.max-bytes, flush.max-bytes, memtable.max-bytes, prune.keep-versions,"
           + " rocksdb.block-cache, rocksdb.max-background-jobs, rocksdb.sst-target-size, wal.sync";
 
   /**
@@ -44,7 +44,7 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
             new MemTableLimits(
                 changes.take("flush.max-bytes", overlay.flushBytes()),
                 overlay.flushCommits(),
-                changes.take("overlay.max-bytes", overlay.maxBytes())),
+                changes.take("memtable.max-bytes", overlay.maxBytes())),
             changes.take("cache.max-bytes", defaults.cacheMaxBytes()),
             new Retention((int) versions, Duration.ZERO),
             defaults.log(),

@@ -63,7 +63,7 @@ final class OperationsDocumentTest {
     JsonNode metadata = JsonMapper.builder().build().readTree(Files.readAllBytes(METADATA));
     List<JsonNode> settings =
         metadata.get("properties").valueStream().toList().stream()
-            .filter(setting -> name(setting).startsWith("varve."))
+            .filter(setting -> name(setting).startsWith("varve.") && !setting.has("deprecation"))
             .sorted(Comparator.comparing(OperationsDocumentTest::name))
             .toList();
     assertThat(settings).hasSizeGreaterThan(60);
