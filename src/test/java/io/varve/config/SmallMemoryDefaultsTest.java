@@ -76,7 +76,7 @@ final class SmallMemoryDefaultsTest {
     Map<String, Object> values = SmallMemoryDefaults.fitting(205 * MIB, 512 * MIB, 16_384 * MIB);
     StoreProperties store = bind(StoreProperties.class, "varve", values);
     StoreProperties.Flush flush = store.flush();
-    assertThat(store.overlay().maxBytes().toBytes()).isEqualTo(205 * MIB / 10);
+    assertThat(store.memtable().maxBytes().toBytes()).isEqualTo(205 * MIB / 10);
     assertThat(flush.maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
     assertThat(flush.maxBytes()).isGreaterThan(flush.minBytes());
     assertThat(store.cache().maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
@@ -98,7 +98,7 @@ final class SmallMemoryDefaultsTest {
     long flush = bind(StoreProperties.class, "varve", values).flush().maxBytes().toBytes();
     RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
     assertThat(2 * flush + 8 * engine.sstTargetBytes()).isLessThanOrEqualTo(diskMib * MIB / 16);
-    assertThat(bind(StoreProperties.class, "varve", values).overlay().maxBytes().toBytes())
+    assertThat(bind(StoreProperties.class, "varve", values).memtable().maxBytes().toBytes())
         .isLessThanOrEqualTo(diskMib * MIB / 16)
         .isGreaterThan(flush);
   }
