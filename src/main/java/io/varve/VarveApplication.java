@@ -3,7 +3,7 @@ package io.varve;
 import io.varve.check.CheckCommand;
 import io.varve.cli.Cli;
 import io.varve.process.DnsCacheTuning;
-import io.varve.process.Termination;
+import io.varve.process.SigtermHandler;
 import io.varve.process.VirtualThreadTuning;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
@@ -48,7 +48,7 @@ public final class VarveApplication {
     DnsCacheTuning.setUp();
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(
-        context -> Termination.handleFor(context, status -> System.exit(status)));
+        context -> SigtermHandler.handleFor(context, status -> System.exit(status)));
     application.run(args);
   }
 }

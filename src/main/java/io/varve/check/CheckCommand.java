@@ -1,7 +1,7 @@
 package io.varve.check;
 
 import io.varve.cli.DirectoryCheck;
-import io.varve.cluster.RaftLogCheck;
+import io.varve.cluster.raft.RaftLogCheck;
 import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.session.checkpoint.OfflineVerifier;
 import io.varve.storage.rocksdb.RocksDbLock;

@@ -1,5 +1,12 @@
 package io.varve.cluster;
 
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.Handshake;
+import io.varve.cluster.peer.PeerClient;
+import io.varve.cluster.raft.DurableFiles;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -48,7 +55,7 @@ final class ClusterBootstrap {
   private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final ClusterSettings settings;
-  private final RaftNode node;
+  private final LocalRaftServer node;
   private final PeerClient others;
   private final ReplicatedStore store;
   private final Path unfinished;
@@ -60,7 +67,7 @@ final class ClusterBootstrap {
   private final SequencedSet<String> inCluster;
 
   ClusterBootstrap(
-      ClusterSettings settings, RaftNode node, PeerClient others, ReplicatedStore store) {
+      ClusterSettings settings, LocalRaftServer node, PeerClient others, ReplicatedStore store) {
     this.settings = settings;
     this.node = node;
     this.others = others;

@@ -1,6 +1,16 @@
 package io.varve.cluster;
 
-import io.varve.cluster.ClusterStatus.MemberStatus;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.ClusterStatus;
+import io.varve.cluster.model.ClusterStatus.MemberStatus;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberLifecycle;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.Handshake;
+import io.varve.cluster.peer.PeerConnection;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.replica.ReplicatedStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +29,8 @@ final class ClusterMonitor {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final ClusterSettings settings;
-  private final RaftNode node;
-  private final Peers peers;
+  private final LocalRaftServer node;
+  private final PeerRegistry peers;
   private final ReplicatedStore store;
   private final MemberLifecycle lifecycle;
 
@@ -43,8 +53,8 @@ final class ClusterMonitor {
 
   ClusterMonitor(
       ClusterSettings settings,
-      RaftNode node,
-      Peers peers,
+      LocalRaftServer node,
+      PeerRegistry peers,
       ReplicatedStore store,
       MemberLifecycle lifecycle) {
     this.settings = settings;
@@ -144,7 +154,7 @@ final class ClusterMonitor {
   boolean isLeaderOlder() {
     RaftServer.Division division = node.division();
     RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
-    Peer leader = id == null ? null : peers.get(id);
+    PeerConnection leader = id == null ? null : peers.get(id);
     Handshake greeting = leader == null ? null : leader.greeting();
     return greeting != null && greeting.state() == null;
   }
@@ -188,7 +198,7 @@ final class ClusterMonitor {
               Member member = Member.of(peer);
               Long index = confirmed.get(member.id());
               Long missing = index == null ? null : Math.max(0, decided - index);
-              Peer other = peers.get(peer.getId());
+              PeerConnection other = peers.get(peer.getId());
               return new MemberStatus(
                   member,
                   missing,
@@ -199,7 +209,7 @@ final class ClusterMonitor {
         .toList();
   }
 
-  private static @Nullable MemberState stateOf(@Nullable Peer other) {
+  private static @Nullable MemberState stateOf(@Nullable PeerConnection other) {
     Handshake greeting = other == null ? null : other.greeting();
     return greeting == null ? null : greeting.state();
   }

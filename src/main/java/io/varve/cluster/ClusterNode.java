@@ -1,6 +1,24 @@
 package io.varve.cluster;
 
 import io.varve.clock.StoreClock;
+import io.varve.cluster.consistency.ConsistencyChecker;
+import io.varve.cluster.consistency.DigestComparison;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.ClusterStatus;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberLifecycle;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.PeerClient;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.peer.PeerStream;
+import io.varve.cluster.peer.RpcExecutorSupplier;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.read.ReadIndex;
+import io.varve.cluster.replica.Proposal;
+import io.varve.cluster.replica.RaftCommitLog;
+import io.varve.cluster.replica.RaftStateMachine;
+import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -62,17 +80,17 @@ public final class ClusterNode implements AutoCloseable {
 
   /** The components that exist once the Raft server is started. Each is thread-safe. */
   private record Running(
-      RaftNode node,
-      Peers peers,
+      LocalRaftServer node,
+      PeerRegistry peers,
       ClusterBootstrap bootstrap,
       ClusterMonitor clusterMonitor,
-      NodeChecks selfCheck,
+      NodeSelfCheck selfCheck,
       ReadIndex reads,
       LeaderTransfer transfer,
-      MemberMonitor stateMonitor,
-      ConsistencyChecks consistency,
+      MemberStateMonitor stateMonitor,
+      ConsistencyChecker consistency,
       MemberReconciler reconciler,
-      QuorumGuard guard) {}
+      ShutdownQuorumGuard guard) {}
 
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
@@ -98,13 +116,13 @@ public final class ClusterNode implements AutoCloseable {
    */
   public void start(StoreManager sessions) {
     PeerClient others = new PeerClient(settings, clock);
-    if (NodeChecks.isTaken(others, settings, "")) {
+    if (NodeSelfCheck.isTaken(others, settings, "")) {
       throw StoreErrors.unavailable(isDouble());
     }
     store.start(sessions);
     store.quarantine().onChange(this::followQuarantine);
     followQuarantine();
-    Running started = assemble(new RaftNode(settings, this::newStateMachine), others);
+    Running started = assemble(new LocalRaftServer(settings, this::newStateMachine), others);
     running = started;
     started.reconciler.start();
     started.stateMonitor.start();
@@ -114,17 +132,17 @@ public final class ClusterNode implements AutoCloseable {
             this::tend, TEND_EVERY_MS, TEND_EVERY_MS, TimeUnit.MILLISECONDS);
   }
 
-  private Running assemble(RaftNode node, PeerClient others) {
-    var peers = new Peers(node.id(), others, node::reconnect);
+  private Running assemble(LocalRaftServer node, PeerClient others) {
+    var peers = new PeerRegistry(node.id(), others, node::reconnect);
     store.setFormatCheck(format -> peers.allRead(node.members(), format));
     var monitor = new ClusterMonitor(settings, node, peers, store, lifecycle);
     LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
     var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
     servePeers(node, others, peers, reads);
     var bootstrap = new ClusterBootstrap(settings, node, others, store);
-    var selfCheck = new NodeChecks(settings, node, peers, others, clock);
+    var selfCheck = new NodeSelfCheck(settings, node, peers, others, clock);
     var transfer = new LeaderTransfer(settings, node, peers, monitor);
-    var host = new ConsistencyChecks.Host(node, tending, this::stepAside);
+    var host = new ConsistencyChecker.Host(node, tending, this::stepAside);
     return new Running(
         node,
         peers,
@@ -133,15 +151,16 @@ public final class ClusterNode implements AutoCloseable {
         selfCheck,
         reads,
         transfer,
-        new MemberMonitor(
+        new MemberStateMonitor(
             settings, node, peers, monitor, selfCheck, transfer, store, lifecycle, isDiskFull),
-        new ConsistencyChecks(settings, store, others, host, engine),
+        new ConsistencyChecker(settings, store, others, host, engine),
         new MemberReconciler(settings, this, node, peers, bootstrap, lifecycle),
-        new QuorumGuard(settings, node, peers, others, monitor, transfer, lifecycle));
+        new ShutdownQuorumGuard(settings, node, peers, others, monitor, transfer, lifecycle));
   }
 
   /** Responds to handshakes and to each {@link PeerCall} from now on. */
-  private void servePeers(RaftNode node, PeerClient others, Peers peers, ReadIndex reads) {
+  private void servePeers(
+      LocalRaftServer node, PeerClient others, PeerRegistry peers, ReadIndex reads) {
     node.serve(
         PeerStream.service(
             node.id(),
@@ -153,7 +172,7 @@ public final class ClusterNode implements AutoCloseable {
                 PeerCall.CAMPAIGN,
                 term ->
                     CompletableFuture.supplyAsync(
-                        () -> node.campaign(term), CallExecutors.BLOCKING))));
+                        () -> node.campaign(term), RpcExecutorSupplier.BLOCKING))));
     node.serve(
         others.service(
             () ->
@@ -188,7 +207,7 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
-  RaftNode raftServer() {
+  LocalRaftServer raftServer() {
     return running().node;
   }
 
@@ -229,7 +248,7 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /** Leaves the group until the next start: two processes with one id could vote twice. */
-  private void leave(RaftNode node) {
+  private void leave(LocalRaftServer node) {
     if (!node.hasEnded()) {
       log.error("{} This one is in no group until it is started again", isDouble());
       node.close();
@@ -377,7 +396,7 @@ public final class ClusterNode implements AutoCloseable {
    * Compares the stores of all members; those that differ from the majority begin their repair.
    * Works on any member. Throws {@code STORE_UNAVAILABLE} if this node is in no cluster yet.
    */
-  public Comparison compare() {
+  public DigestComparison compare() {
     return running().consistency.compare();
   }
 

@@ -1,5 +1,13 @@
 package io.varve.cluster;
 
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.raft.DurableFiles;
+import io.varve.cluster.raft.RaftEntry;
+import io.varve.cluster.raft.TornWriteRepair;
+import io.varve.cluster.replica.AppliedIndex;
+import io.varve.cluster.replica.Quarantine;
+import io.varve.cluster.replica.RaftCommitLog;
+import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.log.CommitLog;
 import io.varve.log.LogReplication;
 import io.varve.model.StoreErrors;

@@ -1,6 +1,12 @@
 package io.varve.cluster;
 
-import io.varve.cluster.ClusterStatus.MemberStatus;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.ClusterStatus.MemberStatus;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.model.StoreErrors;
 import java.util.Comparator;
 import java.util.List;
@@ -19,12 +25,13 @@ final class LeaderTransfer {
   private static final long MISSING_TO_LEAD = 1_000;
 
   private final ClusterSettings settings;
-  private final RaftNode node;
-  private final Peers peers;
+  private final LocalRaftServer node;
+  private final PeerRegistry peers;
   private final ClusterMonitor watch;
   private final AtomicBoolean isSteppingDown = new AtomicBoolean();
 
-  LeaderTransfer(ClusterSettings settings, RaftNode node, Peers peers, ClusterMonitor watch) {
+  LeaderTransfer(
+      ClusterSettings settings, LocalRaftServer node, PeerRegistry peers, ClusterMonitor watch) {
     this.settings = settings;
     this.node = node;
     this.peers = peers;

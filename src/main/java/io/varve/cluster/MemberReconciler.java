@@ -1,5 +1,16 @@
 package io.varve.cluster;
 
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberLifecycle;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.MembersFile;
+import io.varve.cluster.model.ShutdownPhase;
+import io.varve.cluster.model.ThrottledWarning;
+import io.varve.cluster.peer.Handshake;
+import io.varve.cluster.peer.PeerConnection;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.model.StoreErrors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,10 +41,10 @@ final class MemberReconciler implements AutoCloseable {
   private final ClusterSettings settings;
   private final MemberLifecycle lifecycle;
   private final ClusterNode self;
-  private final RaftNode node;
-  private final Peers peers;
+  private final LocalRaftServer node;
+  private final PeerRegistry peers;
   private final ClusterBootstrap bootstrap;
-  private final RepeatedWarning warning = new RepeatedWarning(log);
+  private final ThrottledWarning warning = new ThrottledWarning(log);
 
   /** Adding a member waits for its copy of the store, so this has a thread of its own. */
   private final ScheduledExecutorService executor =
@@ -43,8 +54,8 @@ final class MemberReconciler implements AutoCloseable {
   MemberReconciler(
       ClusterSettings settings,
       ClusterNode self,
-      RaftNode node,
-      Peers peers,
+      LocalRaftServer node,
+      PeerRegistry peers,
       ClusterBootstrap bootstrap,
       MemberLifecycle lifecycle) {
     this.lifecycle = lifecycle;
@@ -69,7 +80,7 @@ final class MemberReconciler implements AutoCloseable {
     List<Member> listed = file.members();
     // A leader that stops hands over first: it must not count itself among those that stay.
     if (self.isLeader()
-        && lifecycle.stopPhase() == StopPhase.RUNNING
+        && lifecycle.stopPhase() == ShutdownPhase.RUNNING
         && !ClusterBootstrap.isUnfinished(settings)) {
       attempt(() -> removeUnlisted(listed), failures);
       // A node that cannot join must not keep the others out.
@@ -102,7 +113,7 @@ final class MemberReconciler implements AutoCloseable {
   }
 
   private boolean stays(RaftPeer member) {
-    Peer peer = peers.get(member.getId());
+    PeerConnection peer = peers.get(member.getId());
     return peer == null || (peer.isReachable() && !peer.isStopping());
   }
 
@@ -146,7 +157,7 @@ final class MemberReconciler implements AutoCloseable {
     if (!Member.idOf(member.getId()).equals(listed.id())) {
       return false;
     }
-    Peer peer = peers.get(member.getId());
+    PeerConnection peer = peers.get(member.getId());
     if (peer == null) {
       return true;
     }

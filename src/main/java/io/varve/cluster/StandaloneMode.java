@@ -1,5 +1,7 @@
 package io.varve.cluster;
 
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.MembersFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +111,7 @@ public final class StandaloneMode {
 
   private @Nullable String obstacle() {
     try {
-      return ClusterPreflight.obstacle(settings.get(), clock);
+      return BootstrapPreflight.obstacle(settings.get(), clock);
     } catch (RuntimeException e) {
       return String.valueOf(e.getMessage());
     }

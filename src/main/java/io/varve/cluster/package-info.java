@@ -1,8 +1,8 @@
 /**
  * Replication of a store in a group of nodes, which agree on each write. Consensus is that of
- * Apache Ratis. {@link io.varve.cluster.RaftCommitLog} is the log of a store in a group, {@link
- * io.varve.cluster.ReplicatedStore} leads or follows, and {@link io.varve.cluster.ClusterNode} is
- * the node.
+ * Apache Ratis. {@link io.varve.cluster.replica.RaftCommitLog} is the log of a store in a group,
+ * {@link io.varve.cluster.replica.ReplicatedStore} leads or follows, and {@link
+ * io.varve.cluster.ClusterNode} is the node.
  */
 @NullMarked
 package io.varve.cluster;

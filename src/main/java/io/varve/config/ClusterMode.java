@@ -1,7 +1,7 @@
 package io.varve.config;
 
-import io.varve.cluster.Member;
 import io.varve.cluster.StandaloneMode;
+import io.varve.cluster.model.Member;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

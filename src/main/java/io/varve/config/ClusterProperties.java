@@ -1,9 +1,9 @@
 package io.varve.config;
 
-import io.varve.cluster.ClusterSettings;
-import io.varve.cluster.Member;
-import io.varve.cluster.MembersFile;
-import io.varve.cluster.NodeCertificates;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MembersFile;
+import io.varve.cluster.peer.NodeCertificates;
 import io.varve.model.Durability;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;

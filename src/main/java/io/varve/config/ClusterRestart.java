@@ -1,11 +1,11 @@
 package io.varve.config;
 
 import io.varve.clock.StoreClock;
-import io.varve.cluster.ClusterSettings;
-import io.varve.cluster.MembersFile;
-import io.varve.cluster.NodeCertificates;
 import io.varve.cluster.StandaloneMode;
-import io.varve.process.Termination;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.MembersFile;
+import io.varve.cluster.peer.NodeCertificates;
+import io.varve.process.SigtermHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +77,7 @@ final class ClusterRestart
     }
     log.info("Exiting with {}, to be started again as the first node of a cluster", EXIT_CODE);
     isRequested = true;
-    Termination.request(context);
+    SigtermHandler.request(context);
   }
 
   private ClusterSettings settings() {

@@ -1,6 +1,6 @@
 package io.varve.config;
 
-import io.varve.health.AllocatorInfo;
+import io.varve.health.AllocatorInfoContributor;
 import io.varve.health.StorageHealthIndicator;
 import io.varve.health.StoreHealthEndpoint;
 import io.varve.health.WritesHealthIndicator;
@@ -35,8 +35,8 @@ final class HealthConfiguration {
   }
 
   @Bean
-  AllocatorInfo allocatorInfo() {
-    return new AllocatorInfo(Path.of("/proc/self/maps"));
+  AllocatorInfoContributor allocatorInfo() {
+    return new AllocatorInfoContributor(Path.of("/proc/self/maps"));
   }
 
   @Bean

@@ -3,15 +3,15 @@ package io.varve.config;
 import io.varve.admission.WriteAdmission;
 import io.varve.admission.WriteMonitorStats;
 import io.varve.jobs.CompactJob;
-import io.varve.jobs.ExpireTransactionsJob;
+import io.varve.jobs.ExpiryJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobIntervals;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.JobSchedules;
-import io.varve.jobs.PruneAndCompact;
 import io.varve.jobs.PruneJob;
+import io.varve.jobs.PruneThenCompactTask;
 import io.varve.jobs.SpaceReclaimer;
 import io.varve.jobs.WriteMonitor;
 import io.varve.mvcc.FlushResult;
@@ -72,7 +72,7 @@ final class JobsConfiguration {
 
   @Bean
   JobRunner<Integer> expireRunner(StoreManager sessions, JobListener listener) {
-    return new JobRunner<>(new ExpireTransactionsJob(sessions), System::nanoTime, listener);
+    return new JobRunner<>(new ExpiryJob(sessions), System::nanoTime, listener);
   }
 
   @Bean
@@ -102,14 +102,14 @@ final class JobsConfiguration {
   }
 
   @Bean
-  PruneAndCompact spaceReclaimer(
+  PruneThenCompactTask spaceReclaimer(
       StoreManager sessions,
       WriteMonitor watch,
       PruneJob pruneJob,
       JobRunner<PruneResult> prune,
       JobRunner<Long> compact,
       @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
-    return new PruneAndCompact(
+    return new PruneThenCompactTask(
         () -> sessions.latest().store(),
         () -> watch.stats().reading().freeBytes() - watch.stats().reserveBytes(),
         pruneJob,

@@ -20,13 +20,13 @@ public final class JobSchedules {
   private static final String WATCH_INTERVAL = "#{@jobIntervals.watch().toString()}";
 
   private final JobRunner<FlushResult> flush;
-  private final PruneAndCompact prune;
+  private final PruneThenCompactTask prune;
   private final JobRunner<Integer> expire;
   private final JobRunner<WriteMonitorStats> watch;
 
   public JobSchedules(
       JobRunner<FlushResult> flush,
-      PruneAndCompact prune,
+      PruneThenCompactTask prune,
       JobRunner<Integer> expire,
       JobRunner<WriteMonitorStats> watch) {
     this.flush = flush;

@@ -5,9 +5,9 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.cluster.ClusterNode;
-import io.varve.cluster.ClusterStatus;
-import io.varve.cluster.ClusterStatus.MemberStatus;
-import io.varve.cluster.MemberState;
+import io.varve.cluster.model.ClusterStatus;
+import io.varve.cluster.model.ClusterStatus.MemberStatus;
+import io.varve.cluster.model.MemberState;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.check.CheckCommand;
 import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.model.MemberState;
 import io.varve.model.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

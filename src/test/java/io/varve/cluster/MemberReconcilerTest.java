@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.PeerTestAccess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -143,14 +145,15 @@ final class MemberReconcilerTest {
       Node old = group.nodes().get(1);
       first.leave(true);
       old.start();
-      assertThat(ClusterPreflight.obstacle(first.settings(), InstantSource.system()))
+      assertThat(BootstrapPreflight.obstacle(first.settings(), InstantSource.system()))
           .startsWith("Node n2 has the data of another cluster");
 
       // With a majority the old cluster serves, and the single store must not serve beside it.
       group.nodes().getLast().start();
       await()
           .atMost(TestCluster.PATIENCE)
-          .until(() -> ClusterPreflight.obstacle(first.settings(), InstantSource.system()) == null);
+          .until(
+              () -> BootstrapPreflight.obstacle(first.settings(), InstantSource.system()) == null);
       group.nodes().getLast().stop();
       await().atMost(TestCluster.PATIENCE).until(() -> !old.member().isLeader());
 

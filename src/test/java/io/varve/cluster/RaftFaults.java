@@ -1,5 +1,8 @@
 package io.varve.cluster;
 
+import io.varve.cluster.model.ClusterStatus;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.PeerTestAccess;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

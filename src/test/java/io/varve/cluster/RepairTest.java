@@ -1,15 +1,19 @@
 package io.varve.cluster;
 
-import static io.varve.cluster.Comparison.Verdict.AGREES;
-import static io.varve.cluster.Comparison.Verdict.DIFFERS;
-import static io.varve.cluster.Comparison.Verdict.UNAVAILABLE;
-import static io.varve.cluster.Comparison.Verdict.UNDECIDED;
+import static io.varve.cluster.consistency.DigestComparison.Verdict.AGREES;
+import static io.varve.cluster.consistency.DigestComparison.Verdict.DIFFERS;
+import static io.varve.cluster.consistency.DigestComparison.Verdict.UNAVAILABLE;
+import static io.varve.cluster.consistency.DigestComparison.Verdict.UNDECIDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.check.CheckCommand;
 import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.consistency.DigestComparison;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.raft.RaftEntry;
+import io.varve.cluster.replica.ReplicaTestAccess;
 import io.varve.jobs.ScrubJob;
 import io.varve.log.Commit;
 import io.varve.log.Write;
@@ -74,7 +78,7 @@ final class RepairTest {
   @Test
   void healthyNodes_agree_whenEmptyAndUnderLoad() {
     try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      Comparison empty = follower(group, 0).member().compare();
+      DigestComparison empty = follower(group, 0).member().compare();
       assertThat(verdicts(empty)).containsOnly(AGREES);
       assertThat(empty.majority()).extracting(digest -> digest.keys()).isEqualTo(0L);
 
@@ -229,7 +233,7 @@ final class RepairTest {
       eventually(
           () ->
               group.leader().member().compare().nodes().stream()
-                  .allMatch(Comparison.Node::needsRepair));
+                  .allMatch(DigestComparison.Node::needsRepair));
 
       log.await("No node has a store to trust");
       put(group, "after");
@@ -385,11 +389,11 @@ final class RepairTest {
     return group.nodes().stream().filter(node -> node != leader).toList().get(number);
   }
 
-  private static List<Comparison.Verdict> verdicts(Comparison comparison) {
+  private static List<DigestComparison.Verdict> verdicts(DigestComparison comparison) {
     return comparison.nodes().stream().map(comparison::verdict).toList();
   }
 
-  private static Comparison.Verdict verdict(Comparison comparison, Node node) {
+  private static DigestComparison.Verdict verdict(DigestComparison comparison, Node node) {
     return comparison.nodes().stream()
         .filter(each -> each.id().equals(node.asMember().id()))
         .map(comparison::verdict)

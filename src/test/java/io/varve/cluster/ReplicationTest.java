@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.cluster.replica.AppliedIndex;
+import io.varve.cluster.replica.ReplicaTestAccess;
+import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +87,7 @@ final class StalledNodeTest {
       List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().stop();
       leader.put("x", "old");
-      RaftNode raft = leader.member().raftServer();
+      LocalRaftServer raft = leader.member().raftServer();
       var follower = others.getLast().member().raftServer().id();
       try (RaftFaults _ = RaftFaults.loseAcknowledgment(() -> raft.reconnect(follower))) {
         var write =

@@ -7,7 +7,7 @@ import io.varve.FreePorts;
 import io.varve.RawMessage;
 import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
-import io.varve.cluster.ClusterStatus;
+import io.varve.cluster.model.ClusterStatus;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.FreePorts;
 import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
-import io.varve.process.Termination;
+import io.varve.process.SigtermHandler;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ final class MembersFileIT {
 
   private ConfigurableApplicationContext start(int node, String... more) {
     SpringApplication application = new SpringApplication(VarveApplication.class);
-    application.addInitializers(context -> Termination.handleFor(context, exitCode::complete));
+    application.addInitializers(context -> SigtermHandler.handleFor(context, exitCode::complete));
     Stream<String> settings =
         Stream.of(
             "--varve.data-dir=" + temp.resolve("n" + node),

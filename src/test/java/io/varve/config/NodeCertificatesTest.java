@@ -3,7 +3,7 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.cluster.NodeCertificates;
+import io.varve.cluster.peer.NodeCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests for {@link PruneAndCompact}. */
+/** Tests for {@link PruneThenCompactTask}. */
 final class SpaceReclaimerTest {
   private static final Retention NEWEST_ALONE = new Retention(1, Duration.ZERO);
   private static final int SEGMENT_BYTES = 16 << 10;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests for {@link FlushJob}, {@link PruneJob} and {@link ExpireTransactionsJob}. */
+/** Tests for {@link FlushJob}, {@link PruneJob} and {@link ExpiryJob}. */
 final class StoreJobsTest {
   private static final Key KEY = Key.of("k");
 
@@ -159,7 +159,7 @@ final class StoreJobsTest {
             MvccSettings.defaults(directory.resolve("leases")),
             MvccListener.NONE,
             nanoTime::get)) {
-      ExpireTransactionsJob job = new ExpireTransactionsJob(sessions);
+      ExpiryJob job = new ExpiryJob(sessions);
       try (var _ = sessions.transactions().begin(TransactionOptions.DEFAULTS)) {
         sessions.leases().renew(put(sessions.transactions(), "1"));
         nanoTime.addAndGet(Duration.ofSeconds(9).toNanos());

@@ -39,16 +39,16 @@ final class CheckpointRestorer {
 
   private final Path dataDirectory;
   private final CheckpointEngine engine;
-  private final CheckpointContent content;
+  private final CheckpointReader content;
   private final Supplier<StoreId> newIds;
-  private final Disk disk;
+  private final FileOperations disk;
 
   CheckpointRestorer(
       Path dataDirectory,
       CheckpointEngine engine,
-      CheckpointContent content,
+      CheckpointReader content,
       Supplier<StoreId> newIds,
-      Disk disk) {
+      FileOperations disk) {
     this.dataDirectory = dataDirectory;
     this.engine = engine;
     this.content = content;
@@ -62,7 +62,7 @@ final class CheckpointRestorer {
    * @param mark the content of the file {@link #RESTORED}, or null for no such file
    */
   RestoredCheckpoint restore(
-      CheckpointManifest manifest, Path checkpoint, @Nullable String mark, StoreSwap swap) {
+      CheckpointManifest manifest, Path checkpoint, @Nullable String mark, StoreRestarter swap) {
     Path staging = dataDirectory.resolve(DataDirectoryRestore.STAGING);
     requireSpace(manifest.bytes());
     try {
@@ -96,15 +96,15 @@ final class CheckpointRestorer {
   /** Copies the database, and checks the copied bytes against the checksums of the checkpoint. */
   private void copy(Path checkpoint, Path staging) {
     SortedMap<String, String> sums =
-        ChecksumFile.parse(Disk.read(checkpoint.resolve(ChecksumFile.NAME)));
+        ChecksumFile.parse(FileOperations.read(checkpoint.resolve(ChecksumFile.NAME)));
     disk.createDirectories(staging);
-    for (Path file : Disk.list(checkpoint.resolve(CheckpointVerifier.DATABASE))) {
-      String name = Disk.name(file);
+    for (Path file : FileOperations.list(checkpoint.resolve(CheckpointVerifier.DATABASE))) {
+      String name = FileOperations.name(file);
       String copied = disk.copy(file, staging.resolve(name));
       String path = CheckpointVerifier.DATABASE + "/" + name;
       if (sums == null || !copied.equals(sums.get(path))) {
         throw StoreErrors.checkpointDamaged(
-            Disk.name(checkpoint), "File " + path + " was changed.");
+            FileOperations.name(checkpoint), "File " + path + " was changed.");
       }
     }
   }
@@ -133,7 +133,7 @@ final class CheckpointRestorer {
   /** The name of the log of the store in the data directory, which is removed with that store. */
   private @Nullable String replacedLog() {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
-    if (!Disk.exists(database)) {
+    if (!FileOperations.exists(database)) {
       return null;
     }
     try {
@@ -151,10 +151,10 @@ final class CheckpointRestorer {
   /** The content of the file {@link #RESTORED} of the store in the data directory, or null. */
   @Nullable String mark() {
     Path file = markFile();
-    if (!Disk.isFile(file)) {
+    if (!FileOperations.isFile(file)) {
       return null;
     }
-    return new String(Disk.read(file), StandardCharsets.US_ASCII).strip();
+    return new String(FileOperations.read(file), StandardCharsets.US_ASCII).strip();
   }
 
   Path markFile() {
@@ -176,7 +176,7 @@ final class CheckpointRestorer {
 
   private long handedOutByOldStore() {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
-    if (!Disk.exists(database)) {
+    if (!FileOperations.exists(database)) {
       return 0;
     }
     try {

@@ -23,11 +23,11 @@ final class CheckpointScrub {
     // A checkpoint is renamed before any of its files is deleted.
     Consumer<String> unlessDeleted =
         problem -> {
-          if (Disk.exists(checkpoint)) {
+          if (FileOperations.exists(checkpoint)) {
             problems.accept(problem);
           }
         };
-    String prefix = "checkpoints/" + Disk.name(checkpoint) + "/";
+    String prefix = "checkpoints/" + FileOperations.name(checkpoint) + "/";
     Map<String, String> sums = sums(checkpoint);
     if (sums.isEmpty()) {
       return List.of(new ScrubTask(prefix, () -> report(ChecksumFile.NAME, unlessDeleted)));
@@ -51,15 +51,15 @@ final class CheckpointScrub {
   private long verify(Path checkpoint, String name, String sum, Consumer<String> problems) {
     Path file = checkpoint.resolve(name);
     try {
-      Object identity = Disk.identity(file);
+      Object identity = FileOperations.identity(file);
       if (sum.equals(passed.get(identity))) {
         return 0;
       }
-      if (sum.equals(Disk.sha256(file))) {
+      if (sum.equals(FileOperations.sha256(file))) {
         passed.put(identity, sum);
-        return Disk.size(file);
+        return FileOperations.size(file);
       }
-      return Disk.size(file) + report(name, problems);
+      return FileOperations.size(file) + report(name, problems);
     } catch (StoreException e) {
       CheckpointVerifier.throwIfStopping(e);
       return report(name, problems);

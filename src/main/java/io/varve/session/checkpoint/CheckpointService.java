@@ -52,10 +52,10 @@ public final class CheckpointService {
   private final CheckpointSettings settings;
   private final CheckpointEngine engine;
   private final InstantSource clock;
-  private final CheckpointContent content;
+  private final CheckpointReader content;
   private final CheckpointVerifier verifier;
   private final CheckpointRestorer restorer;
-  private final Disk disk;
+  private final FileOperations disk;
 
   private final ReentrantLock running = new ReentrantLock();
 
@@ -79,7 +79,7 @@ public final class CheckpointService {
       CheckpointEngine engine,
       InstantSource clock,
       Supplier<StoreId> newIds) {
-    this(store, settings, engine, clock, newIds, Disk.REAL);
+    this(store, settings, engine, clock, newIds, FileOperations.REAL);
   }
 
   CheckpointService(
@@ -88,13 +88,13 @@ public final class CheckpointService {
       CheckpointEngine engine,
       InstantSource clock,
       Supplier<StoreId> newIds,
-      Disk disk) {
+      FileOperations disk) {
     this.store = store;
     this.settings = settings;
     this.engine = engine;
     this.clock = clock;
     this.disk = disk;
-    this.content = new CheckpointContent(engine);
+    this.content = new CheckpointReader(engine);
     this.verifier = new CheckpointVerifier(content);
     this.restorer = new CheckpointRestorer(settings.dataDirectory(), engine, content, newIds, disk);
   }
@@ -127,12 +127,12 @@ public final class CheckpointService {
     Path database = building.resolve(CheckpointVerifier.DATABASE);
     disk.announce("checkpoint", database);
     StoreCheckpoint made = store.get().checkpoint(database);
-    StateDigest digest = LowPriority.call(() -> verifyAndDigest(database, made.revision()));
+    StateDigest digest = LowPriorityRunner.call(() -> verifyAndDigest(database, made.revision()));
     SortedMap<String, String> sums = new TreeMap<>();
     long bytes = 0;
     for (var file : ChecksumFile.files(building).entrySet()) {
-      sums.put(file.getKey(), LowPriority.call(() -> Disk.sha256(file.getValue())));
-      bytes += Disk.size(file.getValue());
+      sums.put(file.getKey(), LowPriorityRunner.call(() -> FileOperations.sha256(file.getValue())));
+      bytes += FileOperations.size(file.getValue());
     }
     CheckpointManifest manifest =
         new CheckpointManifest(
@@ -150,7 +150,7 @@ public final class CheckpointService {
             digest.sha256());
     byte[] json = ManifestFile.format(manifest);
     disk.write(building.resolve(ManifestFile.NAME), json);
-    sums.put(ManifestFile.NAME, Disk.sha256(json));
+    sums.put(ManifestFile.NAME, FileOperations.sha256(json));
     disk.write(building.resolve(ChecksumFile.NAME), ChecksumFile.format(sums));
     disk.syncTree(building);
     return manifest;
@@ -170,7 +170,7 @@ public final class CheckpointService {
 
   private String freeId(CheckpointId wanted) {
     CheckpointId id = wanted;
-    while (Disk.exists(pathOf(id))) {
+    while (FileOperations.exists(pathOf(id))) {
       id = id.next();
     }
     return id.text();
@@ -185,9 +185,9 @@ public final class CheckpointService {
 
   private List<CheckpointId> ids() {
     List<CheckpointId> ids = new ArrayList<>();
-    for (Path entry : Disk.list(settings.directory())) {
-      CheckpointId id = CheckpointId.parse(Disk.name(entry));
-      if (id != null && Disk.isDirectory(entry)) {
+    for (Path entry : FileOperations.list(settings.directory())) {
+      CheckpointId id = CheckpointId.parse(FileOperations.name(entry));
+      if (id != null && FileOperations.isDirectory(entry)) {
         ids.add(id);
       }
     }
@@ -202,7 +202,7 @@ public final class CheckpointService {
 
   private CheckpointId require(String text) {
     CheckpointId id = CheckpointId.parse(text);
-    if (id == null || !Disk.isDirectory(pathOf(id))) {
+    if (id == null || !FileOperations.isDirectory(pathOf(id))) {
       throw StoreErrors.checkpointNotFound();
     }
     return id;
@@ -221,7 +221,7 @@ public final class CheckpointService {
   }
 
   private CheckpointVerification verify(CheckpointId id) {
-    CheckpointVerification found = LowPriority.call(() -> verifier.verify(id, pathOf(id)));
+    CheckpointVerification found = LowPriorityRunner.call(() -> verifier.verify(id, pathOf(id)));
     if (found.ok()) {
       lastSound = id;
       damaged.remove(id);
@@ -288,7 +288,7 @@ public final class CheckpointService {
           // Read now: damage to a file of the store also reaches every checkpoint that links to it.
           Predicate<Path> unchanged = CheckpointVerifier.unchanged();
           Predicate<CheckpointId> isIntact =
-              id -> !hasOtherFormat(id) && LowPriority.call(() -> unchanged.test(pathOf(id)));
+              id -> !hasOtherFormat(id) && LowPriorityRunner.call(() -> unchanged.test(pathOf(id)));
           CheckpointId newestSound = newestSound(isIntact);
           if (newestSound == null) {
             return 0;
@@ -342,7 +342,7 @@ public final class CheckpointService {
    * @param precondition throws if the open store must not be replaced; called when no other restore
    *     can run any more
    */
-  public RestoredCheckpoint restore(String id, Runnable precondition, StoreSwap swap) {
+  public RestoredCheckpoint restore(String id, Runnable precondition, StoreRestarter swap) {
     return exclusively(
         () -> {
           CheckpointId found = require(id);
@@ -356,7 +356,7 @@ public final class CheckpointService {
    * Locks the database during the swap. Otherwise another process could open the closed store and
    * lose its writes to the restore.
    */
-  private StoreSwap lockedWhileClosed(StoreSwap swap) {
+  private StoreRestarter lockedWhileClosed(StoreRestarter swap) {
     Path database = settings.dataDirectory().resolve(DataDirectoryRestore.DATABASE);
     return work ->
         swap.whileClosed(
@@ -383,8 +383,8 @@ public final class CheckpointService {
    */
   public void clearUnfinished() {
     DataDirectoryRestore.finish(settings.dataDirectory(), disk);
-    for (Path entry : Disk.list(settings.directory())) {
-      String name = Disk.name(entry);
+    for (Path entry : FileOperations.list(settings.directory())) {
+      String name = FileOperations.name(entry);
       if (isUnfinished(name)) {
         log.info("Removing {}, which was left unfinished", entry);
         disk.deleteTree(entry);
@@ -435,7 +435,7 @@ public final class CheckpointService {
   public boolean willRestoreAtStart(String id) {
     CheckpointId found = CheckpointId.parse(id);
     return found != null
-        && Disk.isDirectory(pathOf(found))
+        && FileOperations.isDirectory(pathOf(found))
         && !hasOtherFormat(found)
         && !wasRestored(id);
   }
@@ -455,7 +455,7 @@ public final class CheckpointService {
   /** Whether a line of the file RESTORED is no id, or is {@code id} cut short or with one error. */
   private boolean mayBeDamaged(String line, String id) {
     CheckpointId other = CheckpointId.parse(line);
-    if (other == null || Disk.isDirectory(pathOf(other))) {
+    if (other == null || FileOperations.isDirectory(pathOf(other))) {
       return other == null;
     }
     return id.startsWith(line)

@@ -26,9 +26,9 @@ final class CheckpointVerifier {
 
   static final String DATABASE = "db";
 
-  private final CheckpointContent content;
+  private final CheckpointReader content;
 
-  CheckpointVerifier(CheckpointContent content) {
+  CheckpointVerifier(CheckpointReader content) {
     this.content = content;
   }
 
@@ -56,7 +56,7 @@ final class CheckpointVerifier {
             : null;
     long bytes = 0;
     for (Path file : files.values()) {
-      bytes += Disk.isFile(file) ? Disk.size(file) : 0;
+      bytes += FileOperations.isFile(file) ? FileOperations.size(file) : 0;
     }
     return new CheckpointVerification(
         id.text(),
@@ -80,7 +80,7 @@ final class CheckpointVerifier {
       compareSums(
           checkpoint,
           ChecksumFile.files(checkpoint),
-          file -> sums.computeIfAbsent(Disk.identity(file), _ -> sumOf(file)),
+          file -> sums.computeIfAbsent(FileOperations.identity(file), _ -> sumOf(file)),
           problems);
       return problems.isEmpty();
     };
@@ -106,14 +106,15 @@ final class CheckpointVerifier {
           }
         });
     missing.keySet().forEach(name -> problems.add("File " + name + " is missing."));
-    for (Path entry : Disk.list(checkpoint)) {
-      if (Disk.isDirectory(entry) && !Disk.name(entry).equals(DATABASE)) {
-        problems.add("Directory " + Disk.name(entry) + " does not belong to it.");
+    for (Path entry : FileOperations.list(checkpoint)) {
+      if (FileOperations.isDirectory(entry) && !FileOperations.name(entry).equals(DATABASE)) {
+        problems.add("Directory " + FileOperations.name(entry) + " does not belong to it.");
       }
     }
-    for (Path entry : Disk.list(checkpoint.resolve(DATABASE))) {
-      if (Disk.isDirectory(entry)) {
-        problems.add("Directory " + DATABASE + "/" + Disk.name(entry) + " does not belong to it.");
+    for (Path entry : FileOperations.list(checkpoint.resolve(DATABASE))) {
+      if (FileOperations.isDirectory(entry)) {
+        problems.add(
+            "Directory " + DATABASE + "/" + FileOperations.name(entry) + " does not belong to it.");
       }
     }
   }
@@ -121,17 +122,17 @@ final class CheckpointVerifier {
   /** The checksums by path; empty if their file is missing or was changed. */
   static Map<String, String> sums(Path checkpoint) {
     Path file = checkpoint.resolve(ChecksumFile.NAME);
-    if (!Disk.isFile(file)) {
+    if (!FileOperations.isFile(file)) {
       return Map.of();
     }
-    SortedMap<String, String> sums = ChecksumFile.parse(Disk.read(file));
+    SortedMap<String, String> sums = ChecksumFile.parse(FileOperations.read(file));
     return sums == null ? Map.of() : new TreeMap<>(sums);
   }
 
   /** The checksum of a file, or null if it cannot be read: a failing disk counts as damage. */
   private static @Nullable String sumOf(Path file) {
     try {
-      return Disk.isFile(file) ? Disk.sha256(file) : null;
+      return FileOperations.isFile(file) ? FileOperations.sha256(file) : null;
     } catch (StoreException e) {
       throwIfStopping(e);
       return null;

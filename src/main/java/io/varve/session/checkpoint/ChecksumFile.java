@@ -53,9 +53,9 @@ final class ChecksumFile {
   }
 
   private static void addFiles(Path directory, String prefix, SortedMap<String, Path> files) {
-    for (Path entry : Disk.list(directory)) {
-      String path = prefix + Disk.name(entry);
-      if (Disk.isDirectory(entry)) {
+    for (Path entry : FileOperations.list(directory)) {
+      String path = prefix + FileOperations.name(entry);
+      if (FileOperations.isDirectory(entry)) {
         addFiles(entry, path + "/", files);
       } else {
         files.put(path, entry);

@@ -23,13 +23,13 @@ public final class DataDirectoryRestore {
    * none. The caller must have exclusive use of the data directory, with the store closed.
    */
   public static void finish(Path dataDirectory) {
-    finish(dataDirectory, Disk.REAL);
+    finish(dataDirectory, FileOperations.REAL);
   }
 
   /** Returns the current place of the database that {@link #finish} will leave as the store. */
   public static Path nextDatabase(Path dataDirectory) {
     Path ready = dataDirectory.resolve(READY);
-    return Disk.exists(ready) ? ready : dataDirectory.resolve(DATABASE);
+    return FileOperations.exists(ready) ? ready : dataDirectory.resolve(DATABASE);
   }
 
   /**
@@ -38,18 +38,18 @@ public final class DataDirectoryRestore {
    */
   public static void replace(Path dataDirectory, Path database) {
     Path ready = dataDirectory.resolve(READY);
-    Disk.REAL.deleteTree(ready);
-    Disk.REAL.rename(database, ready);
-    Disk.REAL.sync(dataDirectory);
+    FileOperations.REAL.deleteTree(ready);
+    FileOperations.REAL.rename(database, ready);
+    FileOperations.REAL.sync(dataDirectory);
   }
 
-  static void finish(Path dataDirectory, Disk disk) {
+  static void finish(Path dataDirectory, FileOperations disk) {
     Path database = dataDirectory.resolve(DATABASE);
     Path ready = dataDirectory.resolve(READY);
     Path old = dataDirectory.resolve(OLD);
     disk.deleteTree(dataDirectory.resolve(STAGING));
-    if (Disk.exists(ready)) {
-      if (Disk.exists(database)) {
+    if (FileOperations.exists(ready)) {
+      if (FileOperations.exists(database)) {
         disk.deleteTree(old);
         disk.rename(database, old);
         disk.sync(dataDirectory);
@@ -57,7 +57,7 @@ public final class DataDirectoryRestore {
       disk.rename(ready, database);
       disk.sync(dataDirectory);
     }
-    if (Disk.exists(database)) {
+    if (FileOperations.exists(database)) {
       disk.deleteTree(old);
     }
   }

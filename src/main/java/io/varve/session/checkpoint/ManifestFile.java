@@ -34,11 +34,11 @@ final class ManifestFile {
    */
   static @Nullable CheckpointManifest read(Path checkpoint) {
     Path file = checkpoint.resolve(NAME);
-    if (!Disk.isFile(file)) {
+    if (!FileOperations.isFile(file)) {
       return null;
     }
     try {
-      return JSON.readValue(Disk.read(file), CheckpointManifest.class);
+      return JSON.readValue(FileOperations.read(file), CheckpointManifest.class);
     } catch (JacksonException _) {
       return null;
     }

@@ -24,19 +24,22 @@ public final class OfflineVerifier {
 
   /** Creates a verifier; {@code opening} does what {@link CheckpointEngine#openReadOnly} does. */
   public OfflineVerifier(BiFunction<Path, Path, StorageService> opening) {
-    this.verifier = new CheckpointVerifier(new CheckpointContent(opening));
+    this.verifier = new CheckpointVerifier(new CheckpointReader(opening));
   }
 
   /** Whether {@code directory} looks like a checkpoint, intact or not. */
   public static boolean isCheckpoint(Path directory) {
-    return Disk.exists(directory.resolve(ManifestFile.NAME))
-        || Disk.exists(directory.resolve(ChecksumFile.NAME));
+    return FileOperations.exists(directory.resolve(ManifestFile.NAME))
+        || FileOperations.exists(directory.resolve(ChecksumFile.NAME));
   }
 
   /** Verifies all checkpoints in {@code parent} that this version can read, newest first. */
   public List<Result> verifyAll(Path parent) {
-    return Disk.list(parent).stream()
-        .filter(entry -> CheckpointId.parse(Disk.name(entry)) != null && Disk.isDirectory(entry))
+    return FileOperations.list(parent).stream()
+        .filter(
+            entry ->
+                CheckpointId.parse(FileOperations.name(entry)) != null
+                    && FileOperations.isDirectory(entry))
         .filter(entry -> !hasOtherFormat(ManifestFile.read(entry)))
         .map(this::verify)
         .sorted(Comparator.comparingLong(OfflineVerifier::revision).reversed())

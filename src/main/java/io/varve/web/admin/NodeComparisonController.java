@@ -5,7 +5,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.cluster.ClusterNode;
-import io.varve.cluster.Comparison;
+import io.varve.cluster.consistency.DigestComparison;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.StateDigest;
@@ -62,11 +62,11 @@ final class NodeComparisonController {
       @Schema(description = "The revision at which the nodes were compared.", example = "913")
           long revision,
       @Schema(description = "The nodes of the cluster, ordered by id.") List<NodeJson> nodes) {
-    static ComparisonJson of(Comparison comparison) {
+    static ComparisonJson of(DigestComparison comparison) {
       List<NodeJson> nodes =
           comparison.nodes().stream().map(node -> NodeJson.of(node, comparison)).toList();
       return new ComparisonJson(
-          nodes.stream().allMatch(node -> node.verdict() == Comparison.Verdict.AGREES),
+          nodes.stream().allMatch(node -> node.verdict() == DigestComparison.Verdict.AGREES),
           comparison.revision().value(),
           nodes);
     }
@@ -81,7 +81,7 @@ final class NodeComparisonController {
                       + " `UNDECIDED` means that there is no majority, and `UNAVAILABLE` that the"
                       + " node has no digest. Only a node that differs is repaired.",
               example = "AGREES")
-          Comparison.Verdict verdict,
+          DigestComparison.Verdict verdict,
       @Schema(description = "The number of keys; omitted without a digest.", example = "4200")
           @Nullable Long keys,
       @Schema(description = "The SHA-256 digest of the node, if it has one.", example = DIGEST)
@@ -90,7 +90,7 @@ final class NodeComparisonController {
               description = "The reason why the node has no digest.",
               example = "The node runs an older version of Varve.")
           @Nullable String problem) {
-    static NodeJson of(Comparison.Node node, Comparison comparison) {
+    static NodeJson of(DigestComparison.Node node, DigestComparison comparison) {
       StateDigest digest = node.digest();
       return new NodeJson(
           node.id(),

@@ -1,8 +1,8 @@
 package io.varve.web.forward;
 
 import io.varve.cluster.ClusterNode;
-import io.varve.cluster.Member;
-import io.varve.cluster.MemberState;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberState;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;

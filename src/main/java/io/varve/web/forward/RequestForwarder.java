@@ -1,6 +1,6 @@
 package io.varve.web.forward;
 
-import io.varve.cluster.Member;
+import io.varve.cluster.model.Member;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;

@@ -38,7 +38,7 @@ final class CheckpointCrashTest {
   }
 
   /** Lets so many steps pass, then ends the process: no step after that is taken either. */
-  private final class CrashingWatch implements Disk.Watch {
+  private final class CrashingWatch implements FileOperations.Watch {
     private int left;
 
     CrashingWatch(int left) {
@@ -55,7 +55,7 @@ final class CheckpointCrashTest {
   }
 
   /** Lets so many steps pass, fails one, and is well again. */
-  private static final class FailingWatch implements Disk.Watch {
+  private static final class FailingWatch implements FileOperations.Watch {
     private int left;
 
     FailingWatch(int left) {
@@ -77,7 +77,7 @@ final class CheckpointCrashTest {
     fixture.work(new Random(1), 30);
     int whole = 0;
     for (int step = 0; ; step++) {
-      CheckpointService crashing = fixture.service(new Disk(new CrashingWatch(step)));
+      CheckpointService crashing = fixture.service(new FileOperations(new CrashingWatch(step)));
       Throwable thrown = catchThrowable(() -> crashing.create(CheckpointOrigin.MANUAL));
       CheckpointService next = fixture.start();
       assertOnlyWholeCheckpoints(next, step);
@@ -99,7 +99,7 @@ final class CheckpointCrashTest {
     fixture.open();
     fixture.work(new Random(1), 30);
     for (int step = 0; ; step++) {
-      CheckpointService failing = fixture.service(new Disk(new FailingWatch(step)));
+      CheckpointService failing = fixture.service(new FileOperations(new FailingWatch(step)));
       Throwable thrown = catchThrowable(() -> failing.create(CheckpointOrigin.MANUAL));
       assertOnlyWholeCheckpoints(fixture.service(), step);
       if (thrown == null) {
@@ -117,7 +117,7 @@ final class CheckpointCrashTest {
     fixture.put("a", "1");
     for (int step = 0; ; step++) {
       CheckpointManifest made = fixture.service().create(CheckpointOrigin.MANUAL);
-      CheckpointService crashing = fixture.service(new Disk(new CrashingWatch(step)));
+      CheckpointService crashing = fixture.service(new FileOperations(new CrashingWatch(step)));
       Throwable thrown = catchThrowable(() -> crashing.delete(made.id()));
       CheckpointService next = fixture.start();
       assertOnlyWholeCheckpoints(next, step);
@@ -177,7 +177,7 @@ final class CheckpointCrashTest {
     boolean wasNew = false;
     for (int step = 0; ; step++) {
       openCopy(template, step);
-      CheckpointService crashing = fixture.service(new Disk(new CrashingWatch(step)));
+      CheckpointService crashing = fixture.service(new FileOperations(new CrashingWatch(step)));
       Throwable thrown =
           catchThrowable(() -> crashing.restore(template.checkpoint().id(), () -> {}, fixture));
       fixture.close();
@@ -187,7 +187,7 @@ final class CheckpointCrashTest {
       assertThat(isNew || !wasNew).as("once new, then new at every later step").isTrue();
       wasNew = isNew;
       fixture.close();
-      Disk.REAL.deleteTree(fixture.dataDirectory());
+      FileOperations.REAL.deleteTree(fixture.dataDirectory());
       if (thrown == null) {
         assertThat(isNew).isTrue();
         assertThat(step).as("steps").isGreaterThan(20);
@@ -202,7 +202,7 @@ final class CheckpointCrashTest {
     Template template = template();
     for (int step = 0; ; step++) {
       openCopy(template, step);
-      CheckpointService failing = fixture.service(new Disk(new FailingWatch(step)));
+      CheckpointService failing = fixture.service(new FileOperations(new FailingWatch(step)));
       Throwable thrown =
           catchThrowable(() -> failing.restore(template.checkpoint().id(), () -> {}, fixture));
       boolean isNew = assertOldOrNew(template, step);
@@ -210,7 +210,7 @@ final class CheckpointCrashTest {
         assertThat(isNew).as("untouched").isFalse();
       }
       fixture.close();
-      Disk.REAL.deleteTree(fixture.dataDirectory());
+      FileOperations.REAL.deleteTree(fixture.dataDirectory());
       if (thrown == null) {
         assertThat(isNew).isTrue();
         return;

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A store on disk, a model of it, and the checkpoints of both. */
 @NullMarked
-public final class CheckpointFixture implements StoreSwap {
+public final class CheckpointFixture implements StoreRestarter {
   static final long START_MS = 1_764_000_000_000L;
   private static final int EVERYTHING = 1_000_000;
   private static final long SEGMENT_BYTES = 32 << 10;
@@ -125,10 +125,10 @@ public final class CheckpointFixture implements StoreSwap {
   }
 
   CheckpointService service() {
-    return service(Disk.REAL);
+    return service(FileOperations.REAL);
   }
 
-  CheckpointService service(Disk disk) {
+  CheckpointService service(FileOperations disk) {
     return new CheckpointService(
         this::store,
         new CheckpointSettings(dataDirectory, checkpoints(), "1.2.3"),
@@ -265,7 +265,7 @@ public final class CheckpointFixture implements StoreSwap {
   }
 
   static List<String> names(Path directory) {
-    return Disk.list(directory).stream().map(Disk::name).toList();
+    return FileOperations.list(directory).stream().map(FileOperations::name).toList();
   }
 
   public static void copy(Path from, Path to) {

@@ -127,11 +127,11 @@ final class CheckpointRestoreTest {
     CheckpointManifest made = open(Durability.SYNC_ON_COMMIT).create(CheckpointOrigin.MANUAL);
     Path database = fixture.dataDirectory().resolve("db");
     List<String> renamed = new ArrayList<>();
-    Disk disk =
-        new Disk(
+    FileOperations disk =
+        new FileOperations(
             (what, path) -> {
               if (what.equals("rename")) {
-                renamed.add(Disk.name(path));
+                renamed.add(FileOperations.name(path));
                 StoreFailure.expect(
                     ErrorCode.STORE_LOCKED, () -> new CheckpointFixture.Engine().lock(database));
               }
@@ -169,7 +169,7 @@ final class CheckpointRestoreTest {
     CheckpointManifest made = service.create(CheckpointOrigin.MANUAL);
     var state = CheckpointFixture.state(fixture.store(), made.revision());
     fixture.close();
-    Disk.REAL.deleteTree(fixture.dataDirectory().resolve("db"));
+    FileOperations.REAL.deleteTree(fixture.dataDirectory().resolve("db"));
 
     RestoredCheckpoint restored = fixture.start().restoreAtStart(made.id());
     assertThat(restored).isNotNull();

@@ -94,7 +94,7 @@ final class CheckpointServiceTest {
 
   private static long bytesOf(Path directory) throws Exception {
     long bytes = 0;
-    for (Path file : Disk.list(directory)) {
+    for (Path file : FileOperations.list(directory)) {
       bytes += Files.size(file);
     }
     return bytes;
@@ -132,11 +132,11 @@ final class CheckpointServiceTest {
   @Test
   void create_whileAnotherRuns() {
     List<StoreException> refused = new ArrayList<>();
-    Disk watched =
-        new Disk(
+    FileOperations watched =
+        new FileOperations(
             (what, _) -> {
               if (what.equals("checkpoint")) {
-                refused.add(LowPriority.call(this::refusal));
+                refused.add(LowPriorityRunner.call(this::refusal));
               }
             });
     service = fixture.service(watched);
@@ -296,7 +296,8 @@ final class CheckpointServiceTest {
 
   private static void writeSums(Path checkpoint) throws Exception {
     var sums = new TreeMap<String, String>();
-    ChecksumFile.files(checkpoint).forEach((name, file) -> sums.put(name, Disk.sha256(file)));
+    ChecksumFile.files(checkpoint)
+        .forEach((name, file) -> sums.put(name, FileOperations.sha256(file)));
     Files.write(checkpoint.resolve(ChecksumFile.NAME), ChecksumFile.format(sums));
   }
 
@@ -435,7 +436,7 @@ final class CheckpointServiceTest {
     Path file = largestSst(fixture.dataDirectory().resolve("db"), family);
     flipBit(file, Files.size(file) / 3);
     writeSums(pathOf(before));
-    String name = Disk.name(file);
+    String name = FileOperations.name(file);
 
     assertThat(service.verify(before.id()).problems()).singleElement().asString().contains(name);
     StoreFailure.expect(
@@ -459,7 +460,7 @@ final class CheckpointServiceTest {
     assertThat(service.verify(made.id()).problems())
         .singleElement()
         .asString()
-        .contains(Disk.name(manifest));
+        .contains(FileOperations.name(manifest));
   }
 
   private Path largestSst(Path database, ColumnFamily family) {

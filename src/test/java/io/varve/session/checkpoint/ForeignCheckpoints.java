@@ -19,7 +19,8 @@ public final class ForeignCheckpoints {
         manifest,
         Files.readString(manifest).replaceFirst("(\"formatVersion\" *: *)3", "$1" + format));
     SortedMap<String, String> sums = new TreeMap<>();
-    ChecksumFile.files(checkpoint).forEach((name, file) -> sums.put(name, Disk.sha256(file)));
+    ChecksumFile.files(checkpoint)
+        .forEach((name, file) -> sums.put(name, FileOperations.sha256(file)));
     Files.write(checkpoint.resolve(ChecksumFile.NAME), ChecksumFile.format(sums));
   }
 }

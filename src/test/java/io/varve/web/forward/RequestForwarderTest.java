@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.RawMessage;
-import io.varve.cluster.Member;
+import io.varve.cluster.model.Member;
 import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreFailure;

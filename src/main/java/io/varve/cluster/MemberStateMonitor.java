@@ -1,0 +1,201 @@
+package io.varve.cluster;
+
+import io.varve.cluster.LeaderStallDetector.Pending;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.MemberLifecycle;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.raft.RaftOptions;
+import io.varve.cluster.replica.AppliedIndex;
+import io.varve.cluster.replica.Proposal;
+import io.varve.cluster.replica.ReplicatedStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the state of this node up to date, and ends its leadership if its entries do not commit.
+ * Its thread waits for neither the disk nor the network, since these are what may hang.
+ */
+final class MemberStateMonitor implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MemberStateMonitor.class);
+
+  private static final Duration PERIOD = Duration.ofMillis(100);
+
+  /**
+   * A leader may wait for an entry for this many election timeouts, and at least as many seconds.
+   */
+  private static final int STALL_TIMEOUTS = 3;
+
+  private final ClusterSettings settings;
+  private final LocalRaftServer node;
+  private final PeerRegistry peers;
+  private final ClusterMonitor clusterMonitor;
+  private final NodeSelfCheck selfCheck;
+  private final LeaderTransfer transfer;
+  private final ReplicatedStore store;
+  private final MemberLifecycle lifecycle;
+  private final BooleanSupplier isDiskFull;
+  private final LeaderStallDetector detector = new LeaderStallDetector(PERIOD);
+  private final LostAckRecovery acknowledgments;
+  private final AtomicLong stalls = new AtomicLong();
+  private final ScheduledExecutorService checking =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("varve-cluster-monitor").daemon().factory());
+
+  /** Where the store was when this node last stalled. Used by the one thread. */
+  private AppliedIndex stalledAt = AppliedIndex.START;
+
+  MemberStateMonitor(
+      ClusterSettings settings,
+      LocalRaftServer node,
+      PeerRegistry peers,
+      ClusterMonitor clusterMonitor,
+      NodeSelfCheck selfCheck,
+      LeaderTransfer transfer,
+      ReplicatedStore store,
+      MemberLifecycle lifecycle,
+      BooleanSupplier isDiskFull) {
+    this.settings = settings;
+    this.node = node;
+    this.peers = peers;
+    this.clusterMonitor = clusterMonitor;
+    this.selfCheck = selfCheck;
+    this.transfer = transfer;
+    this.store = store;
+    this.lifecycle = lifecycle;
+    this.isDiskFull = isDiskFull;
+    this.acknowledgments = new LostAckRecovery(node, peers, transfer, PERIOD);
+  }
+
+  void start() {
+    var _ = checking.scheduleWithFixedDelay(this::run, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** How often this node has stalled as the leader. Thread-safe. */
+  long stalls() {
+    return stalls.get();
+  }
+
+  private void run() {
+    try {
+      check();
+    } catch (RuntimeException e) {
+      log.debug("The Raft server cannot be checked while it starts or stops", e);
+    }
+  }
+
+  private void check() {
+    RaftServer.Division division = node.division();
+    peers.update(division == null ? List.of() : division.getRaftConf().getAllPeers());
+    clusterMonitor.look();
+    boolean wasStalled = lifecycle.state() == MemberState.STALLED;
+    Pending pending = division == null ? null : pending(division, wasStalled);
+    boolean needsFollowers = division != null && waitsForFollowers(division.getRaftLog());
+    acknowledgments.check(
+        needsFollowers ? pending : null, division != null && division.getInfo().isLeaderReady());
+    // A leader that waits for its last follower is not at fault, and still answers reads.
+    boolean isToBlame = pending != null && (!needsFollowers || transfer.canStepDown());
+    Duration limit = wasStalled || !peers.reachesMajority() ? limit().dividedBy(2) : limit();
+    if (detector.isStalled(isToBlame ? pending : null, limit)) {
+      stall(limit);
+    } else if (!wasStalled || hasRecovered(division, pending)) {
+      if (lifecycle.enter(role(division)) && wasStalled) {
+        log.info("This node has caught up with its cluster, and serves again");
+      }
+    }
+  }
+
+  /** Whether the disk here has the next entry to be committed, and a majority does not. */
+  private static boolean waitsForFollowers(RaftLog entries) {
+    return entries.getFlushIndex() > entries.getLastCommittedIndex();
+  }
+
+  /** How long an entry may take. It has half of that if this node is suspect already. */
+  private Duration limit() {
+    long timeoutMs = Math.max(1000, settings.electionTimeout().toMillis());
+    return Duration.ofMillis(timeoutMs * STALL_TIMEOUTS);
+  }
+
+  /** What this node waits for as the leader; null if there is nothing, or it does not lead. */
+  private @Nullable Pending pending(RaftServer.Division division, boolean wasStalled) {
+    DivisionInfo info = division.getInfo();
+    if (!info.isLeader()) {
+      return null;
+    }
+    long term = info.getCurrentTerm();
+    Proposal oldest = store.oldestProposal();
+    if (oldest != null) {
+      long revision = oldest.entry().records().getLast().revision();
+      return new Pending(term, revision, oldest.recordBytes());
+    }
+    long applied = store.position().applied().entry().getIndex();
+    // A new leader may have to replicate an entry of any size that it has inherited.
+    boolean mayBeLarge =
+        !info.isLeaderReady() && !wasStalled && waitsForFollowers(division.getRaftLog());
+    long bytes = mayBeLarge ? RaftOptions.ENTRY_BYTES.getSize() : 0;
+    return division.getRaftLog().getNextIndex() > applied + 1
+        ? new Pending(term, applied, bytes)
+        : null;
+  }
+
+  private void stall(Duration limit) {
+    stalledAt = store.position().applied();
+    if (lifecycle.enter(MemberState.STALLED)) {
+      stalls.incrementAndGet();
+      log.warn(
+          "The entries of this leader have not committed for {} ms. It steps down if the others can"
+              + " elect another. Check its disk, and whether its network drops large packets",
+          limit.toMillis());
+    }
+    transfer.stepDown();
+  }
+
+  private boolean hasRecovered(RaftServer.@Nullable Division division, @Nullable Pending pending) {
+    if (division == null) {
+      return true;
+    }
+    boolean hasMoved = !store.position().applied().equals(stalledAt);
+    return division.getInfo().isLeader()
+        ? hasMoved || pending == null
+        : hasMoved && clusterMonitor.isCaughtUp() && peers.reachesMajority();
+  }
+
+  private MemberState role(RaftServer.@Nullable Division division) {
+    if (division == null || node.members().isEmpty()) {
+      return MemberState.JOINING;
+    }
+    if (store.isLeading()) {
+      return MemberState.LEADER;
+    }
+    if (division.getInfo().isLeaderReady()) {
+      return MemberState.ELECTED;
+    }
+    if (selfCheck.isRemoved()) {
+      return MemberState.REMOVED;
+    }
+    if (clusterMonitor.leader() == null) {
+      return MemberState.CANDIDATE;
+    }
+    if (clusterMonitor.isLagging()) {
+      return MemberState.LAGGING;
+    }
+    return isDiskFull.getAsBoolean() ? MemberState.DISK_FULL : MemberState.FOLLOWER;
+  }
+
+  @Override
+  public void close() {
+    checking.shutdownNow();
+  }
+}

@@ -1,0 +1,164 @@
+package io.varve.cluster;
+
+import io.varve.clock.StoreClock;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.Handshake;
+import io.varve.cluster.peer.PeerClient;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.raft.LocalRaftServer;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks twice a second whether this node still fits its group. Thread-safe. */
+final class NodeSelfCheck implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NodeSelfCheck.class);
+
+  private static final long EVERY_MS = 500;
+
+  /** The check for another process with this id needs a connection of its own. */
+  private static final long DOUBLE_EVERY_MS = 5_000;
+
+  /** A node that has just been added may hold greetings from before that. */
+  private static final int CHECKS_UNTIL_REMOVED = 4;
+
+  private final ClusterSettings settings;
+  private final LocalRaftServer node;
+  private final PeerRegistry peers;
+  private final PeerClient others;
+  private final ClockSkewCheck clocks;
+  private final ScheduledExecutorService looking =
+      Executors.newScheduledThreadPool(3, Thread.ofVirtual().name("varve-group-check").factory());
+
+  private volatile boolean isDouble;
+  private volatile boolean isRemoved;
+
+  /** Used by one task. */
+  private long checksAsRemoved;
+
+  /** Whether this process began without a cluster, and is no member yet. Used by one task. */
+  private boolean isJoining;
+
+  NodeSelfCheck(
+      ClusterSettings settings,
+      LocalRaftServer node,
+      PeerRegistry peers,
+      PeerClient others,
+      StoreClock clock) {
+    this.settings = settings;
+    this.node = node;
+    this.peers = peers;
+    this.others = others;
+    this.isJoining = node.division() == null;
+    this.clocks =
+        new ClockSkewCheck(settings.nodeId(), clock, other -> others.greet(other).aheadMs());
+    var _ = looking.scheduleWithFixedDelay(this::look, 0, EVERY_MS, TimeUnit.MILLISECONDS);
+    var _ =
+        looking.scheduleWithFixedDelay(
+            this::lookForDouble, 0, DOUBLE_EVERY_MS, TimeUnit.MILLISECONDS);
+    var _ =
+        looking.scheduleWithFixedDelay(
+            this::compareClocksBeforeJoining,
+            DOUBLE_EVERY_MS,
+            DOUBLE_EVERY_MS,
+            TimeUnit.MILLISECONDS);
+  }
+
+  /** Whether another process runs as this node, and the others reach that one. */
+  boolean isDouble() {
+    return isDouble;
+  }
+
+  /** Whether the clock differs from most others, so that this node must not decide what expires. */
+  boolean isClockWrong() {
+    return clocks.isWrong();
+  }
+
+  /** Compares the clocks now, before the first commit of a term. May wait for other nodes. */
+  boolean mayLead() {
+    List<Member> members = node.members().stream().map(Member::of).toList();
+    return clocks.mayLead(members, aheadMs(peers.greetings()));
+  }
+
+  private static List<Long> aheadMs(List<Handshake> greetings) {
+    return greetings.stream().map(Handshake::aheadMs).toList();
+  }
+
+  boolean isRemoved() {
+    return isRemoved;
+  }
+
+  private void look() {
+    List<Handshake> greetings = peers.greetings();
+    long removedFor = greetings.stream().filter(node::isRemovedFor).count();
+    int most = node.members().size() / 2;
+    clocks.update(node.members().size(), aheadMs(greetings));
+    isJoining = isJoining && !node.isMember();
+    followLeader(greetings);
+    checksAsRemoved = !isJoining && removedFor > 0 && removedFor >= most ? checksAsRemoved + 1 : 0;
+    isRemoved =
+        say(
+            isRemoved,
+            checksAsRemoved >= CHECKS_UNTIL_REMOVED,
+            "This node is no member of its group any more, and stays out until it is added again");
+  }
+
+  /**
+   * Ratis shuts a node down that starts an election and is no member. That would also hit a former
+   * member while it is being added again, and its copy of the store would never arrive.
+   */
+  private void followLeader(List<Handshake> greetings) {
+    // A node that has just been added may get the lead while its greetings are still older.
+    RaftServer.Division division = node.division();
+    boolean isFollowing =
+        node.isMember() && division != null && division.getInfo().getLeaderId() != null;
+    if (!isJoining && !isFollowing && node.isRemovedForLeader(greetings)) {
+      node.pauseElections();
+    } else if (!greetings.isEmpty()) {
+      node.resumeElections();
+    }
+  }
+
+  private void lookForDouble() {
+    isDouble = isDouble || isTaken(others, settings, node.greeting().process());
+  }
+
+  /** A node without peers may be refused for a system clock that has been corrected since. */
+  private void compareClocksBeforeJoining() {
+    if (node.members().isEmpty()) {
+      var _ = clocks.mayLead(settings.listed(), List.of());
+    }
+  }
+
+  /** Logs a problem when it begins; returns whether there is one. */
+  private static boolean say(boolean was, boolean is, String what) {
+    if (is && !was) {
+      log.warn("{}", what);
+    }
+    return is;
+  }
+
+  /** Whether a process other than {@code own} answers as this node, at the address of this one. */
+  static boolean isTaken(PeerClient others, ClusterSettings settings, String own) {
+    try {
+      Handshake there = others.greet(settings.self());
+      return there.group().equals(settings.group())
+          && there.nodeId().equals(settings.nodeId())
+          && !there.process().equals(own);
+    } catch (IOException e) {
+      log.debug("This node does not reach itself", e);
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    looking.shutdownNow();
+  }
+}

@@ -1,0 +1,204 @@
+package io.varve.cluster;
+
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberLifecycle;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.ShutdownPhase;
+import io.varve.cluster.peer.Handshake;
+import io.varve.cluster.peer.PeerClient;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.raft.QuorumCounter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Delays the stop of this node while the cluster has no majority without it. */
+final class ShutdownQuorumGuard {
+  /*
+   * Two nodes that are told to stop at once must not each count on the other. So a node enters
+   * STOPPING before it asks the others, and counts none that is STOPPING. Of two nodes, the one
+   * that asks later sees the phase of the other, as in Dekker's algorithm. A node that finds too
+   * few returns to WAITING, where it counts again, and retries after a random time.
+   */
+  private static final Logger log = LoggerFactory.getLogger(ShutdownQuorumGuard.class);
+
+  private static final long MIN_PAUSE_MS = 200;
+  private static final long MAX_PAUSE_MS = 700;
+
+  /** A cluster is given up after so many election timeouts: more than an election takes. */
+  private static final int GIVE_UP_TIMEOUTS = 6;
+
+  private final ClusterSettings settings;
+  private final LocalRaftServer node;
+  private final PeerRegistry peers;
+  private final PeerClient others;
+  private final ClusterMonitor clusterMonitor;
+  private final LeaderTransfer transfer;
+  private final MemberLifecycle lifecycle;
+
+  ShutdownQuorumGuard(
+      ClusterSettings settings,
+      LocalRaftServer node,
+      PeerRegistry peers,
+      PeerClient others,
+      ClusterMonitor clusterMonitor,
+      LeaderTransfer transfer,
+      MemberLifecycle lifecycle) {
+    this.settings = settings;
+    this.node = node;
+    this.peers = peers;
+    this.others = others;
+    this.clusterMonitor = clusterMonitor;
+    this.transfer = transfer;
+    this.lifecycle = lifecycle;
+  }
+
+  /**
+   * Returns once the others have a majority, this node has no cluster to keep alive, or {@code
+   * timeout} has passed. The node works as usual meanwhile. A later call returns at once: the node
+   * has begun to stop by then, so the others must not count on it again.
+   */
+  void await(Duration timeout) throws InterruptedException {
+    if (lifecycle.stopPhase() != ShutdownPhase.RUNNING) {
+      return;
+    }
+    try {
+      if (!timeout.isZero()) {
+        awaitDispensable(timeout);
+      }
+    } finally {
+      lifecycle.enter(ShutdownPhase.STOPPING);
+    }
+  }
+
+  private void awaitDispensable(Duration timeout) throws InterruptedException {
+    long beganNanos = System.nanoTime();
+    long neededNanos = beganNanos;
+    for (boolean isFirst = true; ; isFirst = false) {
+      lifecycle.enter(ShutdownPhase.STOPPING);
+      Map<RaftPeerId, Handshake> greetings = greet(peers.reachable());
+      if (isDispensable(greetings)) {
+        return;
+      }
+      lifecycle.enter(ShutdownPhase.WAITING);
+      if (keepsClusterAlive(greetings.values())) {
+        neededNanos = System.nanoTime();
+      } else if (hasPassed(giveUpTime(), neededNanos)) {
+        log.info("This node stops: it was removed, the cluster has no leader, or all nodes stop");
+        return;
+      }
+      if (hasPassed(timeout, beganNanos)) {
+        log.warn(
+            "This node stops after {} s, and the cluster loses its majority", timeout.toSeconds());
+        return;
+      }
+      if (isFirst) {
+        log.warn(
+            "The cluster would have no majority without this node. It stops when more members are"
+                + " ready, or in {} s (varve.cluster.stop-timeout)",
+            timeout.toSeconds());
+      }
+      handOver(greetings.values());
+      Thread.sleep(ThreadLocalRandom.current().nextLong(MIN_PAUSE_MS, MAX_PAUSE_MS));
+    }
+  }
+
+  private Duration giveUpTime() {
+    return settings.electionTimeout().multipliedBy(GIVE_UP_TIMEOUTS);
+  }
+
+  private static boolean hasPassed(Duration time, long sinceNanos) {
+    return System.nanoTime() - sinceNanos >= time.toNanos();
+  }
+
+  /** Asks anew: the greeting of a probe may be older than the phase of this node. */
+  private Map<RaftPeerId, Handshake> greet(List<Member> nodes) {
+    Map<RaftPeerId, Handshake> greetings = new HashMap<>();
+    for (Member member : nodes) {
+      try {
+        Handshake greeting = others.greet(member);
+        greetings.put(greeting.peerId(), greeting);
+      } catch (IOException e) {
+        log.debug("Node {} does not respond", member.id(), e);
+      }
+    }
+    return greetings;
+  }
+
+  /** Whether this node has no vote, is the only member, or the others have a majority. */
+  private boolean isDispensable(Map<RaftPeerId, Handshake> greetings) {
+    RaftServer.Division division = node.division();
+    if (division == null) {
+      return true;
+    }
+    RaftConfiguration members = division.getRaftConf();
+    QuorumCounter quorum =
+        new QuorumCounter(ids(members.getCurrentPeers()), ids(members.getPreviousPeers()));
+    if (!quorum.voters().contains(node.id()) || quorum.voters().size() == 1) {
+      return true;
+    }
+    for (RaftPeerId voter : quorum.voters()) {
+      Handshake greeting = greetings.get(voter);
+      quorum.count(voter, greeting != null && stays(greeting));
+    }
+    return quorum.result().join();
+  }
+
+  private static List<RaftPeerId> ids(Collection<RaftPeer> members) {
+    return members.stream().map(RaftPeer::getId).toList();
+  }
+
+  private static boolean stays(Handshake greeting) {
+    MemberState state = greeting.state();
+    return greeting.stopPhase() != ShutdownPhase.STOPPING
+        && (state == null // an older version
+            || state == MemberState.LEADER
+            || state == MemberState.FOLLOWER
+            || state == MemberState.DISK_FULL);
+  }
+
+  private boolean keepsClusterAlive(Collection<Handshake> members) {
+    // A removed node may never get the entry that says so.
+    return clusterMonitor.leader() != null
+        && !node.isRemovedForLeader(members)
+        && (members.stream().anyMatch(ShutdownQuorumGuard::isRunning)
+            || greet(joining()).values().stream().anyMatch(ShutdownQuorumGuard::isRunning));
+  }
+
+  private static boolean isRunning(Handshake greeting) {
+    return greeting.stopPhase() == ShutdownPhase.RUNNING;
+  }
+
+  /** The listed nodes that are no members. One of them may be getting its copy of the store. */
+  private List<Member> joining() {
+    List<String> members = ids(node.members()).stream().map(Member::idOf).toList();
+    return settings.listed().stream().filter(each -> !members.contains(each.id())).toList();
+  }
+
+  /** A node that stays should lead: this one may be killed, and may have an old list of members. */
+  private void handOver(Collection<Handshake> members) {
+    try {
+      if (lifecycle.state() == MemberState.LEADER) {
+        members.stream()
+            .filter(member -> isRunning(member) && stays(member))
+            .min(Comparator.comparing(member -> member.state() == MemberState.DISK_FULL))
+            .ifPresent(member -> transfer.to(member.nodeId()));
+      }
+    } catch (RuntimeException e) {
+      log.debug("No other node has taken the lead", e);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.varve.cluster.consistency;
+
+import io.varve.model.Revision;
+import io.varve.mvcc.StateDigest;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The digests of the stores of all members at one revision, and what follows from them.
+ *
+ * @param nodes every member of the cluster, also those without a digest
+ */
+public record DigestComparison(Revision revision, List<Node> nodes) {
+  /**
+   * The part of one member.
+   *
+   * @param digest null if the node has not computed one
+   * @param problem why it has not; null if it has
+   * @param needsRepair whether it has none because, by its own response, its store is damaged or in
+   *     quarantine
+   */
+  public record Node(
+      String id, @Nullable StateDigest digest, @Nullable String problem, boolean needsRepair) {
+    /** Returns the digest or the problem, as a sentence for the log. */
+    @Override
+    public String toString() {
+      return digest == null
+          ? "Node %s has no digest: %s".formatted(id, problem)
+          : "Node %s has %s keys with the digest %s.".formatted(id, digest.keys(), digest.sha256());
+    }
+  }
+
+  /** What a comparison says about one node. Nodes send each other these names. */
+  public enum Verdict {
+    /** The node has the digest of the majority. */
+    AGREES,
+    /** The majority has another digest, so the node replaces its store. */
+    DIFFERS,
+    /** The node has a digest, but there is no majority to compare it with. */
+    UNDECIDED,
+    /** The node has no digest, which says nothing about its store. */
+    UNAVAILABLE
+  }
+
+  public DigestComparison {
+    nodes = List.copyOf(nodes);
+  }
+
+  /** Returns the digest that more than half of all members have, or null if there is none. */
+  public @Nullable StateDigest majority() {
+    return digests().stream()
+        .filter(digest -> having(digest).size() > nodes.size() / 2)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the verdict on one of the {@link #nodes}. */
+  public Verdict verdict(Node node) {
+    if (node.digest() == null) {
+      return Verdict.UNAVAILABLE;
+    }
+    StateDigest majority = majority();
+    if (majority == null) {
+      return Verdict.UNDECIDED;
+    }
+    return majority.equals(node.digest()) ? Verdict.AGREES : Verdict.DIFFERS;
+  }
+
+  /**
+   * Returns the ids of the nodes from which a repair may take a copy: the majority, or else a
+   * minority that agrees, if all other members need a repair. Two damaged nodes of three could
+   * otherwise never recover. A member that is only absent may have the store that contradicts it.
+   */
+  List<String> sources() {
+    List<StateDigest> digests = digests();
+    boolean isNoneAbsent =
+        nodes.stream().allMatch(node -> node.digest() != null || node.needsRepair());
+    StateDigest trusted = digests.size() == 1 && isNoneAbsent ? digests.getFirst() : majority();
+    return trusted == null ? List.of() : having(trusted);
+  }
+
+  private List<StateDigest> digests() {
+    return nodes.stream().map(Node::digest).filter(Objects::nonNull).distinct().toList();
+  }
+
+  private List<String> having(StateDigest digest) {
+    return nodes.stream().filter(node -> digest.equals(node.digest())).map(Node::id).toList();
+  }
+}

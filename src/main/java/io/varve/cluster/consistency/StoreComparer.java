@@ -1,0 +1,273 @@
+package io.varve.cluster.consistency;
+
+import static java.util.Objects.requireNonNull;
+
+import io.varve.cluster.consistency.ConsistencyRpc.Method;
+import io.varve.cluster.consistency.ConsistencyRpc.NeedsRepairException;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.replica.ReplicatedStore;
+import io.varve.model.ErrorCode;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StateDigest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Compares the stores of the members, and takes part in their comparisons. Thread-safe. */
+final class StoreComparer {
+  /*
+   * Any node can run a comparison. It calls all members at once, three times:
+   *
+   *   Revision   -> | 1 if it leads, else 0 (1) | newest revision (8) |
+   *   Digest     | revision (8) |  ->  an empty response per page, then | keys (8) | SHA-256, hex |
+   *   Verdict    | revision (8) | name of the verdict |
+   *
+   * The agreed revision is the leader's newest. Only committed entries are visible, so every node
+   * reaches that revision with the same state. Each opens a snapshot as soon as it has the revision,
+   * and the snapshot keeps it from prune. A node that has pruned it by then has no digest, and
+   * never a wrong one.
+   */
+  private static final Logger log = LoggerFactory.getLogger(StoreComparer.class);
+
+  /** How long a node may take to reach the agreed revision. */
+  private static final Duration CATCH_UP = Duration.ofSeconds(10);
+
+  private static final Executor THREAD_PER_CALL =
+      call -> Thread.ofPlatform().name("varve-compare-call").daemon().start(call);
+
+  private final ReplicatedStore store;
+  private final ConsistencyRpc calls;
+
+  /** When this node last received a verdict, or was started. */
+  private volatile long comparedNanos = System.nanoTime();
+
+  private volatile boolean isUndecided;
+
+  /** The newest revision of a node. */
+  private record Newest(boolean isLeader, long revision) {}
+
+  StoreComparer(ReplicatedStore store, ConsistencyRpc calls) {
+    this.store = store;
+    this.calls = calls;
+  }
+
+  /** Returns the handlers of the three calls. */
+  Map<Method, ConsistencyRpc.Handler> handlers() {
+    return Map.of(
+        Method.REVISION, reportingDamage((_, responses) -> sendRevision(responses)),
+        Method.DIGEST, reportingDamage(this::sendDigest),
+        Method.VERDICT, (argument, _) -> takeVerdict(argument));
+  }
+
+  /** Lets the caller tell a store that needs a repair from one that is only behind or reopening. */
+  private ConsistencyRpc.Handler reportingDamage(ConsistencyRpc.Handler handler) {
+    return (argument, responses) -> {
+      try {
+        handler.serve(argument, responses);
+      } catch (StoreException e) {
+        if (e.code() == ErrorCode.STORAGE_CORRUPTED || store.quarantine().needsRepair()) {
+          throw new NeedsRepairException(e.detail(), e);
+        }
+        throw e;
+      }
+    };
+  }
+
+  /** Returns the time since this node last took part in a comparison, or since its start. */
+  Duration sinceCompared() {
+    return Duration.ofNanos(System.nanoTime() - comparedNanos);
+  }
+
+  /** Whether the last comparison in which this node took part found no majority. */
+  boolean isUndecided() {
+    return isUndecided;
+  }
+
+  /** Collects the digests of {@code members}, which changes nothing on them. */
+  DigestComparison compare(Collection<RaftPeer> members) throws InterruptedException {
+    List<RaftPeer> peers = List.copyOf(members);
+    List<CompletableFuture<Newest>> newest = callAll(peers, this::revisionOf);
+    long revision =
+        newest.stream()
+            .filter(each -> !each.isCompletedExceptionally())
+            .map(CompletableFuture::join)
+            .max(Comparator.comparing(Newest::isLeader).thenComparingLong(Newest::revision))
+            .map(Newest::revision)
+            .orElse(0L);
+    List<CompletableFuture<DigestComparison.Node>> nodes =
+        callAll(
+            peers,
+            peer -> {
+              CompletableFuture<Newest> asked = newest.get(peers.indexOf(peer));
+              return asked.isCompletedExceptionally()
+                  ? unavailable(peer, asked.exceptionNow())
+                  : digestOf(peer, revision);
+            });
+    return new DigestComparison(
+        new Revision(revision),
+        nodes.stream()
+            .map(CompletableFuture::join)
+            .sorted(Comparator.comparing(DigestComparison.Node::id))
+            .toList());
+  }
+
+  /** Tells each of {@code members} that has a digest the verdict on it, and logs the outcome. */
+  void announce(DigestComparison comparison, Collection<RaftPeer> members)
+      throws InterruptedException {
+    comparedNanos = System.nanoTime();
+    isUndecided = comparison.majority() == null;
+    for (DigestComparison.Node node : comparison.nodes()) {
+      DigestComparison.Verdict verdict = comparison.verdict(node);
+      log.atLevel(verdict == DigestComparison.Verdict.AGREES ? Level.INFO : Level.WARN)
+          .log("Comparison at revision {}: {} Verdict: {}", comparison.revision(), node, verdict);
+    }
+    var _ = callAll(List.copyOf(members), peer -> tell(peer, comparison));
+  }
+
+  /** Runs {@code call} for all peers at once, and waits until each has returned or failed. */
+  private static <T> List<CompletableFuture<T>> callAll(
+      List<RaftPeer> peers, Function<RaftPeer, T> call) throws InterruptedException {
+    List<CompletableFuture<T>> results =
+        peers.stream()
+            .map(peer -> CompletableFuture.supplyAsync(() -> call.apply(peer), THREAD_PER_CALL))
+            .toList();
+    for (CompletableFuture<T> result : results) {
+      try {
+        var _ = result.get();
+      } catch (ExecutionException e) {
+        log.debug("A call of a comparison has failed", e);
+      }
+    }
+    return results;
+  }
+
+  private Newest revisionOf(RaftPeer peer) {
+    ByteBuffer response = call(peer, Method.REVISION, ByteString.EMPTY).asReadOnlyByteBuffer();
+    return new Newest(response.get() == 1, response.getLong());
+  }
+
+  private DigestComparison.Node digestOf(RaftPeer peer, long revision) {
+    try {
+      ByteString response = call(peer, Method.DIGEST, encode(revision, ""));
+      StateDigest digest = new StateDigest(number(response), text(response));
+      return new DigestComparison.Node(Member.idOf(peer.getId()), digest, null, false);
+    } catch (RuntimeException e) {
+      return unavailable(peer, e);
+    }
+  }
+
+  private static DigestComparison.Node unavailable(RaftPeer peer, Throwable failure) {
+    boolean needsRepair = failure.getCause() instanceof NeedsRepairException;
+    return new DigestComparison.Node(
+        Member.idOf(peer.getId()), null, ConsistencyRpc.reason(failure), needsRepair);
+  }
+
+  /** Returns whether the node got a verdict. */
+  private boolean tell(RaftPeer peer, DigestComparison comparison) {
+    String id = Member.idOf(peer.getId());
+    DigestComparison.Verdict verdict =
+        comparison.nodes().stream()
+            .filter(node -> node.id().equals(id))
+            .map(comparison::verdict)
+            .findFirst()
+            .orElse(DigestComparison.Verdict.UNAVAILABLE);
+    if (verdict == DigestComparison.Verdict.UNAVAILABLE) {
+      return false;
+    }
+    try {
+      var _ = call(peer, Method.VERDICT, encode(comparison.revision().value(), verdict.name()));
+      return true;
+    } catch (RuntimeException e) {
+      log.warn(
+          "Cannot send the verdict to node {}: {} Compare again", id, ConsistencyRpc.reason(e));
+      return false;
+    }
+  }
+
+  /** Returns the last response of a call. A node need not be able to reach its own address. */
+  private ByteString call(RaftPeer peer, Method method, ByteString argument) {
+    AtomicReference<ByteString> last = new AtomicReference<>(ByteString.EMPTY);
+    try {
+      if (calls.isSelf(peer)) {
+        requireNonNull(handlers().get(method)).serve(argument, last::set);
+      } else {
+        calls.call(peer, method, argument, last::set);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return requireNonNull(last.get());
+  }
+
+  private void sendRevision(ConsistencyRpc.Responses responses) throws IOException {
+    store.quarantine().requireTrusted();
+    ByteBuffer response = ByteBuffer.allocate(1 + Long.BYTES);
+    response.put((byte) (store.isLeading() ? 1 : 0)).putLong(store.sessions().visible().value());
+    responses.accept(ByteString.copyFrom(response.flip()));
+  }
+
+  private void sendDigest(ByteString argument, ConsistencyRpc.Responses responses)
+      throws IOException {
+    Revision revision = new Revision(number(argument));
+    MvccStore open = store.sessions().store();
+    try {
+      var _ = open.awaitVisible(revision, CATCH_UP); // the snapshot says what is missing
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    }
+    StateDigest digest = open.digest(revision, () -> sendProgress(responses));
+    responses.accept(encode(digest.keys(), digest.sha256()));
+  }
+
+  private void sendProgress(ConsistencyRpc.Responses responses) {
+    store.quarantine().requireTrusted();
+    try {
+      responses.accept(ByteString.EMPTY);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void takeVerdict(ByteString argument) {
+    DigestComparison.Verdict verdict = DigestComparison.Verdict.valueOf(text(argument));
+    comparedNanos = System.nanoTime();
+    isUndecided = verdict == DigestComparison.Verdict.UNDECIDED;
+    if (verdict == DigestComparison.Verdict.DIFFERS) {
+      store
+          .quarantine()
+          .begin("The store differs from the majority at revision " + number(argument) + ".");
+    }
+  }
+
+  private static ByteString encode(long number, String text) {
+    return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(number).flip())
+        .concat(ByteString.copyFromUtf8(text));
+  }
+
+  private static long number(ByteString message) {
+    return message.asReadOnlyByteBuffer().getLong();
+  }
+
+  private static String text(ByteString message) {
+    return message.substring(Long.BYTES).toStringUtf8();
+  }
+}

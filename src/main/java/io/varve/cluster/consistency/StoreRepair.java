@@ -1,0 +1,199 @@
+package io.varve.cluster.consistency;
+
+import static java.util.stream.Collectors.joining;
+
+import io.varve.cluster.model.Member;
+import io.varve.cluster.raft.DurableFiles;
+import io.varve.cluster.replica.Quarantine;
+import io.varve.cluster.replica.ReplicatedStore;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a store that differs or is damaged with a copy from another node. Used by one thread,
+ * except for {@link #closeIfJustQuarantined}.
+ */
+final class StoreRepair {
+  /*
+   * The node keeps its Raft log, term and vote, since it has acknowledged entries. Its Raft server
+   * keeps running, so a repair does not cost the cluster its majority. The store is closed, entries
+   * are skipped, and the log is not trimmed.
+   *
+   * The position of the copy must lie within the committed part of that log. Below its start,
+   * entries would be missing. Above it, the log could keep entries that were never committed, or
+   * miss a change of members. Ratis accepts a new position only at its start, so the server is
+   * restarted around the replacement.
+   *
+   * A store that differs is closed at once. One that is damaged returns no wrong data, so it is
+   * closed only when a verified copy has arrived.
+   */
+  private static final Logger log = LoggerFactory.getLogger(StoreRepair.class);
+
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+  /** Each attempt makes the other nodes read their whole store. */
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
+
+  private static final Duration LONGEST_PAUSE_WHILE_SERVING = Duration.ofMinutes(15);
+
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  private final ReplicatedStore store;
+  private final Quarantine quarantine;
+  private final StoreComparer comparer;
+  private final RepairTransfer transfer;
+  private final ConsistencyChecker.Host host;
+
+  StoreRepair(
+      ReplicatedStore store,
+      StoreComparer comparer,
+      RepairTransfer transfer,
+      ConsistencyChecker.Host host) {
+    this.store = store;
+    this.quarantine = store.quarantine();
+    this.comparer = comparer;
+    this.transfer = transfer;
+    this.host = host;
+  }
+
+  /** Looks for damage, and repairs the store if it needs that. Returns once it does not. */
+  void runOnce() throws InterruptedException {
+    lookForDamage();
+    Duration pause = FIRST_PAUSE;
+    while (isDue()) {
+      long quarantines = quarantine.count();
+      try {
+        attempt();
+      } catch (IOException | ExecutionException | RuntimeException e) {
+        Duration longest = quarantine.isActive() ? LONGEST_PAUSE : LONGEST_PAUSE_WHILE_SERVING;
+        pause = Collections.min(List.of(pause, longest));
+        String reason = ConsistencyRpc.reason(e);
+        log.warn("Cannot repair the store; retrying in {} s. {}", pause.toSeconds(), reason);
+        log.debug("The repair has failed", e);
+        sleep(pause, quarantines);
+        pause = pause.multipliedBy(2);
+      }
+    }
+  }
+
+  private void lookForDamage() {
+    try {
+      StoreException damage = store.sessions().store().damage();
+      if (damage != null) {
+        quarantine.noteDamage(damage);
+      }
+    } catch (StoreException e) {
+      log.debug("The store is not open at the moment", e);
+    }
+  }
+
+  /** A node without peers has no source for a copy. */
+  private boolean isDue() {
+    return quarantine.isActive() || (quarantine.needsRepair() && host.node().members().size() > 1);
+  }
+
+  /** Sleeps for {@code pause}, or until a new quarantine has begun. */
+  private void sleep(Duration pause, long quarantines) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (System.nanoTime() - startNanos < pause.toNanos() && quarantine.count() == quarantines) {
+      Thread.sleep(POLL);
+    }
+  }
+
+  private void attempt() throws IOException, ExecutionException, InterruptedException {
+    closeIfQuarantined();
+    transfer.requireRoom();
+    RaftPeer source = chooseSource();
+    Path copy = quarantine.workDirectory().resolve("received");
+    quarantine.setAwaitingCopy(true);
+    try {
+      log.info("Fetching a copy of the store from node {}", Member.idOf(source.getId()));
+      long lowestIndex = flushedIndex();
+      long index = transfer.receive(source, lowestIndex, copy);
+      quarantine.beginIfDamaged();
+      closeIfQuarantined();
+      long repair = quarantine.count();
+      if (isUnderWay(repair) && flushedIndex() > lowestIndex) {
+        throw new IOException("The Raft log may have dropped entries that the copy lacks.");
+      }
+      while (isUnderWay(repair) && committedIndex() < index) {
+        Thread.sleep(POLL);
+      }
+      var _ = host.supervisor().submit(() -> install(copy, repair)).get();
+    } finally {
+      quarantine.setAwaitingCopy(false);
+      DurableFiles.deleteTree(copy);
+    }
+  }
+
+  /** Acts on a verdict at once, also while {@link #runOnce} is busy with a store that is served. */
+  void closeIfJustQuarantined() {
+    if (!quarantine.isClosed()) {
+      closeIfQuarantined();
+    }
+  }
+
+  private synchronized void closeIfQuarantined() {
+    if (quarantine.isActive()) {
+      host.handOver().run();
+      store.replacement().closeIfQuarantined();
+    }
+  }
+
+  private long flushedIndex() {
+    return store.position().flushed().entry().getIndex();
+  }
+
+  /** Returns another node whose store has just been read, and agrees with the others. */
+  private RaftPeer chooseSource() throws IOException, InterruptedException {
+    List<RaftPeer> members = new ArrayList<>(host.node().members());
+    DigestComparison comparison = comparer.compare(members);
+    List<String> sources = comparison.sources();
+    Collections.shuffle(members); // one source may fail each time
+    return members.stream()
+        .filter(peer -> !peer.getId().equals(host.node().id()))
+        .filter(peer -> sources.contains(Member.idOf(peer.getId())))
+        .findFirst()
+        .orElseThrow(
+            () -> new IOException("No node has a store to trust. " + describe(comparison)));
+  }
+
+  private static String describe(DigestComparison comparison) {
+    return comparison.nodes().stream().map(DigestComparison.Node::toString).collect(joining(" "));
+  }
+
+  /** Ratis may end a repair itself, with the copy that it sends to a node that is far behind. */
+  private boolean isUnderWay(long repair) {
+    return quarantine.isActive() && quarantine.count() == repair;
+  }
+
+  private long committedIndex() {
+    RaftServer.Division division = host.node().division();
+    return division == null || division.getInfo().getCurrentRole() == null // while it starts
+        ? -1
+        : division.getRaftLog().getLastCommittedIndex();
+  }
+
+  /** If this fails, the Raft server stays stopped until the supervisor restarts it. */
+  private void install(Path copy, long repair) {
+    host.node()
+        .restart(
+            () -> {
+              if (isUnderWay(repair)) {
+                store.replacement().replaceWith(copy);
+                log.info("The store is repaired, at revision {}", store.sessions().visible());
+              }
+              store.position().rewind();
+            });
+  }
+}

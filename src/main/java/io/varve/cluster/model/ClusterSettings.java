@@ -1,0 +1,78 @@
+package io.varve.cluster.model;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a node in a group.
+ *
+ * @param group the name of the group, the same on all members
+ * @param nodeId the id of this node, one of {@code members}
+ * @param members the nodes that the group begins with; the same on all of them
+ * @param membersFile lists the nodes that the leader makes the members; null if they are changed by
+ *     calls of the API alone
+ * @param port the port on which this node listens for the others, which reach it at its address in
+ *     {@code members}
+ * @param directory the directory for the log of the group, which is in a subdirectory of its own
+ * @param electionTimeout how long a follower hears nothing from its leader before it starts an
+ *     election; up to twice as long, so that two followers seldom start one at once
+ * @param maxLag how far a follower may be behind its leader, and still be ready
+ * @param usesLeaderLease whether the leader reuses the confirmation of a majority for a moment,
+ *     which relies on the rates of the clocks; otherwise each read waits for a new one
+ * @param compareInterval how often the leader compares the stores of all nodes; zero for never
+ * @param tls authenticates the nodes on both sides of each connection; null for unencrypted
+ *     connections
+ */
+public record ClusterSettings(
+    String group,
+    String nodeId,
+    List<Member> members,
+    @Nullable MembersFile membersFile,
+    int port,
+    Path directory,
+    Duration electionTimeout,
+    Duration maxLag,
+    boolean usesLeaderLease,
+    Duration compareInterval,
+    @Nullable Tls tls) {
+  /**
+   * Certificates of the nodes.
+   *
+   * @param own the key of this node
+   * @param trusted the certificates that it trusts
+   */
+  public record Tls(KeyManager own, TrustManager trusted) {
+    /** Returns the parameters for Ratis: both sides of a connection must present a certificate. */
+    public static Parameters parameters(@Nullable Tls tls) {
+      Parameters parameters = new Parameters();
+      if (tls != null) {
+        GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.own, tls.trusted, true));
+      }
+      return parameters;
+    }
+  }
+
+  /** Throws {@link IllegalArgumentException} unless this node is a member. */
+  public ClusterSettings {
+    members = List.copyOf(members);
+    if (members.stream().noneMatch(member -> member.id().equals(nodeId))) {
+      throw new IllegalArgumentException("node " + nodeId + " is not among the members");
+    }
+  }
+
+  /** Returns the members as the settings list them now. This node may have been taken out. */
+  public List<Member> listed() {
+    return membersFile == null ? members : membersFile.members();
+  }
+
+  public Member self() {
+    return members.stream().filter(each -> each.id().equals(nodeId)).findFirst().orElseThrow();
+  }
+}

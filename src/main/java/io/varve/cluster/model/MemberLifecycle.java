@@ -1,0 +1,48 @@
+package io.varve.cluster.model;
+
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds the {@link MemberState} of this node, and allows only legal transitions. Thread-safe. */
+public final class MemberLifecycle {
+  private static final Logger log = LoggerFactory.getLogger(MemberLifecycle.class);
+
+  private record Entered(MemberState state, long nanos) {}
+
+  private volatile Entered current = new Entered(MemberState.STARTING, System.nanoTime());
+
+  private volatile ShutdownPhase stopPhase = ShutdownPhase.RUNNING;
+
+  public ShutdownPhase stopPhase() {
+    return stopPhase;
+  }
+
+  public void enter(ShutdownPhase next) {
+    stopPhase = next;
+  }
+
+  public MemberState state() {
+    return current.state;
+  }
+
+  /** Whether the node has been in {@code state} for at least {@code time}. */
+  public boolean hasBeen(MemberState state, Duration time) {
+    Entered now = current;
+    return now.state == state && System.nanoTime() - now.nanos >= time.toNanos();
+  }
+
+  /**
+   * Enters {@code next} if that is legal, and returns whether the state has changed. Events race,
+   * such as a failure of the log with the shutdown, so an illegal transition is no error.
+   */
+  public synchronized boolean enter(MemberState next) {
+    MemberState before = current.state;
+    if (before == next || !before.mayPrecede(next)) {
+      return false;
+    }
+    current = new Entered(next, System.nanoTime());
+    log.debug("This node was {} and is {}", before, next);
+    return true;
+  }
+}

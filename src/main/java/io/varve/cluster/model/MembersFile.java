@@ -1,0 +1,54 @@
+package io.varve.cluster.model;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A file that lists the nodes that should be members of the cluster. Thread-safe. */
+public final class MembersFile {
+  private static final Logger log = LoggerFactory.getLogger(MembersFile.class);
+
+  private final Path path;
+  private final Function<String, List<Member>> parser;
+  private final ThrottledWarning warning = new ThrottledWarning(log);
+  private volatile List<Member> members;
+
+  /**
+   * Reads the file.
+   *
+   * @param parser returns the members in a text, or throws if it is no valid list
+   * @throws IOException if the file cannot be read
+   */
+  public MembersFile(Path path, Function<String, List<Member>> parser) throws IOException {
+    this.path = path;
+    this.parser = parser;
+    this.members = read();
+  }
+
+  private List<Member> read() throws IOException {
+    return List.copyOf(parser.apply(Files.readString(path)));
+  }
+
+  /** Returns the last valid list. */
+  public List<Member> members() {
+    return members;
+  }
+
+  /** Reads the file again. If it is missing or invalid, that is logged, and the last list stays. */
+  public synchronized void reload() {
+    try {
+      List<Member> now = read();
+      if (!now.equals(members)) {
+        log.info("{} now lists the nodes {}", path, now.stream().map(Member::id).toList());
+        members = now;
+      }
+      warning.clear();
+    } catch (IOException | RuntimeException e) {
+      warning.log("Cannot read %s (%s); its last list of members stays".formatted(path, e));
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.varve.cluster.model;
+
+import java.time.Duration;
+import org.slf4j.Logger;
+
+/**
+ * Logs the failure of a periodic task once, until its message changes. A message that keeps
+ * changing, as one with a duration does, is logged twice a minute. Not thread-safe.
+ */
+public final class ThrottledWarning {
+  private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private final Logger log;
+  private String last = "";
+  private long lastNanos;
+
+  public ThrottledWarning(Logger log) {
+    this.log = log;
+  }
+
+  public void log(String message) {
+    long now = System.nanoTime();
+    if (last.isEmpty() || (!message.equals(last) && now - lastNanos >= MIN_PAUSE_NANOS)) {
+      log.warn("{}", message);
+      last = message;
+      lastNanos = now;
+    }
+  }
+
+  /** Notes that the task has succeeded, so that the next failure is logged. */
+  public void clear() {
+    last = "";
+  }
+}

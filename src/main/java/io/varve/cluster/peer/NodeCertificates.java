@@ -1,0 +1,161 @@
+package io.varve.cluster.peer;
+
+import io.varve.cluster.model.ClusterSettings;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key of this node and the certificates that it trusts, which can be rotated. New connections
+ * use the latest ones; open connections stay. Thread-safe.
+ */
+public final class NodeCertificates {
+  /**
+   * How long a client may resume a session. Resuming checks no certificate, so a server could
+   * remain trusted after a rotation.
+   */
+  private static final int SESSION_SECONDS = 1;
+
+  private final SSLContext context;
+  private volatile Managers current;
+
+  private record Managers(X509ExtendedKeyManager own, X509ExtendedTrustManager trusted) {
+    Managers(KeyManager own, TrustManager trusted) {
+      this((X509ExtendedKeyManager) own, (X509ExtendedTrustManager) trusted);
+    }
+  }
+
+  /**
+   * Creates the certificates for a TLS {@code protocol}. Both managers must be extended X.509 ones.
+   */
+  public NodeCertificates(String protocol, KeyManager own, TrustManager trusted) {
+    this.current = new Managers(own, trusted);
+    try {
+      this.context = SSLContext.getInstance(protocol);
+      context.init(
+          new KeyManager[] {new CurrentKey()}, new TrustManager[] {new CurrentTrust()}, null);
+      context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(
+          "Cannot set up %s between the nodes. Check the SSL bundle that varve.cluster.ssl-bundle names."
+              .formatted(protocol),
+          e);
+    }
+  }
+
+  /** Replaces the key and the trusted certificates. */
+  public void rotate(KeyManager own, TrustManager trusted) {
+    current = new Managers(own, trusted);
+  }
+
+  /** Returns the certificates for the cluster port. */
+  public ClusterSettings.Tls forClusterPort() {
+    return new ClusterSettings.Tls(new CurrentKey(), new CurrentTrust());
+  }
+
+  /** Returns the context for requests to the HTTP API of other nodes. */
+  public SSLContext forHttp() {
+    return context;
+  }
+
+  /**
+   * The current key. A handshake asks for it several times. If it is rotated in between, that
+   * handshake may fail, and the next one succeeds.
+   */
+  private final class CurrentKey extends X509ExtendedKeyManager {
+    @Override
+    public String @Nullable [] getClientAliases(String type, Principal[] issuers) {
+      return current.own.getClientAliases(type, issuers);
+    }
+
+    @Override
+    public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
+      return current.own.chooseClientAlias(types, issuers, socket);
+    }
+
+    @Override
+    public @Nullable String chooseEngineClientAlias(
+        String[] types, Principal[] issuers, SSLEngine engine) {
+      return current.own.chooseEngineClientAlias(types, issuers, engine);
+    }
+
+    @Override
+    public String @Nullable [] getServerAliases(String type, Principal[] issuers) {
+      return current.own.getServerAliases(type, issuers);
+    }
+
+    @Override
+    public @Nullable String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
+      return current.own.chooseServerAlias(type, issuers, socket);
+    }
+
+    @Override
+    public @Nullable String chooseEngineServerAlias(
+        String type, Principal[] issuers, SSLEngine engine) {
+      return current.own.chooseEngineServerAlias(type, issuers, engine);
+    }
+
+    @Override
+    public X509Certificate @Nullable [] getCertificateChain(String alias) {
+      return current.own.getCertificateChain(alias);
+    }
+
+    @Override
+    public @Nullable PrivateKey getPrivateKey(String alias) {
+      return current.own.getPrivateKey(alias);
+    }
+  }
+
+  private final class CurrentTrust extends X509ExtendedTrustManager {
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      current.trusted.checkClientTrusted(chain, type);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+        throws CertificateException {
+      current.trusted.checkClientTrusted(chain, type, socket);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+        throws CertificateException {
+      current.trusted.checkClientTrusted(chain, type, engine);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      current.trusted.checkServerTrusted(chain, type);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+        throws CertificateException {
+      current.trusted.checkServerTrusted(chain, type, socket);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+        throws CertificateException {
+      current.trusted.checkServerTrusted(chain, type, engine);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return current.trusted.getAcceptedIssuers();
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package io.varve.cluster.peer;
+
+/**
+ * The calls that members make besides those of Raft, over a {@link PeerStream}. The argument is the
+ * term of the caller, and the response is a number. The order is part of the protocol.
+ */
+public enum PeerCall {
+  /** Returns the current term of the node. */
+  TERM,
+  /** Returns the commit index of the leader, which has confirmed that it still leads. */
+  READ_INDEX,
+  /** Makes a follower in the term of the caller start an election at once. Returns that term. */
+  CAMPAIGN;
+
+  /** The response of a node that cannot do what it is asked for. */
+  public static final long NONE = -1;
+}

@@ -1,0 +1,203 @@
+package io.varve.cluster.peer;
+
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptors;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.protobuf.ProtoUtils;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Communicates with other nodes on the port of the group, including those that are not in it yet.
+ * Thread-safe.
+ */
+public final class PeerClient {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Larger than a jumbo frame: a network that drops large packets drops entries too. */
+  private static final BytesValue PADDING = BytesValue.of(ByteString.copyFrom(new byte[10_000]));
+
+  private static final String SERVICE = "io.varve.Node";
+  private static final MethodDescriptor<BytesValue, BytesValue> GREET = method("Greet");
+  private static final MethodDescriptor<BytesValue, BytesValue> AWAIT_GROUP = method("AwaitGroup");
+
+  /** The id of the node that greets. */
+  private static final Metadata.Key<String> CALLER =
+      Metadata.Key.of("varve-node-id", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final ClusterSettings settings;
+  private final InstantSource clock;
+  private final @Nullable GrpcTlsConfig tls;
+
+  public PeerClient(ClusterSettings settings, InstantSource clock) {
+    this.settings = settings;
+    this.clock = clock;
+    this.tls = GrpcConfigKeys.TLS.conf(ClusterSettings.Tls.parameters(settings.tls()));
+  }
+
+  private static MethodDescriptor<BytesValue, BytesValue> method(String name) {
+    return MethodDescriptor.<BytesValue, BytesValue>newBuilder()
+        .setType(MethodDescriptor.MethodType.UNARY)
+        .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
+        .setRequestMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
+        .setResponseMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
+        .build();
+  }
+
+  /**
+   * Returns the service with which this node answers others.
+   *
+   * @param awaitGroup makes this node wait to become a member
+   * @param onCall receives the id that a greeting node claims, and the address of its connection
+   */
+  public ServerServiceDefinition service(
+      Supplier<Handshake> greeting, Runnable awaitGroup, BiConsumer<String, InetAddress> onCall) {
+    var greet = answer(() -> greeting.get().encode(clock.millis()));
+    return ServerServiceDefinition.builder(SERVICE)
+        .addMethod(
+            GREET,
+            (call, headers) -> {
+              String caller = headers.get(CALLER);
+              if (caller != null
+                  && call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                      instanceof InetSocketAddress from) {
+                onCall.accept(caller, from.getAddress());
+              }
+              return greet.startCall(call, headers);
+            })
+        .addMethod(
+            AWAIT_GROUP,
+            answer(
+                () -> {
+                  awaitGroup.run();
+                  return new byte[0];
+                }))
+        .build();
+  }
+
+  private static ServerCallHandler<BytesValue, BytesValue> answer(Supplier<byte[]> answer) {
+    return ServerCalls.asyncUnaryCall(
+        (_, asked) -> {
+          try {
+            asked.onNext(BytesValue.of(ByteString.copyFrom(answer.get())));
+            asked.onCompleted();
+          } catch (RuntimeException e) {
+            asked.onError(Status.INTERNAL.withDescription(e.getMessage()).asException());
+          }
+        });
+  }
+
+  /** Returns the greeting from the address of a node. Throws if there is no answer. */
+  public Handshake greet(Member node) throws IOException {
+    ManagedChannel channel = channelTo(node);
+    try {
+      return greet(channel, BytesValue.getDefaultInstance(), TIMEOUT);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  /** Whether the node responds at {@code address}. Its certificate is checked as usual. */
+  boolean isAt(Member node, InetAddress address) {
+    int port = node.address().getPort();
+    ManagedChannel channel =
+        build(
+            NettyChannelBuilder.forAddress(new InetSocketAddress(address, port))
+                .overrideAuthority(node.address().getHostString() + ":" + port));
+    try {
+      Handshake there = probe(channel);
+      return there.group().equals(settings.group()) && there.nodeId().equals(node.id());
+    } catch (IOException _) {
+      return false;
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  /** Greets a node with a request that fills a packet. Throws if there is no answer. */
+  Handshake probe(Channel channel) throws IOException {
+    return greet(channel, PADDING, PROBE_TIMEOUT);
+  }
+
+  private Handshake greet(Channel channel, BytesValue request, Duration timeout)
+      throws IOException {
+    long askedMs = clock.millis();
+    Metadata headers = new Metadata();
+    headers.put(CALLER, settings.nodeId());
+    Channel named =
+        ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    byte[] answer = ask(named, GREET, request, timeout);
+    return Handshake.decode(answer, askedMs, clock.millis());
+  }
+
+  /** Makes a node wait to become a member. Throws if it does not answer, or refuses. */
+  public void awaitGroup(Member node) throws IOException {
+    ManagedChannel channel = channelTo(node);
+    try {
+      var _ = ask(channel, AWAIT_GROUP, BytesValue.getDefaultInstance(), TIMEOUT);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static byte[] ask(
+      Channel channel,
+      MethodDescriptor<BytesValue, BytesValue> method,
+      BytesValue request,
+      Duration timeout)
+      throws IOException {
+    CallOptions options =
+        CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    try {
+      return ClientCalls.blockingUnaryCall(channel, method, options, request)
+          .getValue()
+          .toByteArray();
+    } catch (StatusRuntimeException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns a new channel, which the caller shuts down. Its callbacks must not block. */
+  public ManagedChannel channelTo(Member node) {
+    return build(
+        NettyChannelBuilder.forAddress(node.address().getHostString(), node.address().getPort()));
+  }
+
+  private ManagedChannel build(NettyChannelBuilder channel) {
+    channel
+        .proxyDetector(_ -> null) // as Ratis does
+        .disableRetry()
+        .directExecutor();
+    return (tls == null
+            ? channel.usePlaintext()
+            : channel.sslContext(GrpcUtil.buildSslContextForClient(tls)))
+        .build();
+  }
+}

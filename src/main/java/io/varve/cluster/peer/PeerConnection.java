@@ -1,0 +1,225 @@
+package io.varve.cluster.peer;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.ShutdownPhase;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connections to another member, which is probed twice a second. Thread-safe. */
+public final class PeerConnection implements AutoCloseable {
+  /*
+   * TCP and gRPC wait ever longer before they retry a connection that has failed, and stay with the
+   * address that they have resolved. So each probe after a failed one uses a new connection, and
+   * when one succeeds, all connections to the member are replaced.
+   *
+   * A name server may still give the old address of a member that has moved. But the member probes
+   * this node too, so after a failed probe it is looked for at the address that it calls from.
+   */
+  private static final Logger log = LoggerFactory.getLogger(PeerConnection.class);
+
+  private static final Duration PROBE_PAUSE = Duration.ofMillis(500);
+
+  /** A connection on which calls fail for this long is replaced. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+  /** How long the JVM's cache of names may take to show a new address. */
+  private static final Duration NAME_CACHE_TIMEOUT = Duration.ofMillis(1500);
+
+  private static final Duration NAME_CACHE_POLL = Duration.ofMillis(50);
+
+  private final RaftPeerId id;
+  private final Member member;
+  private final PeerClient others;
+  private final Runnable onReturn;
+  private final Thread probing;
+
+  /** For calls. They are small, and must not wait behind a probe, which is not. */
+  @GuardedBy("this")
+  private @Nullable ManagedChannel calls;
+
+  /** The stream on {@link #calls}. */
+  @GuardedBy("this")
+  private @Nullable PeerStream stream;
+
+  /** When {@link #calls} was opened, or a call on it last succeeded. */
+  @GuardedBy("this")
+  private long workedNanos;
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
+  private volatile @Nullable Handshake greeting;
+  private volatile boolean isReachable = true;
+
+  /** The address of the last call in the member's name, until the member is looked for there. */
+  private final AtomicReference<@Nullable InetAddress> calledFrom = new AtomicReference<>();
+
+  /** Begins to probe; {@code onReturn} runs when the member answers after it did not. */
+  PeerConnection(RaftPeer peer, PeerClient others, Runnable onReturn) {
+    this.id = peer.getId();
+    this.member = Member.of(peer);
+    this.others = others;
+    this.onReturn = onReturn;
+    this.probing = Thread.ofVirtual().name("varve-probe-" + member.id()).unstarted(this::probe);
+    probing.start();
+  }
+
+  /** The response to the last probe; null if there was none. */
+  public @Nullable Handshake greeting() {
+    return greeting;
+  }
+
+  public Member member() {
+    return member;
+  }
+
+  /** Whether the member has said in its last response that it was told to stop. */
+  public boolean isStopping() {
+    Handshake last = greeting;
+    return last != null && last.stopPhase() != ShutdownPhase.RUNNING;
+  }
+
+  void noteCall(InetAddress from) {
+    calledFrom.set(from);
+  }
+
+  /** False if the last probe has failed. */
+  public boolean isReachable() {
+    return isReachable;
+  }
+
+  CompletableFuture<Long> call(PeerCall call, long term) {
+    PeerStream open = stream();
+    return open == null
+        ? CompletableFuture.completedFuture(PeerCall.NONE)
+        : open.send(call, term).whenComplete((_, error) -> note(error));
+  }
+
+  private synchronized @Nullable PeerStream stream() {
+    if (isClosed) {
+      return null;
+    }
+    if (calls == null) {
+      calls = others.channelTo(member);
+      workedNanos = System.nanoTime();
+    }
+    if (stream == null || !stream.isOpen()) {
+      stream = new PeerStream(calls, id);
+    }
+    return stream;
+  }
+
+  /** A firewall may drop this connection alone, since it is idle without reads. */
+  private synchronized void note(@Nullable Throwable error) {
+    if (error == null) {
+      workedNanos = System.nanoTime();
+    } else if (System.nanoTime() - workedNanos > CONNECT_TIMEOUT.toNanos()) {
+      disconnect();
+    }
+  }
+
+  /** Lets the calls in flight end; the next one connects anew. */
+  private synchronized void disconnect() {
+    ManagedChannel channel = calls;
+    if (channel != null) {
+      CompletableFuture.delayedExecutor(PeerStream.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+          .execute(channel::shutdownNow);
+      calls = null;
+      stream = null;
+    }
+  }
+
+  private void probe() {
+    try {
+      while (true) {
+        try {
+          probeUntilFailure();
+        } catch (IOException | RuntimeException e) {
+          log.debug("Node {} does not answer", member.id(), e);
+        }
+        greeting = null;
+        isReachable = false;
+        disconnect();
+        if (!followMove()) {
+          Thread.sleep(PROBE_PAUSE);
+        }
+      }
+    } catch (InterruptedException _) {
+      // It is closed.
+    }
+  }
+
+  /** Resolves the member's name to the address of its last call, if it responds there. */
+  private boolean followMove() throws InterruptedException {
+    String host = member.address().getHostString();
+    InetAddress address = calledFrom.getAndSet(null);
+    if (address == null) {
+      PeerAddressResolver.remove(host);
+      return false;
+    }
+    // The call may have come through a proxy, or another node may have that address by now.
+    if (NetUtil.isValidIpV4Address(host)
+        || NetUtil.isValidIpV6Address(host)
+        || resolvesTo(address)
+        || !others.isAt(member, address)) {
+      return false;
+    }
+    PeerAddressResolver.put(host, address);
+    long deadlineNanos = System.nanoTime() + NAME_CACHE_TIMEOUT.toNanos();
+    while (!resolvesTo(address) && System.nanoTime() - deadlineNanos < 0) {
+      Thread.sleep(NAME_CACHE_POLL);
+    }
+    return true;
+  }
+
+  private boolean resolvesTo(InetAddress address) {
+    try {
+      return InetAddress.getByName(member.address().getHostString()).equals(address);
+    } catch (UnknownHostException _) {
+      return false;
+    }
+  }
+
+  private void probeUntilFailure() throws IOException, InterruptedException {
+    ManagedChannel channel = others.channelTo(member);
+    try {
+      while (true) {
+        Handshake response = others.probe(channel);
+        if (!response.nodeId().equals(member.id())) {
+          throw new IOException("Node " + response.nodeId() + " has its address.");
+        }
+        greeting = response;
+        calledFrom.set(null);
+        if (!isReachable) {
+          log.info("Node {} answers again", member.id());
+          isReachable = true;
+          disconnect();
+          onReturn.run();
+        }
+        Thread.sleep(PROBE_PAUSE);
+      }
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    probing.interrupt();
+    disconnect();
+  }
+}

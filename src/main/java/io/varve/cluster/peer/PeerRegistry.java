@@ -1,0 +1,126 @@
+package io.varve.cluster.peer;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.model.Member;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/** The other members of the cluster, each as a {@link PeerConnection}. Thread-safe. */
+public final class PeerRegistry implements AutoCloseable {
+  private final RaftPeerId self;
+  private final PeerClient others;
+  private final Consumer<RaftPeerId> onReturn;
+
+  private record Connected(String address, PeerConnection peer) {}
+
+  /** Replaced as a whole, under the lock. */
+  private volatile Map<RaftPeerId, Connected> connected = Map.of();
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
+  /** {@code onReturn} is called when a member responds again after it was unreachable. */
+  public PeerRegistry(RaftPeerId self, PeerClient others, Consumer<RaftPeerId> onReturn) {
+    this.self = self;
+    this.onReturn = onReturn;
+    this.others = others;
+  }
+
+  /** Connects to the members that are new, and disconnects from those that have gone or moved. */
+  public synchronized void update(Collection<RaftPeer> members) {
+    Map<RaftPeerId, Connected> gone = new HashMap<>(connected);
+    Map<RaftPeerId, Connected> next = new HashMap<>();
+    for (RaftPeer member : members) {
+      RaftPeerId id = member.getId();
+      if (isClosed || id.equals(self) || next.containsKey(id)) {
+        continue;
+      }
+      Connected known = gone.get(id);
+      boolean isKnown = known != null && known.address.equals(member.getAddress());
+      next.put(id, isKnown ? gone.remove(id) : connect(member));
+    }
+    connected = Map.copyOf(next);
+    gone.values().forEach(each -> each.peer.close());
+  }
+
+  private Connected connect(RaftPeer member) {
+    PeerConnection peer = new PeerConnection(member, others, () -> onReturn.accept(member.getId()));
+    return new Connected(member.getAddress(), peer);
+  }
+
+  public @Nullable PeerConnection get(RaftPeerId id) {
+    Connected known = connected.get(id);
+    return known == null ? null : known.peer;
+  }
+
+  /** Calls a member; the response is {@link PeerCall#NONE} if it is not known here yet. */
+  public CompletableFuture<Long> call(RaftPeerId id, PeerCall call, long term) {
+    PeerConnection peer = get(id);
+    return peer == null ? CompletableFuture.completedFuture(PeerCall.NONE) : peer.call(call, term);
+  }
+
+  /** Whether the probes get through to enough members for a majority with this one. */
+  public boolean reachesMajority() {
+    Collection<Connected> all = connected.values();
+    return 1 + all.stream().filter(each -> each.peer.isReachable()).count() > (1 + all.size()) / 2;
+  }
+
+  /** Whether all other members answer, and read this version of the on-disk format. */
+  public boolean allRead(Collection<RaftPeer> members, int storeFormat) {
+    return members.stream()
+        .map(RaftPeer::getId)
+        .filter(id -> !id.equals(self))
+        .map(this::get)
+        .map(peer -> peer == null ? null : peer.greeting())
+        .allMatch(greeting -> greeting != null && greeting.storeFormat() >= storeFormat);
+  }
+
+  /** The members that have responded to their last probe. */
+  public List<Member> reachable() {
+    return connected.values().stream()
+        .map(Connected::peer)
+        .filter(PeerConnection::isReachable)
+        .map(PeerConnection::member)
+        .toList();
+  }
+
+  /** Whether the member {@code id} has said that it was told to stop. */
+  public boolean isStopping(String id) {
+    return named(id).anyMatch(PeerConnection::isStopping);
+  }
+
+  /** Notes that a call has come from {@code address}, in the name of the node {@code id}. */
+  public void noteCall(String id, InetAddress address) {
+    named(id).forEach(peer -> peer.noteCall(address));
+  }
+
+  private Stream<PeerConnection> named(String id) {
+    return connected.values().stream()
+        .map(Connected::peer)
+        .filter(peer -> peer.member().id().equals(id));
+  }
+
+  /** The latest greetings of the members that answer. */
+  public List<Handshake> greetings() {
+    return connected.values().stream()
+        .map(each -> each.peer.greeting())
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    update(List.of());
+  }
+}

@@ -1,0 +1,28 @@
+package io.varve.cluster.peer;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the thread for a call on the port of the cluster. A {@link PeerStream} stays on the
+ * thread of the network: handing its calls over would cost more than their work. All others may
+ * block.
+ */
+public final class RpcExecutorSupplier implements ServerCallExecutorSupplier {
+  /** Its threads end when they are idle. */
+  public static final Executor BLOCKING =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("varve-rpc-", 1).daemon().factory());
+
+  @Override
+  public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+    return PeerStream.METHOD
+            .getFullMethodName()
+            .equals(call.getMethodDescriptor().getFullMethodName())
+        ? null
+        : BLOCKING;
+  }
+}

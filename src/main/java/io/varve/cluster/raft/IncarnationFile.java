@@ -1,0 +1,35 @@
+package io.varve.cluster.raft;
+
+import io.varve.model.StoreErrors;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Distinguishes a node from one that had the same id and another disk. To the group they are two
+ * nodes, so neither can vote as the other.
+ */
+final class IncarnationFile {
+  private static final String FILE = "INCARNATION";
+
+  private IncarnationFile() {}
+
+  /**
+   * Returns that of the node whose log is in {@code directory}; creates one for an empty directory.
+   */
+  static String of(Path directory) {
+    Path file = directory.resolve(FILE);
+    try {
+      if (!Files.exists(file)) {
+        String made = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        DurableFiles.write(file, made.getBytes(StandardCharsets.US_ASCII));
+      }
+      return Files.readString(file, StandardCharsets.US_ASCII);
+    } catch (IOException e) {
+      throw StoreErrors.io("find out which node this is", String.valueOf(e.getMessage()), e);
+    }
+  }
+}

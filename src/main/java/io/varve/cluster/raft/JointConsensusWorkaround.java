@@ -1,0 +1,35 @@
+package io.varve.cluster.raft;
+
+import java.lang.reflect.Method;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
+
+/** Lets a node vote that has restarted while it was being added or removed. */
+final class JointConsensusWorkaround {
+  /*
+   * While the members change, an election needs a majority of the old and of the new ones. Ratis
+   * 3.3.0 starts a node that is in only one of the two as no member: it refuses to vote until a
+   * leader calls it, and without its vote there may be no leader. Raft lets every node vote, whatever
+   * its configuration says (Ongaro's dissertation, section 4.1). Ratis has no public call for this.
+   */
+  private JointConsensusWorkaround() {}
+
+  /** Starts the division as a follower if Ratis has not, although its log makes it a voter. */
+  static void complete(RaftServer.Division division) {
+    // Ratis holds this lock when the call of a leader starts the follower.
+    synchronized (division) {
+      if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
+          || division.getRaftConf().getPeer(division.getId()) == null) {
+        return;
+      }
+      try {
+        Method start = division.getClass().getDeclaredMethod("startAsPeer", RaftPeerRole.class);
+        start.setAccessible(true);
+        start.invoke(division, RaftPeerRole.FOLLOWER);
+      } catch (ReflectiveOperationException e) {
+        throw new LinkageError("This version of Ratis cannot be started as a follower.", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,478 @@
+package io.varve.cluster.raft;
+
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.Handshake;
+import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.RpcExecutorSupplier;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.LeaderElectionManagementRequest;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.util.MutableHandlerRegistry;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/** The Ratis server of this node, with at most one group. Thread-safe. */
+public final class LocalRaftServer implements AutoCloseable {
+  /** How long a transfer of the lead may take. No node accepts writes meanwhile. */
+  private static final long TRANSFER_TIMEOUT_MS = 3_000;
+
+  private static final long KEEP_ALIVE_SECONDS = 30;
+
+  private final ClusterSettings settings;
+  private final RaftGroupId group;
+  private final Supplier<StateMachine> stateMachines;
+  private final MutableHandlerRegistry services = new MutableHandlerRegistry();
+  private final RaftPeerId id;
+  private final String incarnation;
+  private final String process = UUID.randomUUID().toString();
+  private final ClientId caller = ClientId.randomId();
+  private final AtomicLong calls = new AtomicLong();
+  private volatile RaftServer server;
+  private volatile boolean areElectionsPaused;
+
+  /** Starts the node; {@code stateMachines} makes one each time. Throws {@code STORAGE_IO}. */
+  public LocalRaftServer(ClusterSettings settings, Supplier<StateMachine> stateMachines) {
+    this.settings = settings;
+    this.group =
+        RaftGroupId.valueOf(
+            UUID.nameUUIDFromBytes(settings.group().getBytes(StandardCharsets.UTF_8)));
+    this.stateMachines = stateMachines;
+    this.incarnation = IncarnationFile.of(settings.directory());
+    this.id = Member.peerId(settings.nodeId(), incarnation);
+    this.server = start();
+  }
+
+  /** The id by which Ratis knows this node. */
+  public RaftPeerId id() {
+    return id;
+  }
+
+  /** Adds a service on the port of the cluster. It stays when the server is restarted. */
+  public void serve(ServerServiceDefinition service) {
+    services.addService(service);
+  }
+
+  /** Returns what this node tells others about itself. */
+  public Handshake greeting() {
+    return Handshake.of(
+        settings,
+        incarnation,
+        process,
+        division() == null
+            ? null
+            : members().stream().map(peer -> peer.getId().toString()).toList());
+  }
+
+  /** Whether another node, which is in the group, does not know this one as a member of it. */
+  public boolean isRemovedFor(Handshake other) {
+    return other.isInGroup()
+        && !other.members().contains(server.getId().toString())
+        && members().size() > 1;
+  }
+
+  /** Whether one of these nodes leads, and has removed this one or is about to. */
+  public boolean isRemovedForLeader(Collection<Handshake> others) {
+    return others.stream()
+        .anyMatch(other -> other.state() == MemberState.LEADER && isRemovedFor(other));
+  }
+
+  /** Starts a server, with the group in its directory if there is one. */
+  private RaftServer start() {
+    return call(
+        "start the node",
+        () -> {
+          RaftServer started =
+              RaftServer.newBuilder()
+                  .setServerId(id)
+                  .setProperties(RaftOptions.of(settings))
+                  .setParameters(parameters())
+                  .setStateMachineRegistry(_ -> stateMachines.get())
+                  .build();
+          try {
+            started.start();
+            for (RaftGroupId each : started.getGroupIds()) {
+              JointConsensusWorkaround.complete(started.getDivision(each));
+            }
+          } catch (IOException | RuntimeException e) {
+            started.close(); // it has locked its directory
+            throw e;
+          }
+          return started;
+        });
+  }
+
+  private Parameters parameters() {
+    Parameters parameters = ClusterSettings.Tls.parameters(settings.tls());
+    GrpcTlsConfig tls = GrpcConfigKeys.TLS.conf(parameters);
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters,
+        (server, _) -> {
+          server.fallbackHandlerRegistry(services);
+          server.directExecutor().callExecutor(new RpcExecutorSupplier());
+          // Firewalls drop idle connections, and those for entries are idle without writes.
+          server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+          return tls == null ? server : server.sslContext(new NonResumableSslContext(tls));
+        });
+    return parameters;
+  }
+
+  private interface Call<T> {
+    T run() throws IOException;
+  }
+
+  private static <T> T call(String operation, Call<T> call) {
+    try {
+      return call.run();
+    } catch (IOException | CompletionException e) {
+      Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+      throw cause instanceof StartRefusedException refusal
+          ? StoreErrors.unavailable(String.valueOf(refusal.getMessage()))
+          : StoreErrors.io(operation, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Whether Ratis has given up on this node: after a failure of its disk, or of the store, or
+   * because the process was suspended for long.
+   */
+  public boolean hasEnded() {
+    if (server.getLifeCycleState().isClosingOrClosed()) {
+      return true;
+    }
+    RaftServer.Division division = division();
+    return division != null && !division.getInfo().isAlive();
+  }
+
+  /** Whether Ratis is still shutting down on this node: its directory is locked until then. */
+  public boolean isEnding() {
+    RaftServer.Division division = division();
+    return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING;
+  }
+
+  /**
+   * Restarts the server after {@link #hasEnded}. Entries come again from the position that the
+   * store noted.
+   *
+   * @param whileStopped runs when the old server has ended, before the new one starts
+   */
+  public void restart(Runnable whileStopped) {
+    close();
+    whileStopped.run();
+    server = start();
+    if (areElectionsPaused) {
+      pauseElections();
+    }
+  }
+
+  /** Keeps this node from starting elections, also after a restart. It still votes. */
+  public void pauseElections() {
+    areElectionsPaused = true;
+    manage(LeaderElectionManagementRequest.newPause(caller, id, group, next()));
+  }
+
+  /** A candidate that was paused would never start its election, so its server is restarted. */
+  public void resumeElections() {
+    if (!areElectionsPaused) {
+      return;
+    }
+    areElectionsPaused = false;
+    manage(LeaderElectionManagementRequest.newResume(caller, id, group, next()));
+    RaftServer.Division division = division();
+    if (division != null && division.getInfo().isCandidate()) {
+      division.close();
+    }
+  }
+
+  private void manage(LeaderElectionManagementRequest request) {
+    try {
+      var _ = server.leaderElectionManagement(request);
+    } catch (IOException | CompletionException _) {
+      // The server has ended. The next one begins without a pause, or gets it in restart.
+    }
+  }
+
+  /** The group here; null if this node has none. */
+  public RaftServer.@Nullable Division division() {
+    try {
+      for (RaftGroupId each : server.getGroupIds()) {
+        if (each.equals(group)) {
+          return server.getDivision(group);
+        }
+      }
+      return null;
+    } catch (IOException _) {
+      return null; // it is being closed
+    }
+  }
+
+  /** The members as this node knows them; empty if it has no group. */
+  public Collection<RaftPeer> members() {
+    RaftServer.Division division = division();
+    return division == null ? List.of() : division.getRaftConf().getCurrentPeers();
+  }
+
+  /** Whether this node is among the members that it knows. */
+  public boolean isMember() {
+    return members().stream().anyMatch(member -> member.getId().equals(id()));
+  }
+
+  /** The current term; {@link PeerCall#NONE} if this node has no group. */
+  public long term() {
+    RaftServer.Division division = division();
+    return division == null ? PeerCall.NONE : division.getInfo().getCurrentTerm();
+  }
+
+  /** The last index that each follower is known to have; empty unless this node leads. */
+  public Map<RaftPeerId, Long> matchIndexes() {
+    RaftServer.Division division = division();
+    if (division == null) {
+      return Map.of();
+    }
+    // Both are in the order of the followers.
+    long[] indexes = division.getInfo().getFollowerMatchIndices();
+    List<ServerRpcProto> followers =
+        division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+    Map<RaftPeerId, Long> byId = new HashMap<>();
+    for (int i = 0; indexes != null && i < Math.min(indexes.length, followers.size()); i++) {
+      byId.put(RaftPeerId.valueOf(followers.get(i).getId().getId()), indexes[i]);
+    }
+    return byId;
+  }
+
+  /**
+   * Starts an election at once if this node follows the leader of {@code term}. Returns that term,
+   * or {@link PeerCall#NONE} if it does not.
+   */
+  public long campaign(long term) {
+    RaftServer.Division division = division();
+    RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
+    if (division == null || leader == null) {
+      return PeerCall.NONE;
+    }
+    // The message of a transfer. It names the term, and a log that its followers are not behind.
+    var request =
+        StartLeaderElectionRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(leader.toByteString())
+                    .setReplyId(id.toByteString())
+                    .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString())))
+            .setLeaderLastEntry(TermIndex.valueOf(term, 0).toProto())
+            .build();
+    boolean isStarted =
+        call("start an election", () -> server.startLeaderElection(request))
+            .getServerReply()
+            .getSuccess();
+    return isStarted ? term : PeerCall.NONE;
+  }
+
+  /**
+   * Makes this leader send heartbeats, which carry its commit index. Otherwise followers learn of
+   * the last commit up to half an election timeout later. Ratis has no call for this, but does it
+   * for its first read after a commit, whose result is ignored. Returns at once.
+   */
+  public void announceCommitIndex() {
+    RaftClientRequest.Type read = RaftClientRequest.readRequestType();
+    Thread.ofVirtual()
+        .name("varve-announce")
+        .start(
+            () -> {
+              var _ = submit(read, Message.EMPTY);
+            });
+  }
+
+  /** Replaces the connections of Ratis to a member, and resolves its name anew. Returns at once. */
+  public void reconnect(RaftPeerId member) {
+    RaftServerRpc connections = server.getServerRpc();
+    Thread.ofVirtual()
+        .name("varve-reconnect")
+        .start(
+            () -> {
+              // Otherwise Ratis waits 3 s for each old connection, and uses it meanwhile.
+              Thread.currentThread().interrupt();
+              connections.handleException(member, new IOException("It was unreachable."), true);
+            });
+  }
+
+  /** Whether this node runs in a group without members. */
+  public boolean knowsNobody() {
+    RaftServer.Division division = division();
+    return division != null
+        && division.getInfo().getCurrentRole() != null // it is null while it starts
+        && division.getRaftConf().getCurrentPeers().isEmpty();
+  }
+
+  /**
+   * Sends a request to this node as the leader. Writes keep their order if one thread submits them.
+   */
+  public CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type, Message message) {
+    RaftClientRequest request =
+        RaftClientRequest.newBuilder()
+            .setClientId(caller)
+            .setServerId(server.getId())
+            .setGroupId(group)
+            .setCallId(calls.incrementAndGet())
+            .setType(type)
+            .setMessage(message)
+            .build();
+    try {
+      // Not through the server: it hands requests to threads, which may change their order.
+      return division() instanceof RaftClientAsynchronousProtocol asked
+          ? asked.submitClientRequestAsync(request)
+          : CompletableFuture.failedFuture(new IOException("This node is in no group."));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /**
+   * Begins a group with this node alone. It takes the lead back from any other member until {@link
+   * #endPriority}, since only this node completes the group.
+   */
+  public void found() {
+    RaftPeer self = settings.self().toPeer(incarnation);
+    join(RaftGroup.valueOf(group, RaftPeer.newBuilder(self).setPriority(1).build()));
+  }
+
+  /** Makes all members equal in elections; this node must lead. */
+  public void endPriority() {
+    change(
+        members().stream()
+            .map(member -> RaftPeer.newBuilder(member).setPriority(0).build())
+            .toList());
+  }
+
+  /** Forgets the group that this node is in, with its log. */
+  public void forget() {
+    done(
+        "forget its log",
+        () ->
+            server.groupManagement(
+                GroupManagementRequest.newRemove(
+                    caller, server.getId(), next(), group, true, false)));
+  }
+
+  /** Waits to be made a member of the group. */
+  public void awaitGroup() {
+    if (division() == null) {
+      join(RaftGroup.valueOf(group));
+    }
+  }
+
+  private void join(RaftGroup members) {
+    done(
+        "begin here",
+        () ->
+            server.groupManagement(
+                GroupManagementRequest.newAdd(caller, server.getId(), next(), members)));
+  }
+
+  /** Changes the members; this node must lead. Returns once most of the new ones have agreed. */
+  public void change(List<RaftPeer> members) {
+    SetConfigurationRequest.Arguments changed =
+        SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(members).build();
+    reconfigure(
+        "change the members",
+        () ->
+            server.setConfiguration(
+                new SetConfigurationRequest(caller, server.getId(), group, next(), changed)));
+  }
+
+  /** Transfers the lead to another member, or to any if {@code to} is null; this node must lead. */
+  public void transfer(@Nullable String to) {
+    RaftPeerId next =
+        members().stream()
+            .map(RaftPeer::getId)
+            .filter(peer -> Member.idOf(peer).equals(to))
+            .findFirst()
+            .orElse(null);
+    reconfigure(
+        "hand the lead over",
+        () ->
+            server.transferLeadership(
+                new TransferLeadershipRequest(
+                    caller, server.getId(), group, next(), next, TRANSFER_TIMEOUT_MS)));
+  }
+
+  private long next() {
+    return calls.incrementAndGet();
+  }
+
+  /** Ratis also reports a failure when it stops waiting, and the change may still take effect. */
+  private static void reconfigure(String operation, Call<RaftClientReply> call) {
+    try {
+      done(operation, call);
+    } catch (StoreException e) {
+      throw e.withUnknownOutcome();
+    }
+  }
+
+  private static void done(String operation, Call<RaftClientReply> call) {
+    RaftClientReply reply = call(operation, call);
+    if (!reply.isSuccess()) {
+      Exception why = reply.getException();
+      throw StoreErrors.unavailable(
+          "The group did not " + operation + ": " + (why == null ? "no reason" : why.getMessage()));
+    }
+  }
+
+  /**
+   * Stops the server, and leaves a readable log even if the disk was full. Throws {@code
+   * STORAGE_IO}.
+   */
+  @Override
+  public void close() {
+    call(
+        "stop the node",
+        () -> {
+          RaftServer.Division ended = division();
+          server.close();
+          if (ended != null) {
+            long flushedIndex = ended.getRaftLog().getFlushIndex();
+            for (LogSegmentPath each : LogSegmentPath.getLogSegmentPaths(ended.getRaftStorage())) {
+              TornWriteRepair.mend(each, flushedIndex);
+            }
+          }
+          return true;
+        });
+  }
+}

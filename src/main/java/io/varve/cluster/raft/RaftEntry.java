@@ -1,0 +1,53 @@
+package io.varve.cluster.raft;
+
+import io.varve.log.LogRecord;
+import io.varve.log.codec.RecordListCodec;
+import io.varve.model.StoreErrors;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/**
+ * The content of an entry in the Raft log: records that were ordered by one leader.
+ *
+ * <pre>
+ * | kind 01, 1 byte | term of the leader, 8 | records, as in a file of the log |
+ * | kind 00 |
+ * </pre>
+ *
+ * @param term the term in which the leader ordered them. An entry that was logged in another term
+ *     comes from a leader that was replaced by then, and is void
+ * @param records one or more, each naming the one before it
+ */
+public record RaftEntry(long term, List<LogRecord> records) {
+  public static final int HEAD_BYTES = 1 + Long.BYTES;
+
+  private static final byte KIND_RECORDS = 1;
+
+  /** An empty entry. If the group accepts it, this node has led until then. */
+  public static final Message BARRIER = Message.valueOf(ByteString.copyFrom(new byte[] {0}));
+
+  public static boolean isBarrier(ByteString entry) {
+    return entry.equals(BARRIER.getContent());
+  }
+
+  public ByteBuffer encode() {
+    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + RecordListCodec.size(records));
+    bytes.put(KIND_RECORDS).putLong(term);
+    RecordListCodec.write(bytes, records);
+    return bytes.flip();
+  }
+
+  /** Throws {@code STORAGE_CORRUPTED} if {@code bytes} are no entry. */
+  public static RaftEntry decode(ByteBuffer bytes) {
+    ByteBuffer entry = bytes.duplicate();
+    if (entry.remaining() < HEAD_BYTES || entry.get() != KIND_RECORDS) {
+      throw StoreErrors.corrupted(
+          "an entry of the group's log is of a kind that this version of Varve does not know.",
+          null);
+    }
+    long term = entry.getLong();
+    return new RaftEntry(term, RecordListCodec.read(entry));
+  }
+}

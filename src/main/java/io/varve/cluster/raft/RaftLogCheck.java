@@ -1,0 +1,38 @@
+package io.varve.cluster.raft;
+
+import io.varve.model.StoreErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+
+/** Verifies the Raft log of a stopped node as a start does, and changes nothing. */
+public final class RaftLogCheck {
+  /** What an operator does about a damaged segment. */
+  public static final String REMEDY =
+      "Remove the node from the cluster, and add it again with an empty disk.";
+
+  private RaftLogCheck() {}
+
+  /**
+   * Returns the segments below {@code directory} for which the node would refuse to start. Throws
+   * {@code STORAGE_IO}.
+   */
+  public static List<Path> damagedSegments(Path directory) {
+    List<Path> damaged = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted().toList()) {
+        LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
+        if (segment != null && TornWriteRepair.isDamaged(segment)) {
+          damaged.add(file);
+        }
+      }
+    } catch (IOException e) {
+      throw StoreErrors.io("read the Raft log", String.valueOf(e.getMessage()), e);
+    }
+    return damaged;
+  }
+}

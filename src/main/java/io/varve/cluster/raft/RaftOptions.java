@@ -1,0 +1,78 @@
+package io.varve.cluster.raft;
+
+import io.varve.cluster.model.ClusterSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/** The configuration of Ratis. */
+public final class RaftOptions {
+  /*
+   * An entry holds one group of commits, or one large commit: a value of 8 MiB, a transaction of
+   * 16 MB and what its outcome takes. Each limit on the way must be above the one before it.
+   */
+  public static final SizeInBytes ENTRY_BYTES = SizeInBytes.valueOf("32MB");
+  private static final SizeInBytes BUFFER_BYTES = SizeInBytes.valueOf("40MB");
+  private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf("48MB");
+
+  /** Entries after which the log is trimmed below what the store has flushed. */
+  private static final long TRIM_AFTER = 1_000;
+
+  private RaftOptions() {}
+
+  static RaftProperties of(ClusterSettings settings) {
+    RaftProperties options = new RaftProperties();
+    GrpcConfigKeys.Server.setPort(options, settings.port());
+    GrpcConfigKeys.setMessageSizeMax(options, MESSAGE_BYTES);
+    RaftServerConfigKeys.setStorageDir(options, List.of(settings.directory().toFile()));
+    setTimes(options, settings.electionTimeout());
+    setLog(options);
+    // Only for its heartbeats, see LocalRaftServer.announceCommitIndex.
+    RaftServerConfigKeys.Read.setOption(options, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+    return options;
+  }
+
+  private static void setTimes(RaftProperties options, Duration electionTimeout) {
+    RaftServerConfigKeys.Rpc.setTimeoutMin(options, time(electionTimeout));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(options, time(electionTimeout.multipliedBy(2)));
+    // A leader steps down without answers from most members: they have another one by then.
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+        options, time(electionTimeout.multipliedBy(2)));
+    // After this time an entry that is still on its way is sent again, and heartbeats wait behind
+    // it.
+    RaftServerConfigKeys.Rpc.setRequestTimeout(options, time(electionTimeout.plusSeconds(20)));
+    // A node that is being added has only just started, and is slow to answer at first.
+    RaftServerConfigKeys.setStagingTimeout(
+        options, time(electionTimeout.multipliedBy(2).plusSeconds(10)));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
+        options, time(electionTimeout.dividedBy(4)));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(options, time(electionTimeout));
+  }
+
+  private static void setLog(RaftProperties options) {
+    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(options, ENTRY_BYTES);
+    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(options, TimeDuration.ZERO);
+    // The default waits up to five seconds before it retries a member that is back.
+    RaftServerConfigKeys.Log.Appender.setRetryPolicy(options, "10ms,20, 200ms,100000");
+    RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(options, SizeInBytes.valueOf("1MB"));
+    RaftServerConfigKeys.Log.setWriteBufferSize(options, BUFFER_BYTES);
+    // Otherwise each entry is followed by another one, with a sync of its own.
+    RaftServerConfigKeys.Log.setLogMetadataEnabled(options, false);
+    RaftServerConfigKeys.Log.setCorruptionPolicy(
+        options, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
+    RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(options, true);
+    RaftServerConfigKeys.Log.setPurgeGap(options, (int) TRIM_AFTER);
+    RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(options, true);
+    RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(options, TRIM_AFTER);
+    RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(options, false);
+  }
+
+  private static TimeDuration time(Duration duration) {
+    return TimeDuration.valueOf(duration.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

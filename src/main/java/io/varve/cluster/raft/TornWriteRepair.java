@@ -1,0 +1,150 @@
+package io.varve.cluster.raft;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The end of the group's log, with an entry that was being written when the power or the disk
+ * failed. Such an entry was never confirmed, but Ratis refuses the whole log because of it.
+ *
+ * <p>After a power failure, some sectors of a write are on disk and others are zeros. This
+ * distinguishes it from damage, as in the log of etcd. After a write that ended in the middle, for
+ * instance because the disk was full, Ratis writes its beginning a second time when it closes the
+ * file.
+ */
+public final class TornWriteRepair {
+  private static final Logger log = LoggerFactory.getLogger(TornWriteRepair.class);
+
+  /** The unit that a disk writes either completely or not at all. */
+  private static final int SECTOR_BYTES = 512;
+
+  private static final byte[] UNWRITTEN = new byte[SECTOR_BYTES];
+
+  /** Stands for the last entry on disk if that is unknown. */
+  public static final long UNKNOWN = Long.MAX_VALUE;
+
+  private final Path file;
+
+  /** The offset of the first entry that cannot be read. */
+  private long end = SegmentedRaftLogFormat.getHeaderLength();
+
+  private long lastIndex = -1;
+
+  private TornWriteRepair(Path file) {
+    this.file = file;
+  }
+
+  /**
+   * Cuts off what cannot be read at the end of a log that is closed, if it was never confirmed.
+   *
+   * @param flushedIndex the last entry that had reached the disk, or {@link #UNKNOWN}
+   * @throws StartRefusedException if an entry is damaged that may have been confirmed
+   */
+  public static void mend(LogSegmentPath segment, long flushedIndex) throws IOException {
+    TornWriteRepair tail = new TornWriteRepair(segment.getPath());
+    try {
+      read(segment, tail::add);
+    } catch (IOException | IllegalStateException e) {
+      if (!tail.isUnconfirmed(flushedIndex)) {
+        throw new StartRefusedException(
+            "Segment %s of the Raft log is damaged on this node after entry %s. %s"
+                .formatted(tail.file.getFileName(), tail.lastIndex, RaftLogCheck.REMEDY));
+      }
+      log.warn("The last write to the log of the group was cut short, and is left out", e);
+      tail.cut();
+    }
+  }
+
+  /** Whether a start would refuse the file. Changes nothing. */
+  static boolean isDamaged(LogSegmentPath segment) throws IOException {
+    TornWriteRepair tail = new TornWriteRepair(segment.getPath());
+    try {
+      read(segment, tail::add);
+      return false;
+    } catch (IOException | IllegalStateException _) {
+      return !tail.isUnconfirmed(UNKNOWN);
+    }
+  }
+
+  /** Whether the first entry that cannot be read was never confirmed. */
+  private boolean isUnconfirmed(long flushedIndex) throws IOException {
+    // Zeros tell a torn write from damage only where nothing better is known.
+    return isOpen() && (flushedIndex == UNKNOWN ? isTorn() : lastIndex >= flushedIndex);
+  }
+
+  /** Passes the entries of a file on, in order. Throws also if one of them cannot be read. */
+  public static void read(LogSegmentPath segment, Consumer<LogEntryProto> action)
+      throws IOException {
+    var _ =
+        LogSegment.readSegmentFile(
+            segment.getPath().toFile(),
+            segment.getStartEnd(),
+            RaftOptions.ENTRY_BYTES,
+            CorruptionPolicy.EXCEPTION,
+            null,
+            action);
+  }
+
+  /**
+   * Whether entries are still added to the file. Otherwise it was complete when it got its name.
+   */
+  private boolean isOpen() {
+    return file.getFileName().toString().startsWith("log_inprogress_");
+  }
+
+  private void add(LogEntryProto entry) {
+    end += bytesOf(entry.getSerializedSize());
+    lastIndex = entry.getIndex();
+  }
+
+  /** Returns the size of an entry with the size field before it and the checksum after it. */
+  private static int bytesOf(int entrySize) {
+    return CodedOutputStream.computeUInt32SizeNoTag(entrySize) + entrySize + Integer.BYTES;
+  }
+
+  /** Whether a sector of the first entry that cannot be read was never written. */
+  private boolean isTorn() throws IOException {
+    byte[] rest;
+    try (InputStream in = Files.newInputStream(file)) {
+      in.skipNBytes(end);
+      rest = in.readNBytes(bytesOf(RaftOptions.ENTRY_BYTES.getSizeInt()));
+    }
+    int entryBytes;
+    try {
+      entryBytes = Math.min(rest.length, bytesOf(CodedInputStream.newInstance(rest).readUInt32()));
+    } catch (InvalidProtocolBufferException _) {
+      return false;
+    }
+    for (int from = 0; from < entryBytes; ) {
+      int to = Math.min(entryBytes, from + SECTOR_BYTES - (int) ((end + from) % SECTOR_BYTES));
+      if (Arrays.equals(rest, from, to, UNWRITTEN, 0, to - from)) {
+        return true;
+      }
+      from = to;
+    }
+    return false;
+  }
+
+  private void cut() throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.truncate(end);
+      channel.force(true);
+    }
+  }
+}

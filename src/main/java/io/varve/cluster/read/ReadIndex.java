@@ -1,0 +1,149 @@
+package io.varve.cluster.read;
+
+import static io.varve.cluster.peer.PeerCall.NONE;
+
+import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.raft.QuorumCounter;
+import io.varve.cluster.raft.RaftEntry;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Finds the index up to which a node must have applied the log for a linearizable read: section 6.4
+ * of Ongaro, "Consensus: Bridging Theory and Practice". The reads of Ratis are not trusted; see
+ * docs/adr/0019. Thread-safe.
+ */
+public final class ReadIndex {
+  private static final CompletableFuture<Long> UNKNOWN = CompletableFuture.completedFuture(NONE);
+
+  private final LocalRaftServer node;
+  private final PeerRegistry peers;
+  private final LongSupplier appliedTerm;
+  private final LeaderLease lease;
+  private final CommitIndexAdvancer followerCommit;
+  private final AtomicLong announcedIndex = new AtomicLong(NONE);
+  private final CallCoalescer<Long> fromLeader = new CallCoalescer<>(this::askLeader);
+
+  /** {@code appliedTerm} returns the term of the last entry that this node has applied. */
+  public ReadIndex(
+      LocalRaftServer node,
+      PeerRegistry peers,
+      LongSupplier appliedTerm,
+      boolean usesLease,
+      InstantSource wallClock) {
+    this.node = node;
+    this.peers = peers;
+    this.appliedTerm = appliedTerm;
+    this.followerCommit = new CommitIndexAdvancer(peers);
+    this.lease = new LeaderLease(this::askMajority, usesLease, wallClock, System::nanoTime);
+  }
+
+  /**
+   * Completes with an index that covers every entry that any node had applied before this call.
+   * Fails or completes with {@link PeerCall#NONE} if no leader confirms one.
+   */
+  public CompletableFuture<Long> next() {
+    RaftServer.Division division = node.division();
+    return division != null && division.getInfo().isLeader()
+        ? asLeader(division)
+        : fromLeader.next();
+  }
+
+  /** As {@link #next}, for a follower that asks: this node does not ask on. */
+  public CompletableFuture<Long> asLeader() {
+    RaftServer.Division division = node.division();
+    return division == null ? UNKNOWN : asLeader(division).thenApply(this::announce);
+  }
+
+  /** The follower applies an entry only when Ratis tells it that the entry is committed. */
+  private long announce(long index) {
+    if (announcedIndex.getAndAccumulate(index, Math::max) < index) {
+      node.announceCommitIndex();
+    }
+    return index;
+  }
+
+  private CompletableFuture<Long> asLeader(RaftServer.Division division) {
+    // Only with an entry of its own term does the commit index of a leader cover earlier terms.
+    long term = appliedTerm.getAsLong();
+    if (!division.getInfo().isLeader() || division.getInfo().getCurrentTerm() != term) {
+      return UNKNOWN;
+    }
+    // Not the applied index: a follower may apply an entry, and show it, before the leader does.
+    long index = division.getRaftLog().getLastCommittedIndex();
+    return lease.confirm(term).thenApply(isConfirmed -> isConfirmed ? index : NONE);
+  }
+
+  private CompletableFuture<Long> askLeader() {
+    RaftServer.Division division = node.division();
+    RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
+    if (division == null || leader == null) {
+      return UNKNOWN;
+    }
+    return peers
+        .call(leader, PeerCall.READ_INDEX, node.term())
+        .thenApply(
+            index -> {
+              followerCommit.raiseLater(division.getRaftLog(), leader, index);
+              return index;
+            });
+  }
+
+  /** Completes with the term of this node if a majority is still in it. */
+  private CompletableFuture<Long> askMajority() {
+    RaftServer.Division division = node.division();
+    long term = node.term();
+    if (division == null || !division.getInfo().isLeader()) {
+      return UNKNOWN;
+    }
+    RaftConfiguration members = division.getRaftConf();
+    QuorumCounter quorum =
+        new QuorumCounter(ids(members.getCurrentPeers()), ids(members.getPreviousPeers()));
+    for (RaftPeerId voter : quorum.voters()) {
+      var _ =
+          isInTerm(voter, term)
+              .whenComplete((agrees, error) -> quorum.count(voter, error == null && agrees));
+    }
+    return quorum.result().thenApply(agrees -> agrees ? term : NONE);
+  }
+
+  private CompletableFuture<Boolean> isInTerm(RaftPeerId voter, long term) {
+    if (voter.equals(node.id())) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return peers
+        .call(voter, PeerCall.TERM, term)
+        .thenApply(its -> its == term)
+        .exceptionallyCompose(
+            error ->
+                isUnimplemented(error)
+                    ? commitBarrier(term)
+                    : CompletableFuture.completedFuture(false));
+  }
+
+  private static boolean isUnimplemented(Throwable error) {
+    return Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED;
+  }
+
+  /** Asks a node of a version without {@link PeerCall#TERM}. A commit takes a majority itself. */
+  private CompletableFuture<Boolean> commitBarrier(long term) {
+    return node.submit(RaftClientRequest.writeRequestType(), RaftEntry.BARRIER)
+        .thenApply(reply -> reply.isSuccess() && node.term() == term);
+  }
+
+  private static List<RaftPeerId> ids(Collection<RaftPeer> members) {
+    return members.stream().map(RaftPeer::getId).toList();
+  }
+}

@@ -1,0 +1,172 @@
+package io.varve.cluster.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.model.Revision;
+import io.varve.mvcc.Replica;
+import io.varve.session.StoreManager;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/** How far a store has applied the log of its group, and how far it has flushed. Thread-safe. */
+public final class AppliedIndexTracker {
+  /** The lock of the {@link ReplicatedStore}, so that nothing is noted while it is opened again. */
+  private final ReentrantLock applying;
+
+  private final Supplier<StoreManager> sessions;
+  private final Quarantine quarantine;
+
+  /** The last entry that was applied. */
+  private volatile AppliedIndex applied = AppliedIndex.START;
+
+  /** A position that the store will have flushed before long. */
+  @GuardedBy("applying")
+  private AppliedIndex next = AppliedIndex.START;
+
+  /** The last position that is known to be flushed, and was noted. */
+  private volatile AppliedIndex noted = AppliedIndex.START;
+
+  /** Not {@link #applying}, which is held for as long as a disk hangs. */
+  private final ReentrantLock waiting = new ReentrantLock();
+
+  private final Condition moved = waiting.newCondition();
+
+  AppliedIndexTracker(
+      ReentrantLock applying, Supplier<StoreManager> sessions, Quarantine quarantine) {
+    this.quarantine = quarantine;
+    this.applying = applying;
+    this.sessions = sessions;
+  }
+
+  public AppliedIndex applied() {
+    return applied;
+  }
+
+  /** Waits until the entry at {@code index} is applied; false if the deadline passes first. */
+  boolean await(long index, long deadlineNanos) throws InterruptedException {
+    if (applied.entry().getIndex() >= index) {
+      return true;
+    }
+    waiting.lock();
+    try {
+      long leftNanos = deadlineNanos - System.nanoTime();
+      while (applied.entry().getIndex() < index && leftNanos > 0) {
+        leftNanos = moved.awaitNanos(leftNanos);
+      }
+      return applied.entry().getIndex() >= index;
+    } finally {
+      waiting.unlock();
+    }
+  }
+
+  private void moveTo(AppliedIndex place) {
+    waiting.lock();
+    try {
+      applied = place;
+      moved.signalAll();
+    } finally {
+      waiting.unlock();
+    }
+  }
+
+  /** The last entry whose effects are in sorted files, or one before it. */
+  public AppliedIndex flushed() {
+    return noted;
+  }
+
+  /** Whether the store has data that did not come from a group. */
+  public boolean isOfNoGroup() {
+    if (quarantine.isClosed()) {
+      return false;
+    }
+    Replica replica = replica();
+    return replica.position() == null && !replica.applied().equals(Revision.ZERO);
+  }
+
+  /** Returns to the position that the store has noted, from which entries will come again. */
+  public void rewind() {
+    beginAt(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
+  }
+
+  /** Moves to the position of a copy that has just replaced the store. */
+  void rewindToCopy() {
+    beginAt(AppliedIndex.of(replica()));
+  }
+
+  /** Forgets where the store was in the log of another group, to begin a new one with it. */
+  public void beginGroup() {
+    replica().notePosition(AppliedIndex.START.toRow());
+    beginAt(AppliedIndex.START);
+  }
+
+  private void beginAt(AppliedIndex place) {
+    applying.lock();
+    try {
+      quarantine.notePosition(place);
+      noted = place;
+      moveTo(place);
+      next = place;
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Moves past an entry that changes nothing in the store. */
+  void pass(TermIndex place) {
+    advance(place, 0);
+  }
+
+  /** Moves past an entry whose newest record has this revision. */
+  void advance(TermIndex place, long revision) {
+    applying.lock();
+    try {
+      moveTo(new AppliedIndex(place, Math.max(revision, applied.revision())));
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Flushes and notes what is applied by now, so that a new member can get a copy. */
+  public AppliedIndex noteApplied() {
+    AppliedIndex place = applied;
+    var _ = sessions.get().store().flush();
+    note(place);
+    return place;
+  }
+
+  /**
+   * Notes how far the store has flushed the decisions of the group, and returns that position.
+   * Entries up to it are no longer needed. Called by the thread that applies them.
+   */
+  AppliedIndex noteFlushed() {
+    applying.lock();
+    try {
+      if (!quarantine.isClosed() && next.revision() <= replica().flushed().value()) {
+        note(next);
+        next = applied;
+      }
+      return noted;
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /** Notes a position up to which everything is flushed. */
+  private void note(AppliedIndex place) {
+    applying.lock();
+    try {
+      if (place.entry().compareTo(noted.entry()) > 0) {
+        replica().notePosition(place.toRow());
+        quarantine.notePosition(place);
+        noted = place;
+      }
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  private Replica replica() {
+    return sessions.get().store().replica();
+  }
+}

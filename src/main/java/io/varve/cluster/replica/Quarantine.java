@@ -1,0 +1,243 @@
+package io.varve.cluster.replica;
+
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.raft.DurableFiles;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records, across restarts, that the store of this node differs or is damaged, until a copy has
+ * replaced it. Thread-safe.
+ */
+public final class Quarantine {
+  /*
+   * Two files are beside the Raft log, since the store cannot be trusted with them:
+   *
+   *   REPAIR     exists during a quarantine; holds the reason, for operators
+   *   POSITION   | term (8) | index (8) | revision (8) | CRC-32C of these (4) |
+   *
+   * POSITION repeats the position that the store has noted, and is written before the Raft log is
+   * trimmed up to it. So the Raft server can start without a store that opens, and goes on voting
+   * and acknowledging entries.
+   *
+   * REPAIR is deleted only when the copy is open. A crash at any earlier point repeats the repair.
+   *
+   * Damage in an open store is only noted, in memory. The store is served until a verified copy has
+   * arrived: all nodes may have the same damage, since their files are copies of each other.
+   */
+  private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
+
+  static final String REFUSAL =
+      "This node is replacing its store with a copy from another node. Try another node.";
+
+  private static final String MARKER = "REPAIR";
+  private static final int ROW_BYTES = 3 * Long.BYTES;
+
+  private final Path marker;
+  private final Path positionFile;
+  private final Path workDirectory;
+  private final ClusterSettings settings;
+  private final AtomicLong count = new AtomicLong();
+  private final AtomicLong failedOpenings = new AtomicLong();
+
+  /** Written under the lock of this object, read without it. */
+  private volatile boolean isActive;
+
+  private volatile boolean isClosed;
+  private volatile boolean isAwaitingCopy;
+  private volatile @Nullable StoreException damage;
+  private volatile Runnable listener = () -> {};
+
+  Quarantine(Path dataDirectory, ClusterSettings settings) {
+    this.marker = settings.directory().resolve(MARKER);
+    this.positionFile = settings.directory().resolve("POSITION");
+    this.workDirectory = dataDirectory.resolve("repair");
+    this.settings = settings;
+  }
+
+  /** Resumes the quarantine of an earlier run, and deletes that run's unfinished copies. */
+  synchronized void prepare() {
+    DurableFiles.deleteTree(workDirectory);
+    if (Files.exists(marker)) {
+      log.warn("The repair of this node was interrupted ({} exists); starting it again", marker);
+      count.incrementAndGet();
+      isActive = true;
+      isClosed = true;
+    }
+  }
+
+  /** Calls {@code changed} whenever a quarantine has begun or ended. It must not block. */
+  public void onChange(Runnable changed) {
+    listener = changed;
+  }
+
+  /** Returns the directory for copies in transfer, which is on the disk of the store. */
+  public Path workDirectory() {
+    return workDirectory;
+  }
+
+  /** Whether the store must not be served. */
+  public boolean isActive() {
+    return isActive;
+  }
+
+  /** Whether the store also takes no more entries. A leader hands over before that. */
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Whether the store is in quarantine, or is damaged and still served. */
+  public boolean needsRepair() {
+    return isActive || damage != null;
+  }
+
+  /** Whether the Raft log must keep its entries, for a copy that will replace the store. */
+  boolean keepsLog() {
+    return isClosed || isAwaitingCopy;
+  }
+
+  public void setAwaitingCopy(boolean isAwaiting) {
+    isAwaitingCopy = isAwaiting;
+  }
+
+  /** Returns how many quarantines this process has begun or resumed. */
+  public long count() {
+    return count.get();
+  }
+
+  /** Returns how often a placeholder was opened instead of the store. */
+  long failedOpenings() {
+    return failedOpenings.get();
+  }
+
+  /** Throws {@code STORE_UNAVAILABLE} during a quarantine. */
+  public void requireTrusted() {
+    if (isActive) {
+      throw StoreErrors.unavailable(REFUSAL);
+    }
+  }
+
+  /**
+   * Begins a quarantine, unless one is under way. Throws {@code STORAGE_IO} if the marker cannot be
+   * written; the quarantine then lasts until the process ends.
+   *
+   * @param reason a sentence that says what is wrong with the store
+   */
+  public synchronized void begin(String reason) {
+    if (!isActive) {
+      log.error("{} This node stops serving, and takes a copy from another node", reason);
+      count.incrementAndGet();
+      isActive = true;
+      listener.run();
+      DurableFiles.write(marker, (reason + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Notes a {@code STORAGE_CORRUPTED} of the open store, until the store is replaced. */
+  public synchronized void noteDamage(StoreException found) {
+    if (!needsRepair()) {
+      log.error(
+          "{} This node serves what it can read, until another node has an intact copy",
+          describe(found));
+      damage = found;
+    }
+  }
+
+  /** Begins a quarantine for the damage that was noted, if any, as {@link #begin} does. */
+  public synchronized void beginIfDamaged() {
+    StoreException noted = damage;
+    if (noted != null) {
+      begin(describe(noted));
+    }
+  }
+
+  private static String describe(StoreException corrupted) {
+    return "The store is damaged: " + StoreErrors.damage(corrupted);
+  }
+
+  /** Returns the reason of the quarantine that is recorded in {@code raftDirectory}, or null. */
+  public static @Nullable String recordedReason(Path raftDirectory) throws IOException {
+    try {
+      byte[] reason = Files.readAllBytes(raftDirectory.resolve(MARKER));
+      return new String(reason, StandardCharsets.UTF_8).strip();
+    } catch (NoSuchFileException _) {
+      return null;
+    }
+  }
+
+  void markClosed() {
+    isClosed = true;
+  }
+
+  /** Ends the quarantine, if there is one, and forgets the damage: the store was replaced. */
+  synchronized void end() {
+    damage = null;
+    if (isActive) {
+      DurableFiles.deleteTree(placeholder());
+      DurableFiles.delete(marker);
+      isClosed = false;
+      isActive = false;
+      listener.run();
+    }
+  }
+
+  /** Implements {@link io.varve.log.LogReplication#placeholderAfter}. */
+  Path placeholderAfter(StoreException failure) {
+    if (failure.code() != ErrorCode.STORAGE_CORRUPTED
+        || settings.listed().size() == 1
+        || position().equals(AppliedIndex.START)) {
+      throw failure;
+    }
+    begin(describe(failure));
+    markClosed();
+    failedOpenings.incrementAndGet();
+    return placeholder();
+  }
+
+  private Path placeholder() {
+    return workDirectory.resolve("placeholder");
+  }
+
+  /** Returns the position that was noted last; the start if there is none that can be read. */
+  AppliedIndex position() {
+    try {
+      byte[] content = Files.readAllBytes(positionFile);
+      AppliedIndex found = AppliedIndex.read(ByteBuffer.wrap(Arrays.copyOf(content, ROW_BYTES)));
+      return Arrays.equals(content, encode(found)) ? found : AppliedIndex.START;
+    } catch (NoSuchFileException _) {
+      return AppliedIndex.START;
+    } catch (IOException e) {
+      throw StoreErrors.io("read " + positionFile, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Notes the position of the store on stable storage. One thread at a time. */
+  void notePosition(AppliedIndex position) {
+    if (!position.equals(position())) {
+      DurableFiles.write(positionFile, encode(position));
+    }
+  }
+
+  private static byte[] encode(AppliedIndex position) {
+    byte[] row = position.toRow();
+    CRC32C sum = new CRC32C();
+    sum.update(row);
+    return ByteBuffer.allocate(ROW_BYTES + Integer.BYTES)
+        .put(row)
+        .putInt((int) sum.getValue())
+        .array();
+  }
+}

@@ -1,0 +1,334 @@
+package io.varve.cluster.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.raft.RaftOptions;
+import io.varve.log.AppendCallback;
+import io.varve.log.Commit;
+import io.varve.log.CommitLog;
+import io.varve.log.LogBounds;
+import io.varve.log.LogCursor;
+import io.varve.log.LogRecord;
+import io.varve.log.LogRetention;
+import io.varve.log.SegmentReport;
+import io.varve.log.codec.RecordListCodec;
+import io.varve.model.Invariant;
+import io.varve.model.LimitErrors;
+import io.varve.model.StoreErrors;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log of a store in a group. A record is done when most members have it on stable storage.
+ * Decided records are kept in a log on the local disk, and are read from there.
+ */
+public final class RaftCommitLog implements CommitLog {
+  /*
+   * Records queue up while a group of them is under way, and are proposed together once that is
+   * decided. Several groups at a time would be smaller, each with a sync on every member: with 32
+   * writers, two at a time made a fifth fewer commits, and four a third fewer. Any failure ends the
+   * log, since it is unknown which records the others have. The store is then opened again, as a
+   * follower.
+   */
+
+  /** The most bytes of a group, unless it is a single append that is larger. */
+  static final int GROUP_BYTES = 1 << 20;
+
+  /** More than the fields of an entry take in addition to the records. */
+  private static final int ENTRY_HEAD_BYTES = 1024;
+
+  /** How long a follower waits for the next file of its log. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private static final long LOOK_EVERY_NANOS = 500_000;
+
+  private final CommitLog own;
+  private final Executor proposing;
+
+  @GuardedBy("this")
+  private final Deque<Appended> waiting = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private @Nullable Proposal underWay;
+
+  /** Proposals that the group has, and whose callers are being told. */
+  @GuardedBy("this")
+  private final Deque<Proposal> settling = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private @Nullable Throwable failure;
+
+  /** Whether a thread is notifying the waiting callers of the failure. */
+  @GuardedBy("this")
+  private boolean isFailing;
+
+  /** Bytes that are not in the local log yet. Written under the lock, read without it. */
+  private volatile long bytes;
+
+  private volatile @Nullable Leadership leadership;
+
+  /**
+   * Records that wait for the group.
+   *
+   * @param group the records, which are proposed together
+   * @param bytes their size
+   * @param done is notified of the result
+   */
+  record Appended(List<? extends LogRecord> group, int bytes, AppendCallback done) {}
+
+  /**
+   * The right to propose.
+   *
+   * @param term the term for which it is valid
+   * @param proposer brings a proposal to the group, and returns at once; the log is told of the
+   *     result by {@link RaftCommitLog#decided} or {@link RaftCommitLog#fail}
+   */
+  public record Leadership(long term, Consumer<Proposal> proposer) {}
+
+  /**
+   * A log that cannot be appended to yet.
+   *
+   * @param own the local log, which has the decided records; closed with this one
+   * @param proposing encodes proposals, one at a time
+   */
+  public RaftCommitLog(CommitLog own, Executor proposing) {
+    this.own = own;
+    this.proposing = proposing;
+  }
+
+  /** Makes the log take records from now on. Called once. */
+  void lead(Leadership right) {
+    leadership = right;
+  }
+
+  @Override
+  public void append(List<? extends LogRecord> group, AppendCallback done) {
+    int size = RecordListCodec.size(group);
+    boolean begins;
+    synchronized (this) {
+      waiting.add(new Appended(group, size, done));
+      bytes += size;
+      begins = mayPropose();
+    }
+    if (begins) {
+      proposing.execute(this::propose);
+    } else {
+      failRest();
+    }
+  }
+
+  @GuardedBy("this")
+  private boolean mayPropose() {
+    return underWay == null && !waiting.isEmpty() && failure == null;
+  }
+
+  private void propose() {
+    Proposal next = take();
+    if (next != null) {
+      leading().proposer.accept(next);
+    }
+  }
+
+  private Leadership leading() {
+    Leadership right = leadership;
+    if (right == null) {
+      throw new IllegalStateException("The log is appended to by a store that does not lead.");
+    }
+    return right;
+  }
+
+  /**
+   * Takes the waiting records, up to the size of a group; null if there are none, or a group is
+   * under way.
+   */
+  private synchronized @Nullable Proposal take() {
+    if (!mayPropose()) {
+      return null;
+    }
+    List<Appended> taken = new ArrayList<>();
+    int size = 0;
+    while (!waiting.isEmpty() && (size == 0 || size + waiting.getFirst().bytes <= GROUP_BYTES)) {
+      size += waiting.getFirst().bytes;
+      taken.add(waiting.removeFirst());
+    }
+    Proposal proposal = new Proposal(this, leading().term, taken);
+    underWay = proposal;
+    return proposal;
+  }
+
+  /**
+   * Notes that the group has accepted a proposal. Called in the order of its decisions, by one
+   * thread at a time. Returns false if the log has failed: the store must get the records in
+   * another way.
+   */
+  boolean decided(Proposal proposal) {
+    boolean begins;
+    synchronized (this) {
+      if (failure != null) {
+        return false; // the waiting callers are told that the outcome is unknown
+      }
+      Invariant.check(underWay == proposal, "proposals are decided in order");
+      underWay = null;
+      settling.add(proposal);
+      begins = mayPropose();
+    }
+    if (begins) {
+      proposing.execute(this::propose);
+    }
+    own.append(
+        proposal.entry().records(),
+        new AppendCallback() {
+          @Override
+          public void done(long durableHere) {
+            proposal.done();
+            settled(proposal);
+          }
+
+          @Override
+          public void failed(Throwable cause) {
+            proposal.failed(cause);
+            settled(proposal);
+            fail(cause);
+          }
+        });
+    return true;
+  }
+
+  /** The oldest proposal whose callers still wait; null if there is none. */
+  synchronized @Nullable Proposal oldestProposal() {
+    return settling.isEmpty() ? underWay : settling.getFirst();
+  }
+
+  private void settled(Proposal proposal) {
+    synchronized (this) {
+      settling.remove(proposal);
+      bytes = Math.max(0, bytes - proposal.recordBytes());
+    }
+    failRest();
+  }
+
+  /**
+   * Writes the records of another member to the local log, once there is room. Throws {@code
+   * WRITE_STALL} if there is none in time, and {@code STORAGE_IO} if the disk fails.
+   */
+  void take(List<LogRecord> records) {
+    int size = RecordListCodec.size(records);
+    long begun = System.nanoTime();
+    while (!own.hasRoom(size)) {
+      if (System.nanoTime() - begun > PATIENCE.toNanos()) {
+        throw LimitErrors.logStall(PATIENCE.toMillis());
+      }
+      LockSupport.parkNanos(LOOK_EVERY_NANOS);
+    }
+    var _ = own.write(records);
+  }
+
+  /** Ends the log. The waiting callers are told that the outcome is unknown. */
+  void fail(Throwable cause) {
+    synchronized (this) {
+      failure = failure == null ? cause : failure;
+    }
+    failRest();
+  }
+
+  /** If the log has failed, notifies all waiting callers, after those before them were notified. */
+  private void failRest() {
+    for (List<AppendCallback> next = takeFailed(); !next.isEmpty(); next = takeFailed()) {
+      for (AppendCallback each : next) {
+        each.failed(failure());
+      }
+      synchronized (this) {
+        isFailing = false;
+      }
+    }
+  }
+
+  private synchronized Throwable failure() {
+    return Objects.requireNonNull(failure);
+  }
+
+  private synchronized List<AppendCallback> takeFailed() {
+    if (failure == null || !settling.isEmpty() || isFailing) {
+      return List.of();
+    }
+    List<AppendCallback> taken = new ArrayList<>();
+    if (underWay != null) {
+      taken.addAll(underWay.waiting());
+    }
+    waiting.forEach(appended -> taken.add(appended.done));
+    underWay = null;
+    waiting.clear();
+    bytes = 0;
+    isFailing = !taken.isEmpty();
+    return taken;
+  }
+
+  @Override
+  public LogBounds bounds() {
+    return own.bounds();
+  }
+
+  @Override
+  public long sync(long upTo) {
+    return own.sync(upTo);
+  }
+
+  @Override
+  public LogCursor readAfter(long revision) {
+    return own.readAfter(revision);
+  }
+
+  @Override
+  public @Nullable Commit get(long revision) {
+    return own.get(revision);
+  }
+
+  @Override
+  public long trimBelow(long revision, LogRetention keep) {
+    return own.trimBelow(revision, keep);
+  }
+
+  @Override
+  public long trimmableBytes(long revision) {
+    return own.trimmableBytes(revision);
+  }
+
+  @Override
+  public List<String> segments() {
+    return own.segments();
+  }
+
+  @Override
+  public SegmentReport verify(String segment) {
+    return own.verify(segment);
+  }
+
+  @Override
+  public long bytes() {
+    return own.bytes();
+  }
+
+  @Override
+  public boolean hasRoom(long more) {
+    return own.hasRoom(bytes + more);
+  }
+
+  /** An entry of the group's log holds a whole record, and some fields of Ratis. */
+  @Override
+  public long maxRecordBytes() {
+    return RaftOptions.ENTRY_BYTES.getSize() - ENTRY_HEAD_BYTES;
+  }
+
+  @Override
+  public void close() {
+    fail(StoreErrors.unavailable("The store is closed."));
+    own.close();
+  }
+}

@@ -1,0 +1,234 @@
+package io.varve.cluster.replica;
+
+import io.varve.cluster.raft.RaftEntry;
+import io.varve.cluster.raft.StartRefusedException;
+import io.varve.cluster.raft.TornWriteRepair;
+import io.varve.cluster.read.LeaseExpiryWait;
+import io.varve.model.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state machine through which Ratis uses a store. */
+public final class RaftStateMachine extends BaseStateMachine {
+  private static final Logger log = LoggerFactory.getLogger(RaftStateMachine.class);
+
+  private final ReplicatedStore store;
+
+  private final OnLeading onLeading;
+
+  /** Called when the log of the group cannot be written here: Ratis itself goes on regardless. */
+  private final Runnable onLogFailure;
+
+  /** Whether the group begins on this node, whose store then becomes that of the group. */
+  private final BooleanSupplier isFirst;
+
+  /** Called once all entries before a term of this node are applied. The term may be over. */
+  public interface OnLeading {
+    void lead(long term, BooleanSupplier isElected);
+  }
+
+  private final LeaseExpiryWait leases =
+      new LeaseExpiryWait(
+          () -> division().getInfo().getCurrentTerm(),
+          () -> division().getRaftLog().getLastCommittedIndex(),
+          LeaseExpiryWait::sleep);
+
+  private volatile boolean isPaused;
+
+  /** The term of the last change of members, which every leader begins with. */
+  private long startedTerm;
+
+  public RaftStateMachine(
+      ReplicatedStore store, OnLeading onLeading, Runnable onLogFailure, BooleanSupplier isFirst) {
+    this.store = store;
+    this.onLeading = onLeading;
+    this.onLogFailure = onLogFailure;
+    this.isFirst = isFirst;
+    setLastAppliedTermIndex(store.position().flushed().entry());
+  }
+
+  /**
+   * Refuses to replace a store that has data of its own and was never in a group. Also refuses a
+   * log of the group that is damaged, or whose beginning was in a store that is gone.
+   */
+  @Override
+  public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+      throws IOException {
+    super.initialize(server, group, storage);
+    if (store.position().isOfNoGroup() && !isFirst.getAsBoolean()) {
+      throw new StartRefusedException(
+          "This node has a store of its own, which a copy of the group's would replace. Start it"
+              + " with an empty data directory, or begin a group with it.");
+    }
+    List<LogSegmentPath> segments = LogSegmentPath.getLogSegmentPaths(storage);
+    if (store.position().flushed().equals(AppliedIndex.START)
+        && !isFirst.getAsBoolean()
+        && !segments.isEmpty()) {
+      throw new StartRefusedException(
+          "The store of this node is gone, and its log of the group is not enough without it."
+              + " Remove that too (varve.cluster.dir), and add the node to the group again.");
+    }
+    for (LogSegmentPath segment : segments) {
+      TornWriteRepair.mend(segment, TornWriteRepair.UNKNOWN);
+    }
+  }
+
+  /**
+   * Returns the position from which Ratis goes on after a start. The store persists itself, and
+   * skips entries that it has. Copies for other members begin here too.
+   */
+  @Override
+  public @Nullable SnapshotInfo getLatestSnapshot() {
+    AppliedIndex flushed = store.position().flushed();
+    return flushed.entry().getIndex() < 0 ? null : store.copies().at(flushed);
+  }
+
+  @Override
+  public StateMachineStorage getStateMachineStorage() {
+    return store.copies();
+  }
+
+  @Override
+  public LifeCycle.State getLifeCycleState() {
+    return isPaused ? LifeCycle.State.PAUSED : LifeCycle.State.RUNNING;
+  }
+
+  /**
+   * Notes that a copy has arrived; {@link #reinitialize} follows when the last entry is applied.
+   */
+  @Override
+  public void pause() {
+    isPaused = true;
+  }
+
+  @Override
+  public void reinitialize() {
+    store.takeCopy();
+    setLastAppliedTermIndex(store.position().flushed().entry());
+    isPaused = false;
+  }
+
+  /**
+   * Lets Ratis drop entries up to the index returned; none while a copy that needs them is sent or
+   * awaited.
+   */
+  @Override
+  public long takeSnapshot() {
+    if (store.quarantine().keepsLog() || store.copies().isSending()) {
+      return RaftLog.INVALID_LOG_INDEX;
+    }
+    try {
+      return store.position().noteFlushed().entry().getIndex();
+    } catch (StoreException e) {
+      log.debug("The store is not open at the moment", e);
+      return store.position().flushed().entry().getIndex();
+    }
+  }
+
+  @Override
+  public TransactionContext startTransaction(RaftClientRequest request) {
+    return TransactionContext.newBuilder()
+        .setStateMachine(this)
+        .setClientRequest(request)
+        .setStateMachineContext(request.getMessage())
+        .build();
+  }
+
+  @Override
+  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+    LogEntryProto entry = transaction.getLogEntry();
+    TermIndex place = TermIndex.valueOf(entry);
+    Proposal own =
+        transaction.getStateMachineContext() instanceof Proposal proposal ? proposal : null;
+    try {
+      leases.await(place.getTerm(), place.getIndex());
+      if (own == null && RaftEntry.isBarrier(entry.getStateMachineLogEntry().getLogData())) {
+        store.position().pass(place);
+      } else {
+        store.apply(place, own == null ? decode(entry) : own.entry(), own);
+      }
+    } catch (RuntimeException e) {
+      if (!store.isEnded()) { // Ratis waits forever if this fails while it stops
+        throw e;
+      }
+    }
+    updateLastAppliedTermIndex(place);
+    return CompletableFuture.completedFuture(Message.EMPTY);
+  }
+
+  @Override
+  public void notifyTermIndexUpdated(long term, long index) {
+    TermIndex place = TermIndex.valueOf(term, index);
+    store.position().pass(place);
+    updateLastAppliedTermIndex(place);
+  }
+
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+    leases.await(term, index);
+    startedTerm = term;
+  }
+
+  @Override
+  public void notifyLeaderReady() {
+    long term = startedTerm;
+    onLeading.lead(term, () -> isElectedIn(term));
+  }
+
+  /** The group of this state machine. A node forgets its group only while that has no entries. */
+  private RaftServer.Division division() {
+    try {
+      return getServer().join().getDivision(getGroupId());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Takes no lock of Ratis, which holds some while it waits for this thread to end. */
+  private boolean isElectedIn(long term) {
+    try {
+      DivisionInfo node = getServer().join().getDivision(getGroupId()).getInfo();
+      return node.isLeader() && node.getCurrentTerm() == term;
+    } catch (IOException _) {
+      return false; // the node has left its group
+    }
+  }
+
+  @Override
+  public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
+    log.error("The log of the group cannot be written: {}", cause.getMessage());
+    onLogFailure.run();
+  }
+
+  @Override
+  public void notifyNotLeader(Collection<TransactionContext> pending) {
+    store.stepDown();
+  }
+
+  private static RaftEntry decode(LogEntryProto entry) {
+    return RaftEntry.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+  }
+}

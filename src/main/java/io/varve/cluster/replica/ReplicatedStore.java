@@ -1,0 +1,454 @@
+package io.varve.cluster.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.raft.RaftEntry;
+import io.varve.log.CommitLog;
+import io.varve.log.LogRecord;
+import io.varve.log.LogReplication;
+import io.varve.model.ErrorCode;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.StoreState;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.Replica;
+import io.varve.session.StoreManager;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the decisions of the group to the store, and lets it lead or follow. Thread-safe. */
+public final class ReplicatedStore implements LogReplication, AutoCloseable {
+  /*
+   * One thread brings the entries of the group, in their order. While the store leads, each is a
+   * proposal of its own log, which notifies the waiting callers. While it follows, each is appended
+   * to its log and applied.
+   *
+   * Commits that a leader has ordered, but the group has not decided, are in its overlay and may
+   * never take effect. So when it stops leading, the store is opened again from its own log.
+   * Entries wait meanwhile.
+   */
+  private static final Logger log = LoggerFactory.getLogger(ReplicatedStore.class);
+
+  private static final String NOT_LEADING =
+      "This node does not lead its group any more. Try again.";
+
+  private static final long RETRY_MS = 100;
+
+  private static final Duration RAISE_EVERY = Duration.ofSeconds(10);
+
+  private final StoreReplacer replacement;
+  private final SnapshotTransfer copies;
+  private final ExecutorService proposing = thread("varve-propose");
+  private final ExecutorService changes = thread("varve-cluster");
+
+  /** Held while an entry is applied, and while the role changes. */
+  private final ReentrantLock applying = new ReentrantLock();
+
+  private final Condition roleChanged = applying.newCondition();
+  private final AppliedIndexTracker position;
+  private final Quarantine quarantine;
+
+  /** Set once, before anything is applied. */
+  private @Nullable StoreManager sessions;
+
+  /** Tells whether all other members read a format. None does until the node has started. */
+  private volatile IntPredicate formatCheck = _ -> false;
+
+  /** The log of the store that is open. */
+  private volatile @Nullable RaftCommitLog current;
+
+  /** The log of the store while it leads. Written under {@link #applying}, read without it. */
+  private volatile @Nullable RaftCommitLog leading;
+
+  /** The store while it leads. */
+  private volatile @Nullable Replica led;
+
+  /** Used by one thread. */
+  private long floorRaisedNanos = System.nanoTime();
+
+  /** Step-downs that were asked for, and are not done. Each may open the store again. */
+  private final AtomicInteger stepDowns = new AtomicInteger();
+
+  private volatile boolean closed;
+
+  /**
+   * Creates the replication of a store that is not open yet.
+   *
+   * @param dataDirectory the data directory, with the engine's files in {@code db}
+   */
+  public ReplicatedStore(Path dataDirectory, ClusterSettings settings) {
+    this.replacement = new StoreReplacer(this, dataDirectory);
+    this.quarantine = new Quarantine(dataDirectory, settings);
+    this.position = new AppliedIndexTracker(applying, this::sessions, quarantine);
+    this.copies = new SnapshotTransfer(dataDirectory, this::copyTo);
+  }
+
+  /** Copies for other members, and from them. */
+  SnapshotTransfer copies() {
+    return copies;
+  }
+
+  public AppliedIndexTracker position() {
+    return position;
+  }
+
+  public StoreReplacer replacement() {
+    return replacement;
+  }
+
+  public Quarantine quarantine() {
+    return quarantine;
+  }
+
+  private static ExecutorService thread(String name) {
+    return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
+  }
+
+  /** Copies the store with everything applied so far; returns the position of the copy. */
+  public AppliedIndex copyTo(Path target) {
+    quarantine.requireTrusted();
+    AppliedIndex place = position.noteApplied();
+    MvccStore store = sessions().store();
+    var _ = store.checkpoint(target);
+    store.verifyManifest(); // the receiver could take damage there for a torn write
+    return place;
+  }
+
+  /**
+   * Replaces the store with the copy that came from another member, and verifies it. Ratis has
+   * dropped the log of the old store by now, so a damaged copy is kept until it is repaired.
+   */
+  void takeCopy() {
+    log.info("This node was too far behind, and goes on with a copy of the store from its leader");
+    replacement.replace(copies::take);
+    try {
+      sessions().store().verifyFiles();
+    } catch (StoreException e) {
+      log.warn("The copy from the leader has failed its verification: {}", StoreErrors.damage(e));
+    }
+  }
+
+  /** Sets the check behind {@link #allRead}. */
+  public void setFormatCheck(IntPredicate check) {
+    formatCheck = check;
+  }
+
+  @Override
+  public boolean allRead(int storeFormat) {
+    return formatCheck.test(storeFormat);
+  }
+
+  @Override
+  public long revisionAt(byte[] noted) {
+    return AppliedIndex.read(ByteBuffer.wrap(noted)).revision();
+  }
+
+  @Override
+  public boolean trustsOwnLog() {
+    return !quarantine.isClosed();
+  }
+
+  @Override
+  public Path placeholderAfter(StoreException failure) {
+    return quarantine.placeholderAfter(failure);
+  }
+
+  /** Takes over a copy from another member that had arrived when the process was killed. */
+  @Override
+  public void prepare() {
+    copies.finish();
+    quarantine.prepare();
+  }
+
+  @Override
+  public CommitLog over(CommitLog own) {
+    RaftCommitLog opened = new RaftCommitLog(own, proposing);
+    current = opened;
+    return opened;
+  }
+
+  /** To be called once, when the store is open and before the node joins its group. */
+  public void start(StoreManager store) {
+    sessions = store;
+    replacement.closeIfQuarantined();
+    position.rewind();
+  }
+
+  public StoreManager sessions() {
+    if (sessions == null) {
+      throw new IllegalStateException("The store is not open yet.");
+    }
+    return sessions;
+  }
+
+  /** Whether the store takes writes. */
+  public boolean isLeading() {
+    return stepDowns.get() == 0 && sessions().state() == StoreState.OPEN;
+  }
+
+  /** The oldest proposal whose callers still wait; null if there is none or the store follows. */
+  public @Nullable Proposal oldestProposal() {
+    RaftCommitLog leader = leading;
+    return leader == null ? null : leader.oldestProposal();
+  }
+
+  /**
+   * Waits until reads see the entries up to {@code index}. Returns false if the deadline passes
+   * first, or the store is not open.
+   */
+  public boolean awaitApplied(long index, long deadlineNanos) throws InterruptedException {
+    if (!position.await(index, deadlineNanos)) {
+      return false;
+    }
+    // The store of a leader shows a commit a moment after its entry is applied.
+    Revision revision = new Revision(position.applied().revision());
+    try {
+      return sessions()
+          .store()
+          .awaitVisible(revision, Duration.ofNanos(deadlineNanos - System.nanoTime()));
+    } catch (StoreException e) {
+      log.debug("The store is not open at the moment", e);
+      return false;
+    }
+  }
+
+  /** The oldest revision that is read here, or that a read of the newest state may begin at. */
+  public long oldestRead() {
+    return sessions().latest().store().replica().oldestRead();
+  }
+
+  /**
+   * Applies an entry. Called for one after the other; waits while the store is opened again.
+   *
+   * @param own the proposal where it was made by this process, else null
+   */
+  void apply(TermIndex place, RaftEntry entry, @Nullable Proposal own) {
+    applying.lock();
+    try {
+      awaitRole();
+      if (closed || quarantine.isClosed()) {
+        return; // it comes again after the next start of the Raft server
+      }
+      if (entry.term() != place.getTerm()) {
+        log.info("An entry of a leader of term {} came too late, and is void", entry.term());
+        position.pass(place);
+        return;
+      }
+      RaftCommitLog leader = leading;
+      if (own == null || own.log() != leader || !leader.decided(own)) {
+        ceaseToLead(); // whatever it has ordered since is not what the group has
+        follow(entry.records());
+      }
+      position.advance(place, entry.records().getLast().revision());
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  @GuardedBy("applying")
+  private void awaitRole() {
+    while (stepDowns.get() > 0) {
+      roleChanged.awaitUninterruptibly();
+    }
+  }
+
+  /**
+   * Applies the records, and tries again until the store has them: the group cannot take them back.
+   */
+  private void follow(List<LogRecord> records) {
+    while (!closed && !quarantine.isClosed()) {
+      try {
+        apply(records, sessions().store().replica(), log());
+        return;
+      } catch (StoreException e) {
+        if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
+          throw e; // the node restarts, and entries come again from the noted position
+        }
+        log.debug("The store does not take records at the moment", e);
+        pause();
+      }
+    }
+  }
+
+  /** Applies the records that the store lacks, which its own log {@code own} gets first. */
+  public static void apply(List<LogRecord> records, Replica replica, RaftCommitLog own) {
+    List<LogRecord> missing = above(replica.applied().value(), records);
+    if (!missing.isEmpty()) {
+      own.take(missing);
+      replica.apply(missing);
+    }
+  }
+
+  private static List<LogRecord> above(long revision, List<LogRecord> records) {
+    int from = 0;
+    while (from < records.size() && records.get(from).revision() <= revision) {
+      from++;
+    }
+    if (from < records.size() && records.get(from).previous() != revision) {
+      throw StoreErrors.corrupted(
+          "the group's log goes on after revision %s, and the store ends at %s."
+              .formatted(records.get(from).previous(), revision),
+          null);
+    }
+    return records.subList(from, records.size());
+  }
+
+  private RaftCommitLog log() {
+    RaftCommitLog open = current;
+    if (open == null) {
+      throw StoreErrors.unavailable("The store is not open.");
+    }
+    return open;
+  }
+
+  private void pause() {
+    try {
+      var _ = changes.awaitTermination(RETRY_MS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Lets the store lead. Called when it has applied all that was decided before this term. Throws
+   * {@code STORAGE_CORRUPTED} if it lacks some of that, since its own log has failed meanwhile, and
+   * {@code STORE_UNAVAILABLE} if it cannot take writes.
+   *
+   * @param isElected whether the term still lasts; it must turn false before {@link #stepDown} is
+   *     called for that term
+   */
+  public void lead(RaftCommitLog.Leadership right, BooleanSupplier isElected) {
+    applying.lock();
+    try {
+      awaitRole();
+      // A step-down can overtake this call, and no second one would come. An ended store has
+      // skipped entries.
+      if (closed || !isElected.getAsBoolean()) {
+        return;
+      }
+      quarantine.requireTrusted();
+      ceaseToLead(); // leading twice would reset the revisions beneath ordered commits
+      Replica replica = sessions().store().replica();
+      long decided = position.applied().revision();
+      if (replica.applied().value() < decided) {
+        throw StoreErrors.corrupted(
+            "the store ends at revision %s, and the group has decided on %s."
+                .formatted(replica.applied(), decided),
+            null);
+      }
+      RaftCommitLog writing = log();
+      sessions().transactions().mirrors().reload();
+      writing.lead(right);
+      if (!replica.lead()) {
+        throw StoreErrors.unavailable(sessions().stateReason());
+      }
+      leading = writing;
+      led = replica;
+      log.info(
+          "This node leads its group in term {}, from revision {} on",
+          right.term(),
+          replica.applied());
+      Thread.ofVirtual().name("varve-settle").start(() -> settle(replica));
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /**
+   * Settles the state of a new leader. Waits for the group, which may have another leader by then.
+   */
+  private void settle(Replica replica) {
+    try {
+      replica.settle();
+      var _ = sessions().current().pageSecret(); // followers sign page tokens with it too
+    } catch (StoreException e) {
+      log.debug("The next leader does this", e);
+    }
+  }
+
+  /** Lets the group drop versions below {@code atMost} now and then, while this store leads. */
+  public void raiseFloor(long atMost) {
+    long now = System.nanoTime();
+    Replica replica = led;
+    if (replica != null && now - floorRaisedNanos > RAISE_EVERY.toNanos()) {
+      floorRaisedNanos = now;
+      replica.raiseFloor(atMost);
+    }
+  }
+
+  /** Lets the store follow. Returns at once; nothing is applied until the store is ready. */
+  void stepDown() {
+    if (!closed) {
+      stepDowns.incrementAndGet();
+      changes.execute(this::follow);
+    }
+  }
+
+  /** Ends the lead if this log has it: the group may have missed a proposal, so it cannot go on. */
+  public void lost(RaftCommitLog proposing) {
+    if (proposing == leading) {
+      stepDown();
+    }
+  }
+
+  /** Applies nothing from now on, since the store is about to be closed. */
+  public void end() {
+    closed = true;
+  }
+
+  boolean isEnded() {
+    return closed;
+  }
+
+  private void follow() {
+    applying.lock();
+    try {
+      ceaseToLead();
+    } finally {
+      stepDowns.decrementAndGet();
+      roleChanged.signalAll();
+      applying.unlock();
+    }
+  }
+
+  /** Opens the store again as a follower if it leads. */
+  @GuardedBy("applying")
+  private void ceaseToLead() {
+    RaftCommitLog ended = leading;
+    leading = null;
+    led = null;
+    if (ended != null) {
+      log.info("This node does not lead its group any more");
+      if (ended == current) { // else it was opened again already, after an error
+        sessions().renew(NOT_LEADING);
+      }
+    }
+  }
+
+  /** Ends its threads. The store is closed after it. */
+  @Override
+  public void close() {
+    closed = true;
+    changes.shutdown();
+    proposing.shutdown();
+    RaftCommitLog open = current;
+    if (open != null) {
+      open.fail(StoreErrors.shuttingDown());
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package io.varve.cluster.replica;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.raft.DurableFiles;
+import io.varve.model.StoreErrors;
+import io.varve.session.checkpoint.DataDirectoryRestore;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies of the store: sent to members that lack more than the log of the group has, and received
+ * from others. Thread-safe.
+ */
+final class SnapshotTransfer implements StateMachineStorage {
+  /*
+   * Ratis sends the files of a copy. At the other end it puts them in the same place, all at once
+   * when they have arrived and their checksums match. They must be on the disk of the store, where
+   * hard links and a rename do the rest:
+   *
+   *   group-copy/sent/db    a copy that is sent
+   *   group-copy.tmp/       a copy that is arriving
+   *   group-copy/sent/db    a copy that has arrived; it has no file "own" beside it
+   *
+   * A process that is killed in between leaves a copy that has arrived: the next start takes it.
+   */
+  static final String DIRECTORY = "group-copy";
+  private static final String ARRIVING = "group-copy.tmp";
+  private static final String SENT = "sent";
+  private static final String OWN = "own";
+
+  /** The sums that Ratis leaves beside each file. */
+  private static final String SUM = ".md5";
+
+  /** A copy that was not read for this long is no longer needed. */
+  private static final Duration UNUSED = Duration.ofMinutes(1);
+
+  private final Path dataDirectory;
+  private final Path directory;
+  private final Function<Path, AppliedIndex> maker;
+
+  /** Held while a copy is made or deleted. */
+  private final ReentrantLock changing = new ReentrantLock();
+
+  @GuardedBy("changing")
+  private @Nullable Copy made;
+
+  /** A copy with its files; {@code usedNanos} is when they were last asked for. */
+  private static final class Copy {
+    private final AppliedIndex place;
+    private final List<FileInfo> files;
+    private volatile long usedNanos = System.nanoTime();
+
+    Copy(AppliedIndex place, List<FileInfo> files) {
+      this.place = place;
+      this.files = files;
+    }
+
+    boolean isUsed() {
+      return System.nanoTime() - usedNanos < UNUSED.toNanos();
+    }
+  }
+
+  /**
+   * Creates the copies of a store.
+   *
+   * @param maker copies the engine's files to a directory, and returns their position in the log of
+   *     the group
+   */
+  SnapshotTransfer(Path dataDirectory, Function<Path, AppliedIndex> maker) {
+    // Ratis 3.3.0 sends files under a relative path in a way that the receiver refuses.
+    this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
+    this.directory = this.dataDirectory.resolve(DIRECTORY);
+    this.maker = maker;
+  }
+
+  /**
+   * Takes over a copy that has arrived, if that has not happened yet, and deletes all other
+   * remains. Must be called before the store is opened.
+   */
+  void finish() {
+    if (Files.exists(directory.resolve(SENT)) && !Files.exists(directory.resolve(OWN))) {
+      take();
+    }
+    DurableFiles.deleteTree(directory);
+    DurableFiles.deleteTree(dataDirectory.resolve(ARRIVING));
+  }
+
+  /** Replaces the store with the copy that has arrived, from the next time it is opened. */
+  void take() {
+    Path database = directory.resolve(SENT);
+    try (Stream<Path> files = Files.list(database)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(SUM)).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw StoreErrors.io("take a copy of the store", String.valueOf(e.getMessage()), e);
+    }
+    DataDirectoryRestore.replace(dataDirectory, database);
+  }
+
+  /** The copy as Ratis sees it: made when its files are first asked for. */
+  SnapshotInfo at(AppliedIndex flushed) {
+    return new SnapshotInfo() {
+      private @Nullable Copy copy;
+
+      @Override
+      public TermIndex getTermIndex() {
+        return copy == null ? flushed.entry() : copy.place.entry();
+      }
+
+      @Override
+      public List<FileInfo> getFiles() {
+        if (copy == null) {
+          copy = make();
+        }
+        copy.usedNanos = System.nanoTime();
+        return copy.files;
+      }
+    };
+  }
+
+  /** Returns a copy that is already being sent to another member, or makes one. */
+  private Copy make() {
+    changing.lock();
+    try {
+      if (made == null || !made.isUsed()) {
+        DurableFiles.deleteTree(directory);
+        Files.createDirectories(directory);
+        Files.createFile(directory.resolve(OWN));
+        Path files = directory.resolve(SENT);
+        AppliedIndex place = maker.apply(files);
+        made = new Copy(place, list(files));
+      }
+      return made;
+    } catch (IOException e) {
+      throw StoreErrors.io("copy the store", String.valueOf(e.getMessage()), e);
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  private static List<FileInfo> list(Path database) throws IOException {
+    try (Stream<Path> files = Files.list(database)) {
+      return files.map(file -> new FileInfo(file, null)).toList();
+    }
+  }
+
+  /**
+   * Whether a copy is being sent: the log of the group must keep what came after it. Deletes a copy
+   * that is no longer needed. Never waits for a copy that is being made: that one waits for commits
+   * which the caller has to apply.
+   */
+  boolean isSending() {
+    if (!changing.tryLock()) {
+      return true;
+    }
+    try {
+      if (made == null || made.isUsed()) {
+        return made != null;
+      }
+      made = null;
+      DurableFiles.deleteTree(directory);
+      return false;
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  /** Deletes the copy that is being sent, if there is one: its store is no longer trusted. */
+  void withdraw() {
+    changing.lock();
+    try {
+      if (made != null) {
+        made = null;
+        DurableFiles.deleteTree(directory);
+      }
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  @Override
+  public void init(RaftStorage storage) {}
+
+  @Override
+  public @Nullable SnapshotInfo getLatestSnapshot() {
+    return null;
+  }
+
+  @Override
+  public void format() {}
+
+  @Override
+  public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {}
+
+  @Override
+  public File getSnapshotDir() {
+    return directory.toFile();
+  }
+
+  @Override
+  public File getTmpDir() {
+    return dataDirectory.resolve(ARRIVING).toFile();
+  }
+}

@@ -1,0 +1,51 @@
+package io.varve.jobs;
+
+import io.varve.model.Revision;
+import io.varve.model.StoreException;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.PruneResult;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the scheduled prune, and compacts if it has removed much, so that the space of deleted data
+ * comes back. While nothing is committed, a prune that has run out of time continues at once.
+ *
+ * @param store the latest store, open or not
+ * @param freeBytes the free space of its disk
+ * @param prunes the thread of scheduled prunes
+ * @param compactions runs compactions, which may take long
+ */
+public record PruneThenCompactTask(
+    Supplier<MvccStore> store,
+    LongSupplier freeBytes,
+    PruneJob pruneJob,
+    JobRunner<PruneResult> prune,
+    JobRunner<Long> compact,
+    Executor prunes,
+    Executor compactions)
+    implements Runnable {
+  private static final Logger log = LoggerFactory.getLogger(PruneThenCompactTask.class);
+
+  @Override
+  public void run() {
+    MvccStore now = store.get();
+    Revision visible = now.visible();
+    long removed = pruneJob.stats().work().versions();
+    prune.runIfDue();
+    PruneResult after = pruneJob.stats().work();
+    try {
+      if (!after.complete() && after.versions() > removed && now.visible().equals(visible)) {
+        prunes.execute(this);
+      } else if (now.isWorthCompacting(freeBytes.getAsLong())) {
+        compact.start(compactions, () -> now.compactGarbage(freeBytes.getAsLong()));
+      }
+    } catch (StoreException | RejectedExecutionException e) {
+      log.debug("A compaction runs already, or the store closes: the next prune tries again", e);
+    }
+  }
+}

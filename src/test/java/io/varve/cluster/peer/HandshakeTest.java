@@ -1,0 +1,79 @@
+package io.varve.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.ShutdownPhase;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class HandshakeTest {
+  private static final Member ASKED =
+      new Member("n2", InetSocketAddress.createUnresolved("10.0.0.2", 9600), "10.0.0.2:8080");
+
+  private static Handshake greeting(int format, String group, String id, boolean isInGroup) {
+    return new Handshake(
+        format,
+        group,
+        id,
+        "a1",
+        "process",
+        isInGroup,
+        List.of("n1=a", "n2=b"),
+        0,
+        MemberState.FOLLOWER,
+        7,
+        4,
+        ShutdownPhase.RUNNING);
+  }
+
+  private static final Handshake HERE = greeting(1, "varve", "n1", false);
+
+  private static @Nullable String objection(Handshake other) {
+    return other.objection(ASKED, HERE);
+  }
+
+  @Test
+  void whatFits_hasNoObjection() {
+    assertThat(objection(greeting(1, "varve", "n2", false))).isNull();
+    assertThat(objection(greeting(1, "varve", "n2", true))).isNull();
+  }
+
+  @Test
+  void whatDoesNotFit_isToldWithWhatToDo() {
+    assertThat(objection(greeting(1, "varve", "n3", false)))
+        .contains("Node n3 answers in the place of node n2", "varve.cluster.node-id");
+    assertThat(objection(greeting(1, "other", "n2", false))).contains("varve.cluster.name");
+    assertThat(objection(greeting(2, "varve", "n2", false))).contains("install the same");
+  }
+
+  @Test
+  void greeting_comesAsItWasSent_withTheDifferenceOfTheClocks() throws IOException {
+    Handshake sent = greeting(1, "varve", "n2", true);
+    assertThat(Handshake.decode(sent.encode(1_000), 900, 1_100)).isEqualTo(sent);
+    assertThat(Handshake.decode(sent.encode(1_000), 1_200, 1_300).aheadMs()).isEqualTo(-200);
+    assertThat(Handshake.decode(sent.encode(1_000), 700, 800).aheadMs()).isEqualTo(200);
+    assertThat(Handshake.decode(sent.encode(20_000), 700, 800).isClockApart()).isTrue();
+  }
+
+  @Test
+  void greeting_ofAVersionThatTellsNoState_holdsNothingBack() throws IOException {
+    byte[] bytes = HERE.encode(1_000);
+    int added =
+        Short.BYTES
+            + "FOLLOWER".length()
+            + Long.BYTES
+            + Integer.BYTES
+            + Short.BYTES
+            + "RUNNING".length();
+    assertThat(Handshake.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
+        .extracting(
+            Handshake::nodeId, Handshake::state, Handshake::oldestRead, Handshake::storeFormat)
+        .containsExactly("n1", null, Long.MAX_VALUE, 3);
+  }
+}

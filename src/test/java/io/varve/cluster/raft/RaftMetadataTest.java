@@ -1,0 +1,54 @@
+package io.varve.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.AtomicFileOutputStream;
+import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Ratis writes its term and vote with our {@link AtomicFileOutputStream}. */
+final class RaftMetadataTest {
+  private static final RaftStorageMetadata VOTE =
+      RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("n2"));
+
+  @TempDir private Path directory;
+
+  private RaftStorage open(RaftStorage.StartupOption option) throws IOException {
+    RaftStorage storage =
+        RaftStorage.newBuilder()
+            .setDirectory(directory.toFile())
+            .setOption(option)
+            .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+            .build();
+    storage.initialize();
+    return storage;
+  }
+
+  @Test
+  void ourClass_comesFirstOnTheClassPath() {
+    assertThat(AtomicFileOutputStream.class.getProtectionDomain().getCodeSource())
+        .isEqualTo(LocalRaftServer.class.getProtectionDomain().getCodeSource());
+  }
+
+  @Test
+  void vote_outlastsAWriteThatFails() throws IOException {
+    try (RaftStorage storage = open(RaftStorage.StartupOption.FORMAT)) {
+      storage.getMetadataFile().persist(VOTE);
+      Files.createDirectory(directory.resolve("current/raft-meta.tmp"));
+      var next = RaftStorageMetadata.valueOf(8, RaftPeerId.valueOf("n3"));
+      assertThatThrownBy(() -> storage.getMetadataFile().persist(next))
+          .isInstanceOf(IOException.class);
+    }
+    try (RaftStorage storage = open(RaftStorage.StartupOption.RECOVER)) {
+      assertThat(storage.getMetadataFile().getMetadata()).isEqualTo(VOTE);
+    }
+  }
+}
