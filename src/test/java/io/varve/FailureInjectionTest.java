@@ -24,7 +24,7 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.BackgroundFailingStorage;
@@ -88,7 +88,7 @@ final class FailureInjectionTest {
             this::openEngine,
             MvccSettings.defaults(directory)
                 .with(durability)
-                .with(new StoreLogs(new FailingWithEngine(), 64 << 10)),
+                .with(new CommitLogOptions(new FailingWithEngine(), 64 << 10)),
             new TransactionSettings(
                 TransactionLimits.DEFAULTS,
                 16,

@@ -1,7 +1,7 @@
 package io.varve.check;
 
 import io.varve.model.Key;
-import io.varve.mvcc.VersionRows;
+import io.varve.mvcc.schema.VersionRowDecoder;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -29,13 +29,13 @@ final class SstDamage {
     LongSummaryStatistics revisions = new LongSummaryStatistics();
     Consumer<byte[]> note =
         row -> {
-          if (VersionRows.key(row) != null) {
-            revisions.accept(VersionRows.revision(row));
+          if (VersionRowDecoder.key(row) != null) {
+            revisions.accept(VersionRowDecoder.revision(row));
           }
         };
     StorageFile.Rows lost = storage.locateDamage(file.name(), all, note);
-    Key last = VersionRows.key(lost.last());
-    Key first = VersionRows.key(lost.first());
+    Key last = VersionRowDecoder.key(lost.last());
+    Key first = VersionRowDecoder.key(lost.first());
     String keys =
         last == null
             ? "No key, but the flushed and the pruned revision."

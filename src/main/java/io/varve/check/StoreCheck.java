@@ -13,8 +13,8 @@ import io.varve.model.StoreException;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.RestoredStore;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -97,7 +97,7 @@ final class StoreCheck {
     return MvccStore.openReadOnly(
         storage,
         MvccSettings.defaults(directory)
-            .with(new StoreLogs(new UnclaimedLogs(logs), LogSettings.DEFAULT_SEGMENT_BYTES)),
+            .with(new CommitLogOptions(new UnclaimedLogs(logs), LogSettings.DEFAULT_SEGMENT_BYTES)),
         InstantSource.fixed(Instant.EPOCH), // so that nothing has expired
         warnings,
         null,
@@ -162,7 +162,7 @@ final class StoreCheck {
 
   private static @Nullable String storeId(StorageService storage) {
     try {
-      String log = RestoredStore.logOf(storage);
+      String log = RestorePreparer.logOf(storage);
       return log == null ? null : log.substring(0, log.indexOf('-'));
     } catch (StoreException _) {
       return null;

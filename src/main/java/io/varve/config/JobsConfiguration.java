@@ -15,7 +15,7 @@ import io.varve.jobs.PruneThenCompactTask;
 import io.varve.jobs.SpaceReclaimer;
 import io.varve.jobs.WriteMonitor;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneResult;
 import io.varve.session.StoreManager;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -3,7 +3,7 @@ package io.varve.config;
 import io.varve.log.LogRetention;
 import io.varve.log.file.DiskLogDirectory;
 import io.varve.log.segment.LogSettings;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import jakarta.validation.constraints.NotNull;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,8 +66,8 @@ public record LogProperties(
   }
 
   /** Returns where the store keeps its log. The sizes are those of {@link #toSettings}. */
-  StoreLogs toLogs(Path dataDir, long diskBytes, long maxStoreBytes) {
-    return new StoreLogs(
+  CommitLogOptions toLogs(Path dataDir, long diskBytes, long maxStoreBytes) {
+    return new CommitLogOptions(
         new DiskLogDirectory(directory(dataDir)),
         segmentBytes == null
             ? defaultSegmentBytes(diskBytes, maxStoreBytes)

@@ -12,8 +12,8 @@ import io.varve.model.StoreException;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.ReopenState;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.recovery.ReopenState;
 import io.varve.security.AccessRules;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
@@ -65,7 +65,7 @@ final class StoreConfiguration {
       StoreProperties store, LogProperties log, @Nullable LogReplication group) {
     long diskBytes = DataDirectory.diskBytes(log.directory(store.dataDir()));
     long maxStoreBytes = store.disk().maxStoreBytes().toBytes();
-    StoreLogs logs = log.toLogs(store.dataDir(), diskBytes, maxStoreBytes);
+    CommitLogOptions logs = log.toLogs(store.dataDir(), diskBytes, maxStoreBytes);
     return store
         .toSettings(log.toSettings(diskBytes, maxStoreBytes))
         .with(group == null ? logs : logs.with(group));
@@ -151,7 +151,7 @@ final class StoreConfiguration {
       return open(
           RocksDbSettings.defaults(directory.resolve("db")),
           MvccSettings.defaults(directory)
-              .with(StoreLogs.in(directory.resolve("log")).with(cluster)),
+              .with(CommitLogOptions.in(directory.resolve("log")).with(cluster)),
           clock,
           listener,
           null);

@@ -7,7 +7,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.ReopenState;
+import io.varve.mvcc.recovery.ReopenState;
 import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;

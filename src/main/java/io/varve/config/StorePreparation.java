@@ -3,7 +3,7 @@ package io.varve.config;
 import io.varve.cluster.ForceStandalone;
 import io.varve.log.LogReplication;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.StoreFormat;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.storage.rocksdb.RocksDbLock;

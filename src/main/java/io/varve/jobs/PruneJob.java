@@ -2,8 +2,8 @@ package io.varve.jobs;
 
 import io.varve.model.Retention;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.PruneRequest;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

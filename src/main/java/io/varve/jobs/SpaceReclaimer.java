@@ -3,7 +3,7 @@ package io.varve.jobs;
 import io.varve.admission.WriteMonitorStats;
 import io.varve.model.StoreException;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneResult;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;

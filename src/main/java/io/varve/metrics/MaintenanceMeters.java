@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneResult;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointService;
 import java.util.function.ToDoubleFunction;

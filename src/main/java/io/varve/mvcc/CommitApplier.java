@@ -16,7 +16,7 @@ record CommitApplier(
     ReentrantLock commitLock,
     MemTables memTables,
     CommitObserver observer,
-    Holds holds,
+    RevisionHolds holds,
     Watermarks watermarks) {
   /** Applies a record and makes it visible. */
   void apply(LogRecord logged) {

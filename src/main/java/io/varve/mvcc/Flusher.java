@@ -12,6 +12,16 @@ import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
+import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.gc.RetentionCutoff;
+import io.varve.mvcc.gc.RetentionFilter;
+import io.varve.mvcc.read.ReadCache;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.SortedRows;
@@ -225,7 +235,7 @@ final class Flusher {
    */
   private long writeWithRangeDeletes(
       ImmutableMemTables frozen, SortedRows target, VersionRows versions) {
-    FlushedRangeDeletes deletes = new FlushedRangeDeletes(storage, frozen, cache, target);
+    RangeDeleteExpander deletes = new RangeDeleteExpander(storage, frozen, cache, target);
     KeyVisitor both =
         (key, newestFirst) -> {
           deletes.writeBelow(key);

@@ -6,6 +6,9 @@ import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.model.Invariant;
 import io.varve.model.StoreErrors;
+import io.varve.mvcc.gc.GarbageCollector;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -26,7 +29,7 @@ final class MaintenanceCoordinator {
   private final StoreStateMachine state;
   private final Watermarks watermarks;
   private final CommitLog log;
-  private final LogSync logSync;
+  private final LogSyncer logSync;
   private final CommitPipeline commits;
 
   MaintenanceCoordinator(
@@ -35,7 +38,7 @@ final class MaintenanceCoordinator {
       StoreStateMachine state,
       Watermarks watermarks,
       CommitLog log,
-      LogSync logSync,
+      LogSyncer logSync,
       CommitPipeline commits) {
     this.flusher = flusher;
     this.collector = collector;

@@ -10,6 +10,7 @@ import io.varve.memtable.MemTables;
 import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageBatch;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class MetadataLog {
   private final MemTables overlay;
   private final StoreMeta meta;
   private final CommitPipeline commits;
-  private final LogSync logSync;
+  private final LogSyncer logSync;
   private final boolean isOfGroup;
 
   /** The secret of page tokens, once it is known. */
@@ -43,7 +44,7 @@ final class MetadataLog {
       MemTables overlay,
       StoreMeta meta,
       CommitPipeline commits,
-      LogSync logSync,
+      LogSyncer logSync,
       boolean isOfGroup) {
     this.overlay = overlay;
     this.meta = meta;

@@ -5,6 +5,8 @@ import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.HoldLimits;
 import io.varve.model.Retention;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.schema.IdempotencyLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -34,7 +36,7 @@ public record MvccSettings(
     IdempotencyLimits outcomes,
     HoldLimits holds,
     long revisionBlock,
-    StoreLogs logs) {
+    CommitLogOptions logs) {
   private static final long MEBIBYTE = 1L << 20;
 
   /** Settings with the default limits of outcomes and holds, and the log in the directory. */
@@ -58,7 +60,7 @@ public record MvccSettings(
         IdempotencyLimits.DEFAULTS,
         HoldLimits.DEFAULTS,
         revisionBlock,
-        StoreLogs.in(directory.resolve("log")));
+        CommitLogOptions.in(directory.resolve("log")));
   }
 
   /** The defaults of the service, for a store in {@code directory}. */
@@ -103,7 +105,7 @@ public record MvccSettings(
     return replacing(changed);
   }
 
-  public MvccSettings with(StoreLogs changed) {
+  public MvccSettings with(CommitLogOptions changed) {
     return replacing(changed);
   }
 
@@ -125,6 +127,6 @@ public record MvccSettings(
         changed instanceof IdempotencyLimits other ? other : outcomes,
         changed instanceof HoldLimits other ? other : holds,
         revisionBlock,
-        changed instanceof StoreLogs other ? other : logs);
+        changed instanceof CommitLogOptions other ? other : logs);
   }
 }

@@ -29,6 +29,32 @@ import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
 import io.varve.model.Value;
+import io.varve.mvcc.gc.GarbageCollector;
+import io.varve.mvcc.gc.GarbageCompactor;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.gc.RetentionCutoff;
+import io.varve.mvcc.read.CommitReader;
+import io.varve.mvcc.read.CommitTimes;
+import io.varve.mvcc.read.KeyCountEstimator;
+import io.varve.mvcc.read.LatestVersionCheck;
+import io.varve.mvcc.read.LogPins;
+import io.varve.mvcc.read.ReadCache;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotManager;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.read.UnchangedKeysCheck;
+import io.varve.mvcc.recovery.LostWriteDetector;
+import io.varve.mvcc.recovery.OpenedLog;
+import io.varve.mvcc.recovery.ReopenState;
+import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.TimeIndex;
 import io.varve.storage.ReadOnlyStorage;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
@@ -67,28 +93,28 @@ public final class MvccStore implements AutoCloseable {
   private final StorageService storage;
   private final ReadOnlyStorage readOnlyStorage;
   private final OpenedLog openedLog;
-  private final SyncedFile syncedFile;
+  private final SyncedRevisionFile syncedFile;
 
   private final StoreMeta meta;
   private final StoreFormat format;
   private final IdempotencyTable idempotency;
   private final ExpiryTable expiries;
-  private final LostHistory lost;
+  private final LostRevisionTable lost;
 
   private final MemTables memTables;
   private final SnapshotRegistry registry;
-  private final Snapshots snapshots;
+  private final SnapshotManager snapshots;
   private final CommitReader commitReader;
 
   private final RevisionAllocator revisions;
   private final CommitPipeline commits;
-  private final LogSync logSync;
+  private final LogSyncer logSync;
   private final MetadataLog metadataLog;
-  private final Holds holds;
+  private final RevisionHolds holds;
   private final CommitApplier applier;
 
   private final RetentionCutoff cutoff;
-  private final Garbage garbage;
+  private final GarbageCompactor garbage;
   private final MaintenanceCoordinator maintenance;
 
   /** Returns the {@link #survivors}. Set by {@link #recover}, before the store is shared. */
@@ -99,8 +125,8 @@ public final class MvccStore implements AutoCloseable {
       StorageService storage,
       StoreId storeId,
       OpenedLog openedLog,
-      LogEvents events,
-      SyncedFile syncedFile,
+      LogEventForwarder events,
+      SyncedRevisionFile syncedFile,
       MvccSettings settings,
       InstantSource clock,
       MvccListener listener) {
@@ -120,19 +146,19 @@ public final class MvccStore implements AutoCloseable {
         new IdempotencyTable(
             storage, settings.isReplica() ? commitClock : clock, settings.outcomes());
     expiries = new ExpiryTable(storage, clock);
-    lost = new LostHistory(storage, clock);
+    lost = new LostRevisionTable(storage, clock);
 
     // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
     memTables = new MemTables(commitLock, settings.overlay().maxBytes());
     revisions =
         new RevisionAllocator(
             commitLock, reservation(meta, settings), clock, settings.revisionBlock());
-    registry = new SnapshotRegistry(new KeyChanges(commitLog)::noneBetween);
+    registry = new SnapshotRegistry(new UnchangedKeysCheck(commitLog)::noneBetween);
     CommitTimes times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
     ReadCache cache = new ReadCache(settings.cacheMaxBytes());
     LogPins pins = new LogPins(clock);
     snapshots =
-        new Snapshots(
+        new SnapshotManager(
             storage,
             commitLog,
             memTables,
@@ -161,15 +187,15 @@ public final class MvccStore implements AutoCloseable {
             watermarks,
             state,
             observer);
-    logSync = new LogSync(commitLog, syncedFile, watermarks, state, commits);
+    logSync = new LogSyncer(commitLog, syncedFile, watermarks, state, commits);
     metadataLog = new MetadataLog(memTables, meta, commits, logSync, settings.isReplica());
     holds =
-        new Holds(
+        new RevisionHolds(
             storage, metadataLog, registry, snapshots::register, state, clock, settings.holds());
     applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
     cutoff = new RetentionCutoff(times, clock, metadataLog::groupFloor);
-    garbage = new Garbage(storage, this::removedMetaBytes);
+    garbage = new GarbageCompactor(storage, this::removedMetaBytes);
     Flusher flusher =
         new Flusher(
             storage,
@@ -334,7 +360,7 @@ public final class MvccStore implements AutoCloseable {
    * opened for writing, which deletes the SST files that it has lost track of. Only reads.
    */
   public static boolean hasLostWrites(StorageService storage, MvccSettings settings) {
-    return new DatabaseLoss(storage, settings.logs(), settings.directory()).exists();
+    return new LostWriteDetector(storage, settings.logs(), settings.directory()).exists();
   }
 
   // Reading.
@@ -541,7 +567,7 @@ public final class MvccStore implements AutoCloseable {
       return 0;
     }
     try (Snapshot now = snapshot();
-        VersionCheck versions = now.checkVersions()) {
+        LatestVersionCheck versions = now.checkVersions()) {
       List<Expiry> replaced = due.stream().filter(versions::isReplaced).toList();
       if (!replaced.isEmpty()) {
         forgetExpired(replaced, now.revision());
@@ -560,7 +586,7 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** Revisions that stay readable until they are released or expire. */
-  public Holds holds() {
+  public RevisionHolds holds() {
     return holds;
   }
 
@@ -587,14 +613,14 @@ public final class MvccStore implements AutoCloseable {
    * prune wait until it is made, so everything up to its revision is in sorted files, and it needs
    * no log.
    */
-  public StoreCheckpoint checkpoint(Path directory) {
+  public CheckpointDescriptor checkpoint(Path directory) {
     return maintenance.betweenSteps(() -> flushAndCopy(directory));
   }
 
-  private StoreCheckpoint flushAndCopy(Path directory) {
+  private CheckpointDescriptor flushAndCopy(Path directory) {
     var _ = flush();
     storage.checkpoint(directory);
-    return new StoreCheckpoint(
+    return new CheckpointDescriptor(
         storeId,
         new Revision(maintenance.flushed()),
         new Revision(meta.ceiling().revision()), // at or above the one in the copy
@@ -646,7 +672,7 @@ public final class MvccStore implements AutoCloseable {
   /** How many keys have flushed versions, deleted ones included. Reads a few thousand rows. */
   public long estimateFlushedKeys() {
     state.requireNotClosed();
-    return KeyEstimate.of(storage);
+    return KeyCountEstimator.of(storage);
   }
 
   public StoreStatus status() {

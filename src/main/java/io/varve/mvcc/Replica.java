@@ -8,6 +8,9 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
 import io.varve.model.Revision;
+import io.varve.mvcc.gc.RetentionCutoff;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.StoreMeta;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +33,7 @@ public final class Replica {
   private final CommitApplier applier;
   private final SnapshotRegistry registry;
   private final MetadataLog metadataLog;
-  private final Holds holds;
+  private final RevisionHolds holds;
   private final RetentionCutoff cutoff;
   private final MaintenanceCoordinator maintenance;
 
@@ -50,7 +53,7 @@ public final class Replica {
       CommitApplier applier,
       SnapshotRegistry registry,
       MetadataLog metadataLog,
-      Holds holds,
+      RevisionHolds holds,
       RetentionCutoff cutoff,
       MaintenanceCoordinator maintenance) {
     this.settings = settings;

@@ -2,11 +2,15 @@ package io.varve.mvcc;
 
 import io.varve.commit.CommitObserver;
 import io.varve.log.Commit;
+import io.varve.mvcc.read.SnapshotManager;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.schema.StoreFormat;
 
 /** Updates the tables and caches that each ordered commit affects, and notifies the listener. */
 record StoreCommitObserver(
     StoreFormat format,
-    Snapshots snapshots,
+    SnapshotManager snapshots,
     IdempotencyTable idempotency,
     ExpiryTable expiries,
     CommitClock commitClock,

@@ -4,6 +4,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.mvcc.recovery.LogOpener;
+import io.varve.mvcc.recovery.LostWriteDetector;
+import io.varve.mvcc.recovery.OpenedLog;
+import io.varve.mvcc.recovery.ReopenState;
+import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
 import java.util.function.Consumer;
@@ -27,7 +33,7 @@ final class StoreLoader {
       @Nullable ReopenState before,
       @Nullable StoreException unwritable) {
     StoreMeta meta = new StoreMeta(storage);
-    DatabaseLoss loss = new DatabaseLoss(storage, settings.logs(), settings.directory());
+    LostWriteDetector loss = new LostWriteDetector(storage, settings.logs(), settings.directory());
     StoreId id = meta.openOrCreate(requireNonNullElse(loss.formerStoreId(), idOfNewStore));
     boolean isOfGroup = settings.isReplica();
     String lostMetadata = loss.ofMetadata();
@@ -40,11 +46,11 @@ final class StoreLoader {
     if (left != null && unwritable == null) {
       meta.probe(); // what has failed may fail again, and should do so here
     }
-    SyncedFile synced = new SyncedFile(settings.directory(), id);
+    SyncedRevisionFile synced = new SyncedRevisionFile(settings.directory(), id);
     // After a restore, the side file is that of the store before.
     Consumer<String> warning = meta.log().isMade() ? listener::passedDamage : _ -> {};
     long vouchedFor = isOfGroup ? 0 : synced.read(warning); // a cluster has what it vouches for
-    LogEvents events = new LogEvents(listener);
+    LogEventForwarder events = new LogEventForwarder(listener);
     OpenedLog log =
         new LogOpener(
                 storage,

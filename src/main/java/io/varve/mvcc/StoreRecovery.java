@@ -6,6 +6,15 @@ import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.memtable.MemTables;
 import io.varve.model.StoreException;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.recovery.RecoveryPlan;
+import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
@@ -23,7 +32,7 @@ record StoreRecovery(
     LogReplay replay,
     StorageService storage,
     CommitLog log,
-    SyncedFile syncedFile,
+    SyncedRevisionFile syncedFile,
     MvccSettings settings,
     InstantSource clock,
     StoreStateMachine state,
@@ -31,8 +40,8 @@ record StoreRecovery(
     RevisionAllocator revisions,
     MemTables memTables,
     SnapshotRegistry registry,
-    LostHistory lost,
-    Holds holds,
+    LostRevisionTable lost,
+    RevisionHolds holds,
     MetadataLog metadataLog,
     ExpiryTable expiries,
     IdempotencyTable idempotency) {

@@ -1,10 +1,10 @@
 /**
- * Multi-version storage: byte layouts, reads at a revision, flush, prune and recovery. {@link
- * io.varve.mvcc.MvccStore} is the entry point. Decides neither isolation nor commit order; {@code
- * txn} and {@code commit} do.
+ * Multi-version storage. {@link io.varve.mvcc.MvccStore} is the entry point: it wires the
+ * sub-packages, and this package flushes, replays the commit log, and manages holds. Decides
+ * neither isolation nor commit order; {@code txn} and {@code commit} do.
  *
- * <p>{@code VersionReader} reads single keys, {@code VersionScan} reads ranges, and {@code Flusher}
- * writes unflushed versions to sorted files.
+ * <p>{@code schema} defines the rows, {@code read} reads them at a revision, {@code gc} prunes
+ * them, and {@code recovery} examines the files at startup. None of them uses this package.
  */
 @NullMarked
 package io.varve.mvcc;

@@ -9,7 +9,7 @@ import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.ReopenState;
+import io.varve.mvcc.recovery.ReopenState;
 import io.varve.txn.PageSnapshots;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.interactive.TransactionRegistry;

@@ -16,7 +16,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import io.varve.txn.Reservations.Reservation;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.HotKeys;

@@ -15,7 +15,7 @@ import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

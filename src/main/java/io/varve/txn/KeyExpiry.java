@@ -6,7 +6,7 @@ import io.varve.model.MirroredRange;
 import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.VersionCheck;
+import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.txn.options.TransactionOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,7 +180,7 @@ public final class KeyExpiry {
     long deadlineNanos = System.nanoTime() + STEP_TIME.toNanos();
     List<Expiry> handled = new ArrayList<>(due.size());
     int deleted = 0;
-    try (VersionCheck versions = transaction.checkVersions()) {
+    try (LatestVersionCheck versions = transaction.checkVersions()) {
       for (Expiry expiry : due) {
         if (expiry.revision().compareTo(transaction.readRevision()) > 0) {
           continue; // it came after the state that this transaction reads

@@ -15,7 +15,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

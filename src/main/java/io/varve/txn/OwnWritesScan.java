@@ -9,7 +9,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,7 @@ import io.varve.model.ChangePage;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import java.util.function.Supplier;
 
 /**

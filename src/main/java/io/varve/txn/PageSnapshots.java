@@ -3,7 +3,7 @@ package io.varve.txn;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Revision;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

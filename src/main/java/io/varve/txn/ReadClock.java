@@ -1,7 +1,7 @@
 package io.varve.txn;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;

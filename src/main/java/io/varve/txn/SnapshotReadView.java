@@ -7,7 +7,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import io.varve.txn.options.TransactionLimits;
 import org.jspecify.annotations.Nullable;
 

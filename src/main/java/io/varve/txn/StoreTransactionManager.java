@@ -11,7 +11,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import io.varve.txn.Reservations.Reservation;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchWriter;

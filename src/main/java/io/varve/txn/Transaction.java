@@ -16,8 +16,8 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
-import io.varve.mvcc.Snapshot;
-import io.varve.mvcc.VersionCheck;
+import io.varve.mvcc.read.LatestVersionCheck;
+import io.varve.mvcc.read.Snapshot;
 import io.varve.txn.Reservations.Reservation;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.event.PhaseTimes;
@@ -236,7 +236,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   /** Opens a check of the versions in its snapshot, which does not count as a read. */
-  VersionCheck checkVersions() {
+  LatestVersionCheck checkVersions() {
     requireActive();
     return snapshot.checkVersions();
   }

@@ -19,7 +19,7 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.StoreFormat;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;

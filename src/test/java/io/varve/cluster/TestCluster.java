@@ -19,8 +19,8 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.ReopenState;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.recovery.ReopenState;
 import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.session.checkpoint.CheckpointFixture;
@@ -136,7 +136,7 @@ final class TestCluster implements AutoCloseable {
       DataDirectoryRestore.finish(of.directory());
       return MvccStore.open(
           RocksDbStorageService.open(RocksDbSettings.defaults(of.directory().resolve("db"))),
-          of.with(new StoreLogs(of.logs().directory(), 1 << 20).with(store)),
+          of.with(new CommitLogOptions(of.logs().directory(), 1 << 20).with(store)),
           InstantSource.system(),
           StoreId.of(1),
           listener,

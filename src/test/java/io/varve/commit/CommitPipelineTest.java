@@ -19,7 +19,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class CommitPipelineTest {
                 new LogRetention(Duration.ofHours(1), 1L << 30),
                 false,
                 16)
-            .with(new StoreLogs(logs, SEGMENT_BYTES));
+            .with(new CommitLogOptions(logs, SEGMENT_BYTES));
     store =
         MvccStore.open(
             InMemoryStorageService.create(),

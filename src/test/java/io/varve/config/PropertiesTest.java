@@ -11,9 +11,9 @@ import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.HoldLimits;
 import io.varve.model.Retention;
-import io.varve.mvcc.IdempotencyLimits;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
 import io.varve.security.TokenTable;
@@ -111,7 +111,10 @@ final class PropertiesTest {
     Path directory = mvcc().directory(); // absolute, if a server has run here
     assertThat(directory.toAbsolutePath()).isEqualTo(Path.of("data").toAbsolutePath());
     LogRetention onALargeDisk = new LogRetention(Duration.ofHours(1), 1L << 30);
-    assertThat(mvcc().with(onALargeDisk).with(new StoreLogs(mvcc().logs().directory(), 64 << 20)))
+    assertThat(
+            mvcc()
+                .with(onALargeDisk)
+                .with(new CommitLogOptions(mvcc().logs().directory(), 64 << 20)))
         .usingRecursiveComparison()
         .isEqualTo(MvccSettings.defaults(directory));
     assertThat(engine()).isEqualTo(RocksDbSettings.defaults(directory.resolve("db")));
@@ -184,7 +187,7 @@ final class PropertiesTest {
                 new IdempotencyLimits(11, 12),
                 new HoldLimits(13, Duration.ofSeconds(14)),
                 10,
-                new StoreLogs(new DiskLogDirectory(Path.of("/elsewhere")), 15 << 20)));
+                new CommitLogOptions(new DiskLogDirectory(Path.of("/elsewhere")), 15 << 20)));
   }
 
   /** The log must not be what fills a small disk, or a small quota. */

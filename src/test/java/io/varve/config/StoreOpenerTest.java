@@ -18,10 +18,10 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.PruneRequest;
-import io.varve.mvcc.Snapshot;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.NoLeaks;
@@ -55,7 +55,7 @@ final class StoreOpenerTest {
             });
     return new StoreOpener(
         RocksDbSettings.defaults(directory.resolve("db")),
-        MvccSettings.defaults(directory).with(durability).with(new StoreLogs(logs, 1 << 16)),
+        MvccSettings.defaults(directory).with(durability).with(new CommitLogOptions(logs, 1 << 16)),
         InstantSource.system());
   }
 

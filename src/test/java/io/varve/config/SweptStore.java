@@ -6,7 +6,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -80,7 +80,9 @@ final class SweptStore implements AutoCloseable, MvccListener {
     MvccSettings mvcc =
         bound
             .toSettings(new LogRetention(Duration.ofDays(1), 1 << 30))
-            .with(new StoreLogs(new DiskLogDirectory(directory.resolve("log")), SEGMENT_BYTES));
+            .with(
+                new CommitLogOptions(
+                    new DiskLogDirectory(directory.resolve("log")), SEGMENT_BYTES));
     store = new StoreOpener(bound.toEngineSettings(), mvcc, clock).open(this, null);
     return store;
   }

@@ -16,8 +16,8 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.PruneRequest;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.StoreTransactionManager;
@@ -68,7 +68,7 @@ public final class TestChain implements AutoCloseable {
     MvccSettings settings =
         MvccSettings.defaults(directory)
             .with(new Retention(1, KEEP_AGE))
-            .with(new StoreLogs(logs, 256 << 10));
+            .with(new CommitLogOptions(logs, 256 << 10));
     store =
         MvccStore.open(
             RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db"))),

@@ -19,7 +19,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionSettings;
@@ -64,7 +64,9 @@ final class SpaceReclaimerTest {
         MvccStore.open(
             InMemoryStorageService.create(),
             MvccSettings.defaults(directory)
-                .with(new StoreLogs(new DiskLogDirectory(directory.resolve("log")), SEGMENT_BYTES)),
+                .with(
+                    new CommitLogOptions(
+                        new DiskLogDirectory(directory.resolve("log")), SEGMENT_BYTES)),
             InstantSource.system(),
             StoreId.of(1),
             MvccListener.NONE);

@@ -14,7 +14,7 @@ import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneResult;
 import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.InMemoryStorageService;

@@ -19,6 +19,13 @@ import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
 import io.varve.model.Value;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.SortedIngest;
@@ -46,7 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests for {@link MvccStore#checkpoint}, {@link RestoredStore} and {@link StateDigest}: a copy,
+ * Tests for {@link MvccStore#checkpoint}, {@link RestorePreparer} and {@link StateDigest}: a copy,
  * prepared and opened, has exactly the state of its revision, and goes on above everything.
  */
 @NullMarked
@@ -93,7 +100,7 @@ final class CheckpointedStoreTest {
     Random random = new Random(seed);
     work(store, random, 200);
     duringCheckpoint = () -> work(store, random, 5);
-    StoreCheckpoint made = store.checkpoint(copy());
+    CheckpointDescriptor made = store.checkpoint(copy());
     long revision = made.revision().value();
     assertThat(revision).isEqualTo(model.newest() - 5);
     assertThat(made.storeId()).isEqualTo(ID);
@@ -140,7 +147,7 @@ final class CheckpointedStoreTest {
       clock.set(START_MS + second * 1000L);
       commit(store, put("k", "v" + second));
     }
-    StoreCheckpoint made = store.checkpoint(copy());
+    CheckpointDescriptor made = store.checkpoint(copy());
     clock.set(START_MS + 7000);
     commit(store, put("k", "later"));
     store.close();
@@ -175,7 +182,7 @@ final class CheckpointedStoreTest {
     byte[] secret = "secret".getBytes(StandardCharsets.US_ASCII);
     byte[] other = "other".getBytes(StandardCharsets.US_ASCII);
     assertThat(store.secret(secret)).isEqualTo(secret);
-    StoreCheckpoint made = store.checkpoint(copy());
+    CheckpointDescriptor made = store.checkpoint(copy());
     store.close();
 
     prepare(made, 0);
@@ -187,7 +194,7 @@ final class CheckpointedStoreTest {
   @Test
   void restored_ofAnEmptyStore() {
     MvccStore store = open("old", Durability.SYNC_ON_COMMIT);
-    StoreCheckpoint made = store.checkpoint(copy());
+    CheckpointDescriptor made = store.checkpoint(copy());
     assertThat(made.revision()).isEqualTo(Revision.ZERO);
     commit(store, put("a", "1"));
     store.close();
@@ -203,13 +210,13 @@ final class CheckpointedStoreTest {
   void restored_twiceNamesBothGaps() {
     MvccStore store = open("old", Durability.SYNC_ON_COMMIT);
     commit(store, put("a", "1"));
-    StoreCheckpoint first = store.checkpoint(copy());
+    CheckpointDescriptor first = store.checkpoint(copy());
     store.close();
     Revision firstCeiling = prepare(first, 100);
     MvccStore second = open("new", Durability.SYNC_ON_COMMIT);
     model.loseAbove(1);
     assertThat(commit(second, put("a", "2"))).isEqualTo(101);
-    StoreCheckpoint made = second.checkpoint(temporary.resolve("third/db"));
+    CheckpointDescriptor made = second.checkpoint(temporary.resolve("third/db"));
     second.close();
 
     Revision ceiling = prepare("third", made, 500);
@@ -232,7 +239,7 @@ final class CheckpointedStoreTest {
     try (StorageService copied = engine("new")) {
       StoreFailure.expect(
           ErrorCode.STORAGE_CORRUPTED,
-          () -> RestoredStore.prepare(copied, new Revision(1), Instant.EPOCH, NEW_ID, 9, null));
+          () -> RestorePreparer.prepare(copied, new Revision(1), Instant.EPOCH, NEW_ID, 9, null));
       StoreFailure.expect(
           ErrorCode.STORAGE_CORRUPTED, () -> StateDigest.of(copied, new Revision(3)));
       assertThat(new StoreMeta(copied).openOrCreate(NEW_ID)).isEqualTo(ID);
@@ -246,10 +253,10 @@ final class CheckpointedStoreTest {
     store.checkpoint(copy());
     store.close();
     try (StorageService copied = engine("new")) {
-      assertThat(RestoredStore.handedOut(copied)).isEqualTo(BLOCK);
+      assertThat(RestorePreparer.handedOut(copied)).isEqualTo(BLOCK);
     }
-    assertThat(RestoredStore.lastSynced(directory)).isEqualTo(1);
-    assertThat(RestoredStore.lastSynced(temporary)).isZero();
+    assertThat(RestorePreparer.lastSynced(directory)).isEqualTo(1);
+    assertThat(RestorePreparer.lastSynced(temporary)).isZero();
   }
 
   @Test
@@ -335,14 +342,15 @@ final class CheckpointedStoreTest {
     return temporary.resolve("new/db");
   }
 
-  private Revision prepare(StoreCheckpoint made, long handedOut) {
+  private Revision prepare(CheckpointDescriptor made, long handedOut) {
     return prepare("new", made, handedOut);
   }
 
-  private Revision prepare(String name, StoreCheckpoint made, long handedOut) {
+  private Revision prepare(String name, CheckpointDescriptor made, long handedOut) {
     try (StorageService copied = engine(name)) {
       Instant madeAt = Instant.ofEpochMilli(START_MS + MADE_MS);
-      return RestoredStore.prepare(copied, made.revision(), madeAt, NEW_ID, handedOut, replacedLog);
+      return RestorePreparer.prepare(
+          copied, made.revision(), madeAt, NEW_ID, handedOut, replacedLog);
     }
   }
 
@@ -365,8 +373,8 @@ final class CheckpointedStoreTest {
   }
 
   /** Small files, so that a start is quick. */
-  private static StoreLogs logs(Path directory) {
-    return new StoreLogs(new DiskLogDirectory(directory.resolve("log")), SEGMENT_BYTES);
+  private static CommitLogOptions logs(Path directory) {
+    return new CommitLogOptions(new DiskLogDirectory(directory.resolve("log")), SEGMENT_BYTES);
   }
 
   private StorageService storage() {

@@ -2,6 +2,7 @@ package io.varve.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.StorageIterator;

@@ -17,6 +17,10 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.mvcc.gc.LogTrimPolicy;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.read.CommitReader;
+import io.varve.mvcc.read.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -42,7 +46,7 @@ final class HeldViewsTest extends CrashFixture {
 
   @ParameterizedTest
   @EnumSource(names = {"BY_SETTINGS", "DONE_WITH"})
-  void hold_keepsEveryView_acrossARestart(LogTrim trim) {
+  void hold_keepsEveryView_acrossARestart(LogTrimPolicy trim) {
     open(AMPLE_BYTES);
     holdOverwriteAndPrune(trim);
     store().close();
@@ -69,8 +73,8 @@ final class HeldViewsTest extends CrashFixture {
 
   @ParameterizedTest
   @EnumSource(names = {"BY_SETTINGS", "FLUSHED"})
-  void hold_doesNotKeepTheLog_beyondItsSizeOrOnAFullDisk(LogTrim trim) {
-    open(trim == LogTrim.FLUSHED ? AMPLE_BYTES : 0);
+  void hold_doesNotKeepTheLog_beyondItsSizeOrOnAFullDisk(LogTrimPolicy trim) {
+    open(trim == LogTrimPolicy.FLUSHED ? AMPLE_BYTES : 0);
 
     holdOverwriteAndPrune(trim);
 
@@ -88,7 +92,7 @@ final class HeldViewsTest extends CrashFixture {
     Instant time = clock.instant();
     clock.advance(SECOND);
     StoreCommits.commit(store(), put("k", "newest"));
-    prune(LogTrim.BY_SETTINGS);
+    prune(LogTrimPolicy.BY_SETTINGS);
 
     try (Snapshot _ = store().snapshotAt(Revision.ZERO)) {
       StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(time));
@@ -107,7 +111,7 @@ final class HeldViewsTest extends CrashFixture {
   }
 
   /** Each commit fills a file of the log. The first after the hold supersedes no version. */
-  private void holdOverwriteAndPrune(LogTrim trim) {
+  private void holdOverwriteAndPrune(LogTrimPolicy trim) {
     commit("k", "held");
     held = store().holds().add(HOLD, null, Duration.ofHours(1), null).revision();
     afterHold = clock.instant();
@@ -122,7 +126,7 @@ final class HeldViewsTest extends CrashFixture {
     StoreCommits.commit(store(), put(key, MvccStoreContract.filling(value)));
   }
 
-  private void prune(LogTrim trim) {
+  private void prune(LogTrimPolicy trim) {
     clock.advance(SECOND);
     store().flush();
     store().prune(new PruneRequest(null, false, BUDGET, trim));

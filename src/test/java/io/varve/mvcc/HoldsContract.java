@@ -25,6 +25,13 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.recovery.ReopenState;
+import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.HoldCodec;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -333,7 +340,7 @@ abstract class HoldsContract extends CrashFixture {
     Hold hold = hold(1, HOUR);
     store().flush();
     crash();
-    new SyncedFile(directory, ID).raiseTo(9);
+    new SyncedRevisionFile(directory, ID).raiseTo(9);
     open(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().state()).isEqualTo(StoreState.READ_ONLY);
     clock.advance(HOUR);
@@ -750,8 +757,8 @@ abstract class HoldsContract extends CrashFixture {
     openOver(
         engine,
         opened -> {
-          StoreLogs failing =
-              new StoreLogs(
+          CommitLogOptions failing =
+              new CommitLogOptions(
                   opened.over(settings.logs().directory()), settings.logs().segmentBytes());
           return MvccStore.open(
               opened, settings.with(failing), clock, ID, MvccListener.NONE, before);

@@ -2,7 +2,7 @@ package io.varve.mvcc;
 
 import io.varve.storage.InMemoryStorageService;
 
-/** Tests for {@link Holds} over {@link InMemoryStorageService}. */
+/** Tests for {@link RevisionHolds} over {@link InMemoryStorageService}. */
 final class HoldsInMemoryTest extends HoldsContract {
   @Override
   StorageLives newLives() {

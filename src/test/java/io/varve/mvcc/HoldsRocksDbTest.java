@@ -3,7 +3,7 @@ package io.varve.mvcc;
 import io.varve.storage.rocksdb.NoLeaks;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests for {@link Holds} over RocksDB. */
+/** Tests for {@link RevisionHolds} over RocksDB. */
 @ExtendWith(NoLeaks.class)
 final class HoldsRocksDbTest extends HoldsContract {
   @Override

@@ -21,6 +21,11 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.IdempotencyLimits;
+import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.StorageBatch;
@@ -281,7 +286,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
         lives.wipe();
         disks = new MemoryLogs(call);
         logs = new ControlledLogs(disks);
-        new SyncedFile(directory, ID).raiseTo(0);
+        new SyncedRevisionFile(directory, ID).raiseTo(0);
         clock.set(START);
       }
     }
@@ -569,7 +574,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     crash();
     disks = before;
     logs = new ControlledLogs(disks);
-    new SyncedFile(directory, ID).raiseTo(2);
+    new SyncedRevisionFile(directory, ID).raiseTo(2);
     open(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
 
     assertThat(store().visible()).isEqualTo(new Revision(1));
@@ -591,7 +596,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     commit(List.of(outcome("a", SECOND, "x")));
     store().flush();
     crash();
-    new SyncedFile(directory, ID).raiseTo(9);
+    new SyncedRevisionFile(directory, ID).raiseTo(9);
     open(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().status().state()).isEqualTo(StoreState.READ_ONLY);
 

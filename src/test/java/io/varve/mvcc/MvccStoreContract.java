@@ -29,6 +29,13 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.StoreStatus;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.read.LogPins;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
@@ -251,7 +258,7 @@ abstract class MvccStoreContract extends CrashFixture {
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(put("a", "1"));
     crash();
-    new SyncedFile(directory, ID).raiseTo(9);
+    new SyncedRevisionFile(directory, ID).raiseTo(9);
     MvccStore lost = open(settings(Durability.SYNC_ON_COMMIT));
 
     assertThat(lost.status().state()).isEqualTo(StoreState.READ_ONLY);
@@ -261,7 +268,9 @@ abstract class MvccStoreContract extends CrashFixture {
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, lost::flush);
     StoreFailure.expect(
         ErrorCode.STORE_UNAVAILABLE, () -> lost.prune(PruneRequest.scheduled(BUDGET)));
-    assertThat(new SyncedFile(directory, ID).read(_ -> {})).as("it is still known").isEqualTo(9);
+    assertThat(new SyncedRevisionFile(directory, ID).read(_ -> {}))
+        .as("it is still known")
+        .isEqualTo(9);
     reopen(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().status().state()).isEqualTo(StoreState.READ_ONLY);
 
@@ -280,7 +289,7 @@ abstract class MvccStoreContract extends CrashFixture {
   void open_acceptedLossOfEverything() {
     open(settings(Durability.SYNC_ON_COMMIT));
     crash();
-    new SyncedFile(directory, ID).raiseTo(9);
+    new SyncedRevisionFile(directory, ID).raiseTo(9);
     open(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
 
@@ -670,7 +679,7 @@ abstract class MvccStoreContract extends CrashFixture {
         store().close();
         lives.wipe();
         useLogs(new MemoryLogs(call));
-        new SyncedFile(directory, ID).raiseTo(0);
+        new SyncedRevisionFile(directory, ID).raiseTo(0);
         model = new StoreModel();
       }
     }
@@ -1459,7 +1468,7 @@ abstract class MvccStoreContract extends CrashFixture {
             new LogRetention(Duration.ofDays(1), 1L << 30),
             false,
             BLOCK)
-        .with(new StoreLogs(logs, SEGMENT_BYTES));
+        .with(new CommitLogOptions(logs, SEGMENT_BYTES));
   }
 
   private MvccSettings settings(Durability durability) {

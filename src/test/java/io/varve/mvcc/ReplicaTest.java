@@ -14,6 +14,8 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.read.Snapshot;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
 import java.time.Duration;

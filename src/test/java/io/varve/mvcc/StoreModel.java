@@ -8,6 +8,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
+import io.varve.mvcc.read.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

@@ -24,7 +24,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageService;
@@ -82,7 +82,7 @@ final class StoreManagerTest {
             this::openEngine,
             MvccSettings.defaults(directory)
                 .with(durability)
-                .with(new StoreLogs(new FailingWithEngine(), 64 << 10)),
+                .with(new CommitLogOptions(new FailingWithEngine(), 64 << 10)),
             () -> {
               if (isDiskReadOnly.get()) {
                 throw StoreErrors.notWritable(

@@ -9,7 +9,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
-import io.varve.mvcc.PruneRequest;
+import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;

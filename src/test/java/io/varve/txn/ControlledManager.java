@@ -17,11 +17,11 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
-import io.varve.mvcc.IdempotencyLimits;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.bulk.AdaptiveBatchSettings;
 import io.varve.txn.options.Isolation;
@@ -66,7 +66,7 @@ public final class ControlledManager implements AutoCloseable {
     this.store =
         MvccStore.open(
             storage,
-            settings.with(new StoreLogs(log, SEGMENT_BYTES)),
+            settings.with(new CommitLogOptions(log, SEGMENT_BYTES)),
             () -> Instant.ofEpochMilli(clockMs.get()),
             StoreId.of(NEXT_ID.incrementAndGet()),
             listener);

@@ -13,7 +13,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.ops.ConditionalTxn;
@@ -57,7 +57,7 @@ final class ExpiredKeysTest {
   @BeforeEach
   void putLease() {
     var settings = TransactionFixture.settings(directory, Durability.SYNC_ON_COMMIT);
-    store = TestManager.open(directory, settings.with(new StoreLogs(log, 64 << 10)), clock);
+    store = TestManager.open(directory, settings.with(new CommitLogOptions(log, 64 << 10)), clock);
     manager = store.manager();
     String longestType = "t".repeat(Value.MAX_CONTENT_TYPE_LENGTH);
     Value value = Value.wrap("7".getBytes(StandardCharsets.UTF_8), longestType);

@@ -19,7 +19,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
-import io.varve.mvcc.IdempotencyLimits;
+import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -13,7 +13,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.PruneRequest;
+import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;

@@ -16,10 +16,10 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.PruneRequest;
-import io.varve.mvcc.PruneResult;
-import io.varve.mvcc.Snapshot;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.txn.simulation.SimulationClock;
@@ -133,7 +133,7 @@ final class PruneBesideReadersTest {
             .with(durability)
             .with(new Retention(1, Duration.ofMinutes(5)))
             .with(new LogRetention(Duration.ofMinutes(5), 1L << 30))
-            .with(new StoreLogs(new DiskLogDirectory(directory.resolve("log")), 256 << 10));
+            .with(new CommitLogOptions(new DiskLogDirectory(directory.resolve("log")), 256 << 10));
     try (TestManager store = TestManager.open(directory, settings, clock)) {
       Random random = new Random(1);
       for (int round = 0; round < rounds; round++) {

@@ -19,7 +19,7 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
@@ -71,7 +71,7 @@ final class StoreTransactionManagerTest {
     fixture =
         new TransactionFixture(
             InMemoryStorageService.over(state),
-            settings.with(new StoreLogs(log, 64 << 10)),
+            settings.with(new CommitLogOptions(log, 64 << 10)),
             transactions);
   }
 

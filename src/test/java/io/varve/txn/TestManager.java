@@ -12,7 +12,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.PruneRequest;
+import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.jobs.JobRunner;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneResult;
 import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.varve.cluster.consistency;
 
 import io.varve.model.Revision;
-import io.varve.mvcc.StateDigest;
+import io.varve.mvcc.read.StateDigest;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -11,7 +11,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.StateDigest;
+import io.varve.mvcc.read.StateDigest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

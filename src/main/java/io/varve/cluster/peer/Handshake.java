@@ -4,7 +4,7 @@ import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.ShutdownPhase;
-import io.varve.mvcc.StoreFormat;
+import io.varve.mvcc.schema.StoreFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -2,8 +2,8 @@ package io.varve.session.checkpoint;
 
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.mvcc.RestoredStore;
-import io.varve.mvcc.StateDigest;
+import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.io.IOException;
@@ -55,12 +55,12 @@ public final class CheckpointReader {
 
   /** The highest revision that the store in {@code database} may have given out. */
   long handedOut(Path database) {
-    return reading(database, RestoredStore::handedOut);
+    return reading(database, RestorePreparer::handedOut);
   }
 
   /** The name of the log of the store in {@code database}, or null if it has none. */
   @Nullable String logOf(Path database) {
-    return reading(database, RestoredStore::logOf);
+    return reading(database, RestorePreparer::logOf);
   }
 
   private <T extends @Nullable Object> T reading(Path database, Function<StorageService, T> work) {

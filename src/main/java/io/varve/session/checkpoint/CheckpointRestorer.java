@@ -5,7 +5,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
-import io.varve.mvcc.RestoredStore;
+import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -118,7 +118,8 @@ final class CheckpointRestorer {
     disk.announce("prepare", staging);
     try (StorageService copy = engine.open(staging)) {
       ceiling =
-          RestoredStore.prepare(copy, revision, manifest.createdAt(), newId, above, replacedLog());
+          RestorePreparer.prepare(
+              copy, revision, manifest.createdAt(), newId, above, replacedLog());
     }
     if (mark != null) {
       disk.write(staging.resolve(RESTORED), (mark + "\n").getBytes(StandardCharsets.US_ASCII));
@@ -168,7 +169,9 @@ final class CheckpointRestorer {
   long handedOutBefore(CheckpointManifest manifest) {
     long known =
         LongStream.of(
-                RestoredStore.lastSynced(dataDirectory), manifest.ceiling(), handedOutByOldStore())
+                RestorePreparer.lastSynced(dataDirectory),
+                manifest.ceiling(),
+                handedOutByOldStore())
             .max()
             .getAsLong();
     return Math.min(known + UNKNOWN_REVISIONS, Revision.MAX_VALUE);

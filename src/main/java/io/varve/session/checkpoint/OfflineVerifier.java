@@ -1,6 +1,6 @@
 package io.varve.session.checkpoint;
 
-import io.varve.mvcc.StoreFormat;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -5,7 +5,7 @@ import io.varve.log.WriteSet;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Hold;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.mvcc.Holds;
+import io.varve.mvcc.RevisionHolds;
 import io.varve.session.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
@@ -52,7 +52,7 @@ final class HoldsController {
     this.sessions = sessions;
   }
 
-  private Holds holds() {
+  private RevisionHolds holds() {
     return sessions.store().holds();
   }
 

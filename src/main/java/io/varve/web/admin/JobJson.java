@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.jobs.CheckpointStats;
 import io.varve.jobs.JobTotals;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneResult;
 import io.varve.session.checkpoint.CheckpointManifest;
 import org.jspecify.annotations.Nullable;
 

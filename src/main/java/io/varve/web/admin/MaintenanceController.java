@@ -12,7 +12,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneResult;
 import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;

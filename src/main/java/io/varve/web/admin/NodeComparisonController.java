@@ -8,7 +8,7 @@ import io.varve.cluster.ClusterNode;
 import io.varve.cluster.consistency.DigestComparison;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.mvcc.StateDigest;
+import io.varve.mvcc.read.StateDigest;
 import io.varve.web.auth.Requires;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;

@@ -12,7 +12,7 @@ import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -49,7 +49,7 @@ final class ReplicatedStoreTest {
     sessions =
         TestSessions.open(
             () -> RocksDbStorageService.open(RocksDbSettings.defaults(home.resolve("db"))),
-            mvcc.with(new StoreLogs(mvcc.logs().directory(), 1 << 20).with(store)),
+            mvcc.with(new CommitLogOptions(mvcc.logs().directory(), 1 << 20).with(store)),
             MvccListener.NONE,
             System::nanoTime);
     store.start(sessions);

@@ -20,9 +20,9 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Snapshot;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -101,7 +101,7 @@ public final class CheckpointFixture implements StoreRestarter {
                 new LogRetention(Duration.ofHours(1), 1L << 30),
                 false,
                 16)
-            .with(new StoreLogs(new DiskLogDirectory(logs()), SEGMENT_BYTES));
+            .with(new CommitLogOptions(new DiskLogDirectory(logs()), SEGMENT_BYTES));
     store =
         MvccStore.open(
             new Engine().open(dataDirectory.resolve("db")),

@@ -25,12 +25,12 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
-import io.varve.mvcc.IdempotencyLimits;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.CommitResult;
@@ -706,7 +706,8 @@ final class TransactionRegistryTest {
     MvccStore store =
         MvccStore.open(
             storage,
-            MvccSettings.defaults(directory).with(new StoreLogs(storage.over(logs), 64 << 10)),
+            MvccSettings.defaults(directory)
+                .with(new CommitLogOptions(storage.over(logs), 64 << 10)),
             clock,
             StoreId.of(9),
             MvccListener.NONE);

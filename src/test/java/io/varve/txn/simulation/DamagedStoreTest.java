@@ -14,7 +14,7 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreState;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.PruneRequest;
+import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.Executed;
 import io.varve.txn.ReadPoint;

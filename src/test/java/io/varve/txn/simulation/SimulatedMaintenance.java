@@ -6,9 +6,9 @@ import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
 import io.varve.model.Retention;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.LogTrim;
-import io.varve.mvcc.PruneRequest;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.LogTrimPolicy;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -66,10 +66,10 @@ final class SimulatedMaintenance {
     }
   }
 
-  private LogTrim someTrim() {
+  private LogTrimPolicy someTrim() {
     return random.nextInt(4) > 0
-        ? LogTrim.BY_SETTINGS
-        : random.nextBoolean() ? LogTrim.DONE_WITH : LogTrim.FLUSHED;
+        ? LogTrimPolicy.BY_SETTINGS
+        : random.nextBoolean() ? LogTrimPolicy.DONE_WITH : LogTrimPolicy.FLUSHED;
   }
 
   private PruneResult dryRun(PruneRequest request) {

@@ -11,7 +11,7 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.StoreLogs;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -108,7 +108,7 @@ public final class SimulatedStore {
     store =
         MvccStore.open(
             opened,
-            settings.with(new StoreLogs(opened.over(log), SEGMENT_BYTES)),
+            settings.with(new CommitLogOptions(opened.over(log), SEGMENT_BYTES)),
             clock,
             ID,
             listener);

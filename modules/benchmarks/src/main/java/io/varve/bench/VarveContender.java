@@ -15,7 +15,7 @@ import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.PruneRequest;
+import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;

@@ -3,6 +3,7 @@ package io.varve.mvcc;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

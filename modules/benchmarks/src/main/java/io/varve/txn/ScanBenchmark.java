@@ -3,7 +3,7 @@ package io.varve.txn;
 import io.varve.model.Durability;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
-import io.varve.mvcc.Snapshot;
+import io.varve.mvcc.read.Snapshot;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;

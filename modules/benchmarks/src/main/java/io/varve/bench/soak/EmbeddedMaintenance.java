@@ -7,7 +7,7 @@ import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.PruneJob;
 import io.varve.mvcc.FlushResult;
-import io.varve.mvcc.PruneResult;
+import io.varve.mvcc.gc.PruneResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;

@@ -1,0 +1,48 @@
+package io.varve.mvcc;
+
+import io.varve.commit.CommitPipeline;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
+import io.varve.log.CommitLog;
+import io.varve.mvcc.recovery.SyncedRevisionFile;
+
+/** Syncs the log, and notes how far it is synced. A failed sync is not tried again. */
+record LogSyncer(
+    CommitLog log,
+    SyncedRevisionFile syncedFile,
+    Watermarks visibility,
+    StoreStateMachine gate,
+    CommitPipeline commits) {
+  /** Puts every record up to {@code revision} on stable storage. */
+  void sync(long revision) {
+    if (revision > visibility.durable()) {
+      syncHere(revision);
+    }
+  }
+
+  /**
+   * Puts every record up to {@code revision} on stable storage here, even if other stores of the
+   * group have it on theirs: a flush must not outrun the log of its own store.
+   */
+  void syncHere(long revision) {
+    if (revision > log.bounds().durable()) {
+      try {
+        visibility.markDurable(log.sync(revision));
+      } catch (RuntimeException | Error e) {
+        commits.becomeReadOnly("Syncing the log failed.", e);
+        throw e;
+      }
+    }
+  }
+
+  /** Notes the durable revision in the side file, if it moved. One thread at a time. */
+  void noteSynced() {
+    gate.requireLive();
+    try {
+      syncedFile.raiseTo(log.bounds().durable());
+    } catch (RuntimeException | Error e) {
+      commits.becomeReadOnly("Noting how far the log is synced failed.", e);
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.varve.mvcc;
+
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.mvcc.read.FlushedCursor;
+import io.varve.mvcc.read.ReadCache;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.SortedRows;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** Writes tombstones for flushed keys that were later deleted with a range. Used by one thread. */
+final class RangeDeleteExpander {
+  /*
+   * Deleting a range costs one record, however many keys are in it. The flush pays for them: it
+   * steps over the flushed keys of the range and writes, for each live one, the tombstone that a
+   * delete of this key would have brought. So nothing but the overlay and the log knows of ranges.
+   *
+   * The read cache gets the tombstones before the rows are ingested. That is early, but correct:
+   * until the rows can be read, every reader has a view of the overlay with the range, and does not
+   * fill the cache there.
+   */
+  private static final int KEYS_AT_A_TIME = 1_000;
+
+  private static final ScanOptions KEYS =
+      new ScanOptions(KEYS_AT_A_TIME, Long.MAX_VALUE, false, true);
+
+  private final StorageService storage;
+  private final ImmutableMemTables frozen;
+  private final ReadCache cache;
+  private final SortedRows target;
+
+  /** The ranges that are still to be read, in order. */
+  private final Deque<KeyRange> ranges;
+
+  /** The next live keys, read ahead. */
+  private final Queue<Live> live = new ArrayDeque<>();
+
+  private long written;
+
+  /** A flushed key that is not deleted, and the revision that wrote it. */
+  private record Live(Key key, long revision) {}
+
+  RangeDeleteExpander(
+      StorageService storage, ImmutableMemTables frozen, ReadCache cache, SortedRows target) {
+    this.storage = storage;
+    this.frozen = frozen;
+    this.cache = cache;
+    this.target = target;
+    this.ranges = new ArrayDeque<>(frozen.deletedRanges().ranges());
+  }
+
+  /** Writes the tombstones of the keys below {@code key}. */
+  void writeBelow(Key key) {
+    for (Live next = next(); next != null && next.key.compareTo(key) < 0; next = next()) {
+      write(live.remove(), Long.MAX_VALUE);
+    }
+  }
+
+  /**
+   * Writes the tombstone of {@code key} if it was deleted before {@code oldest}, its first new
+   * version.
+   */
+  void writeAt(Key key, long oldest) {
+    Live next = next();
+    if (next != null && next.key.equals(key)) {
+      write(live.remove(), oldest);
+    }
+  }
+
+  /** Writes the tombstones of all keys that are left. */
+  void writeRest() {
+    while (next() != null) {
+      write(live.remove(), Long.MAX_VALUE);
+    }
+  }
+
+  long written() {
+    return written;
+  }
+
+  private void write(Live flushed, long below) {
+    long deleted = frozen.firstRangeDelete(flushed.key, flushed.revision, below);
+    if (deleted != 0) {
+      target.put(VersionedKeyCodec.encode(flushed.key, deleted), VersionValueCodec.encode(null));
+      cache.delete(flushed.key, deleted);
+      written++;
+    }
+  }
+
+  private @Nullable Live next() {
+    while (live.isEmpty() && !ranges.isEmpty()) {
+      readAhead(ranges.removeFirst());
+    }
+    return live.peek();
+  }
+
+  /**
+   * Reads the next live keys of a range. Opens a cursor for a limited number of keys, since an open
+   * one keeps the files that compactions replace.
+   */
+  private void readAhead(KeyRange range) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
+      FlushedCursor flushed = new FlushedCursor(rows, range, Revision.MAX_VALUE, KEYS);
+      int seen = 0;
+      for (Key key = flushed.key(); key != null; key = flushed.key()) {
+        if (seen++ == KEYS_AT_A_TIME) {
+          ranges.addFirst(new KeyRange(key, range.end()));
+          return;
+        }
+        if (flushed.value() != null) {
+          live.add(new Live(key, flushed.revision()));
+        }
+        flushed.next();
+      }
+    }
+  }
+}

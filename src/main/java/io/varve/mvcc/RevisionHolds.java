@@ -1,0 +1,350 @@
+package io.varve.mvcc;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.commit.CommitTicket;
+import io.varve.commit.StoreStateMachine;
+import io.varve.log.LogRecord;
+import io.varve.model.Hold;
+import io.varve.model.HoldLimits;
+import io.varve.model.Invariant;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.HoldCodec;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps revisions readable, across restarts, until their holds are released or expire. Thread-safe.
+ * Each change is a record of the log, see {@link MetadataLog}; a flush writes the rows of {@link
+ * HoldCodec}.
+ */
+public final class RevisionHolds {
+  /*
+   * A start trusts every hold that it finds, in a row or in the log: most held revisions lie below
+   * the floor, where nothing else tells whether their versions are still there. So while a row or
+   * the log may have a hold, a lease keeps prune and flush from dropping what it needs. The lease
+   * is taken before the hold is logged, and closed once its release is on stable storage. Where the
+   * outcome of either is unknown, the lease stays.
+   *
+   * An expired hold is released by a record too, and not by the clock alone: the clock may be set
+   * back between two starts, and the log would bring the hold back without its versions.
+   */
+  private static final Comparator<Hold> OLDEST_FIRST =
+      Comparator.comparing(Hold::revision).thenComparing(Hold::createdAt).thenComparing(Hold::id);
+
+  private static final long LONGEST_RETRY_MS = 3_600_000;
+
+  private final StorageService storage;
+  private final MetadataLog state;
+  private final SnapshotRegistry snapshots;
+  private final Function<@Nullable Revision, SnapshotRegistry.Lease> register;
+  private final StoreStateMachine gate;
+  private final InstantSource clock;
+  private final HoldLimits limits;
+
+  /** Held while holds change. Nothing but the log is waited for under it. */
+  private final ReentrantLock writing = new ReentrantLock();
+
+  /** The holds by id. Written under {@link #writing}, read without it. */
+  private final Map<String, Entry> entries = new ConcurrentHashMap<>();
+
+  private record Entry(Hold hold, SnapshotRegistry.Lease lease) {
+    boolean isOver(Instant now) {
+      return !hold.expiresAt().isAfter(now);
+    }
+  }
+
+  RevisionHolds(
+      StorageService storage,
+      MetadataLog state,
+      SnapshotRegistry snapshots,
+      Function<@Nullable Revision, SnapshotRegistry.Lease> register,
+      StoreStateMachine gate,
+      InstantSource clock,
+      HoldLimits limits) {
+    this.storage = storage;
+    this.state = state;
+    this.snapshots = snapshots;
+    this.register = register;
+    this.gate = gate;
+    this.clock = clock;
+    this.limits = limits;
+  }
+
+  /** Registers the holds that have rows. Must run before anything is flushed or pruned. */
+  void load() {
+    writing.lock();
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      for (rows.seek(HoldCodec.PREFIX); StoreMeta.hasPrefix(rows, HoldCodec.PREFIX); rows.next()) {
+        keep(HoldCodec.decode(rows.key(), rows.value()));
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Applies a record of the log, which may have been applied before. */
+  void apply(LogRecord.HoldChange change) {
+    writing.lock();
+    try {
+      if (change.hold() != null) {
+        keep(change.hold());
+      } else if (entries.containsKey(change.id())) {
+        forget(entries.get(change.id()));
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @GuardedBy("writing")
+  private void keep(Hold hold) {
+    Entry before = entries.get(hold.id());
+    entries.put(
+        hold.id(),
+        new Entry(hold, before == null ? snapshots.resume(hold.revision().value()) : before.lease));
+  }
+
+  @GuardedBy("writing")
+  private void forget(Entry ended) {
+    entries.remove(ended.hold.id());
+    ended.lease.close();
+  }
+
+  /**
+   * Ends the holds that a start cannot keep: expired ones, those of revisions above {@code
+   * recovered}, which were lost, and those below {@code exactFrom}, whose release may be missing.
+   */
+  void settle(long recovered, long exactFrom) {
+    writing.lock();
+    try {
+      Instant now = clock.instant();
+      List<Entry> ended =
+          entries.values().stream()
+              .filter(
+                  entry ->
+                      entry.isOver(now)
+                          || entry.lease.revision() > recovered
+                          || entry.lease.revision() < exactFrom)
+              .toList();
+      if (gate.isOpen()) {
+        end(ended);
+      } else {
+        ended.forEach(this::forget);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /**
+   * Keeps {@code revision}, or the newest visible one if it is null, readable for {@code ttl},
+   * across restarts. Throws as {@link MvccStore#snapshotAt(Revision)} does, MALFORMED_REQUEST for a
+   * ttl that is too long or not positive, TOO_MANY_REQUESTS at the limit of holds, and what any
+   * write to a read-only store throws.
+   *
+   * @param id 16 hexadecimal digits that no other hold has
+   */
+  public Hold add(String id, @Nullable Revision revision, Duration ttl, @Nullable String label) {
+    gate.requireWritable();
+    requireTtl(ttl);
+    writing.lock();
+    try {
+      Invariant.check(!entries.containsKey(id), "no two holds have the same id");
+      requireRoom();
+      Instant now = now();
+      SnapshotRegistry.Lease lease = register.apply(revision);
+      requireKeptByAll(lease);
+      lease.onlyKeeps();
+      Hold hold = new Hold(id, new Revision(lease.revision()), label, now, now.plus(ttl));
+      CommitTicket made;
+      try {
+        made = order(id, hold);
+      } catch (RuntimeException | Error e) {
+        lease.close();
+        throw e;
+      }
+      put(new Entry(hold, lease), made);
+      return hold;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /**
+   * Throws REVISION_PRUNED if another store of the group may have dropped versions of the revision.
+   */
+  private void requireKeptByAll(SnapshotRegistry.Lease lease) {
+    long floor = state.groupFloor();
+    Revision revision = new Revision(lease.revision());
+    if (floor != MetadataLog.ALONE
+        && revision.value() < floor
+        && entries.values().stream().noneMatch(held -> held.hold.revision().equals(revision))) {
+      lease.close();
+      throw StoreErrors.revisionPruned(revision, new Revision(floor));
+    }
+  }
+
+  /**
+   * Lets the stores of the group drop versions that were superseded up to {@code upTo}. Takes turns
+   * with changes of holds, since the group cannot keep an older revision for a later hold. Returns
+   * the revision of the log record.
+   */
+  long raiseFloor(long upTo) {
+    writing.lock();
+    try {
+      CommitTicket raised =
+          state.order(
+              (revision, previous, timeMs) ->
+                  new LogRecord.FloorChange(revision, previous, timeMs, upTo));
+      state.awaitDurable(raised);
+      return raised.logged().revision();
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private CommitTicket order(String id, @Nullable Hold hold) {
+    return state.order(
+        (revision, previous, timeMs) ->
+            new LogRecord.HoldChange(revision, previous, timeMs, id, hold));
+  }
+
+  /** Adds or replaces a hold once its record is durable, or the outcome is unknown. */
+  @GuardedBy("writing")
+  private void put(Entry changed, CommitTicket change) {
+    try {
+      state.awaitDurable(change);
+    } finally {
+      entries.put(changed.hold.id(), changed);
+    }
+  }
+
+  private void requireTtl(Duration ttl) {
+    if (ttl.compareTo(limits.maxTtl()) > 0 || ttl.toMillis() < 1) {
+      throw StoreErrors.malformed(
+          "ttl", "The ttl must be above 0 and at most " + limits.maxTtl() + ".");
+    }
+  }
+
+  private void requireRoom() {
+    if (entries.size() >= limits.maxCount()) {
+      long nowMs = clock.millis();
+      long firstEndMs =
+          entries.values().stream()
+              .mapToLong(entry -> entry.hold.expiresAt().toEpochMilli())
+              .min()
+              .orElse(nowMs);
+      throw StoreErrors.tooManyHolds(
+          limits.maxCount(), Math.clamp(firstEndMs - nowMs, 1, LONGEST_RETRY_MS));
+    }
+  }
+
+  /** The current time, rounded down to milliseconds as in a row. */
+  private Instant now() {
+    return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  /** The holds in force, those of the oldest revision first. */
+  public List<Hold> list() {
+    gate.requireNotClosed();
+    Instant now = clock.instant();
+    return entries.values().stream()
+        .filter(entry -> !entry.isOver(now))
+        .map(Entry::hold)
+        .sorted(OLDEST_FIRST)
+        .toList();
+  }
+
+  /** Returns the hold in force with this id. Throws {@code HOLD_NOT_FOUND}. */
+  public Hold find(String id) {
+    gate.requireNotClosed();
+    return entry(id).hold;
+  }
+
+  private Entry entry(String id) {
+    Entry entry = entries.get(id);
+    if (entry == null || entry.isOver(clock.instant())) {
+      throw StoreErrors.holdNotFound();
+    }
+    return entry;
+  }
+
+  /** Extends a hold to {@code ttl} from now. Throws HOLD_NOT_FOUND and MALFORMED_REQUEST. */
+  public Hold renew(String id, Duration ttl) {
+    gate.requireWritable();
+    requireTtl(ttl);
+    writing.lock();
+    try {
+      Entry entry = entry(id);
+      Hold old = entry.hold;
+      Hold renewed = new Hold(id, old.revision(), old.label(), old.createdAt(), now().plus(ttl));
+      put(new Entry(renewed, entry.lease), order(id, renewed));
+      return renewed;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Releases a hold. Throws {@code HOLD_NOT_FOUND}. */
+  public void release(String id) {
+    gate.requireWritable();
+    writing.lock();
+    try {
+      end(List.of(entry(id)));
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Releases expired holds and returns how many. Does nothing while the store takes no writes. */
+  public int expireOverdue() {
+    if (!gate.isOpen()) {
+      return 0;
+    }
+    writing.lock();
+    try {
+      Instant now = clock.instant();
+      List<Entry> over = entries.values().stream().filter(entry -> entry.isOver(now)).toList();
+      end(over);
+      return over.size();
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @GuardedBy("writing")
+  private void end(List<Entry> ended) {
+    List<CommitTicket> releases =
+        ended.stream().map(entry -> order(entry.hold.id(), null)).toList();
+    releases.forEach(state::awaitDurable);
+    ended.forEach(this::forget);
+  }
+
+  /** The lowest held revision at or above {@code from}; {@link Long#MAX_VALUE} if there is none. */
+  long lowestFrom(long from) {
+    return entries.values().stream()
+        .mapToLong(entry -> entry.lease.revision())
+        .filter(revision -> revision >= from)
+        .reduce(Long.MAX_VALUE, Math::min);
+  }
+
+  /** The number of holds that are not released yet, expired ones included. */
+  int count() {
+    return entries.size();
+  }
+}

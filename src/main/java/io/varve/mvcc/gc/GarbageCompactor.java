@@ -1,0 +1,199 @@
+package io.varve.mvcc.gc;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageFile;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the removed rows that SST files still hold, and compacts them away. RocksDB compacts by
+ * the size of its levels, which tombstones hardly change, so a quiet store would keep the space.
+ * Thread-safe; one thread at a time may compact.
+ *
+ * <p>The row in {@code meta}, as long as there are pruned versions:
+ *
+ * <pre>
+ * garbage | bytes, 8 | length of the first row, 4 | first row | last row |
+ * </pre>
+ */
+public final class GarbageCompactor {
+  private static final byte[] KEY = StoreMeta.ascii("garbage");
+
+  /** Less is left to the engine. */
+  private static final long MIN_BYTES = 4 << 20;
+
+  /** A compaction may rewrite this many bytes for each that it frees. */
+  private static final int MAX_WRITE_AMPLIFICATION = 4;
+
+  private final StorageService storage;
+  private final LongSupplier removedMetaBytes;
+
+  /** What was pruned since the last compaction began. */
+  @GuardedBy("this")
+  private Range pruned;
+
+  @GuardedBy("this")
+  private Range compacting = Range.NONE;
+
+  @GuardedBy("this")
+  private boolean hasChanged;
+
+  /** The value of {@link #removedMetaBytes} when the last compaction of {@code meta} began. */
+  private volatile long compactedMetaBytes;
+
+  /** Bytes of pruned versions, and the first and last of their rows. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Range(long bytes, byte[] first, byte[] last) {
+    static final Range NONE = new Range(0, new byte[0], new byte[0]);
+
+    Range plus(Range other) {
+      if (bytes == 0 || other.bytes == 0) {
+        return bytes == 0 ? other : this;
+      }
+      return new Range(
+          bytes + other.bytes,
+          Arrays.compareUnsigned(first, other.first) < 0 ? first : other.first,
+          Arrays.compareUnsigned(last, other.last) > 0 ? last : other.last);
+    }
+
+    private boolean overlaps(StorageFile.Rows rows) {
+      return Arrays.compareUnsigned(first, rows.last()) <= 0
+          && Arrays.compareUnsigned(rows.first(), last) <= 0;
+    }
+
+    private byte[] encode() {
+      return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + first.length + last.length)
+          .putLong(bytes)
+          .putInt(first.length)
+          .put(first)
+          .put(last)
+          .array();
+    }
+
+    private static Range decode(byte[] row) {
+      ByteBuffer fields = ByteBuffer.wrap(row);
+      long bytes = fields.getLong();
+      int lastAt = fields.getInt() + fields.position();
+      return new Range(
+          bytes,
+          Arrays.copyOfRange(row, fields.position(), lastAt),
+          Arrays.copyOfRange(row, lastAt, row.length));
+    }
+  }
+
+  public GarbageCompactor(StorageService storage, LongSupplier removedMetaBytes) {
+    this.storage = storage;
+    this.removedMetaBytes = removedMetaBytes;
+    byte[] stored = storage.get(ColumnFamily.META, KEY);
+    this.pruned = stored == null ? Range.NONE : Range.decode(stored);
+  }
+
+  /** Counts versions that were pruned. */
+  synchronized void add(Range more) {
+    // A little garbage all over the store must not hide a large, dense range.
+    boolean isNegligible = more.bytes > MAX_WRITE_AMPLIFICATION * pruned.bytes;
+    pruned = isNegligible ? more : pruned.plus(more);
+    hasChanged = true;
+  }
+
+  /** Stores the count, so that a restart does not forget it. */
+  synchronized void store() {
+    if (hasChanged) {
+      Range all = pruned.plus(compacting);
+      StorageBatch row = new StorageBatch();
+      storage.write(
+          all.bytes == 0
+              ? row.delete(ColumnFamily.META, KEY)
+              : row.put(ColumnFamily.META, KEY, all.encode()));
+      hasChanged = false;
+    }
+  }
+
+  /** Whether a compaction is worth its cost, and fits into {@code freeBytes} of the disk. */
+  public boolean isWorthCompacting(long freeBytes) {
+    return areVersionsDue(freeBytes) || isMetaDue(0, freeBytes);
+  }
+
+  private boolean areVersionsDue(long freeBytes) {
+    Range range = pruned();
+    return range.bytes >= MIN_BYTES
+        && isWorthwhile(range.bytes, sstBytes(ColumnFamily.VERSIONS, range), freeBytes);
+  }
+
+  private boolean isMetaDue(long versionBytes, long freeBytes) {
+    long bytes = versionBytes + removedMetaBytes.getAsLong() - compactedMetaBytes;
+    return bytes >= MIN_BYTES && isWorthwhile(bytes, sstBytes(ColumnFamily.META, null), freeBytes);
+  }
+
+  private static boolean isWorthwhile(long garbageBytes, long sstBytes, long freeBytes) {
+    return sstBytes <= MAX_WRITE_AMPLIFICATION * garbageBytes && sstBytes < freeBytes;
+  }
+
+  private long sstBytes(ColumnFamily family, @Nullable Range range) {
+    long bytes = 0;
+    for (StorageFile file : storage.files()) {
+      StorageFile.Rows rows = file.rows();
+      if (rows != null && rows.family() == family && (range == null || range.overlaps(rows))) {
+        bytes += file.bytes();
+      }
+    }
+    return bytes;
+  }
+
+  private synchronized Range pruned() {
+    return pruned;
+  }
+
+  /** Compacts what {@link #isWorthCompacting}. Blocks. */
+  public void compact(long freeBytes) {
+    long versionBytes = areVersionsDue(freeBytes) ? compactVersions(false) : 0;
+    // The expiries of those versions may have been removed before the last start.
+    if (isMetaDue(versionBytes, freeBytes)) {
+      compactMeta();
+    }
+  }
+
+  /** Rewrites all SST files. Blocks. */
+  public void compactAll() {
+    var _ = compactVersions(true);
+    compactMeta();
+  }
+
+  /** Returns the bytes of the pruned versions. */
+  private long compactVersions(boolean all) {
+    Range range = begin();
+    try {
+      storage.compact(ColumnFamily.VERSIONS, all ? null : range.first, all ? null : range.last);
+    } catch (RuntimeException e) {
+      end(range);
+      throw e;
+    }
+    end(Range.NONE);
+    store();
+    return range.bytes;
+  }
+
+  private synchronized Range begin() {
+    compacting = pruned;
+    pruned = Range.NONE;
+    return compacting;
+  }
+
+  private synchronized void end(Range left) {
+    hasChanged |= compacting.bytes != left.bytes;
+    pruned = pruned.plus(left);
+    compacting = Range.NONE;
+  }
+
+  private void compactMeta() {
+    long removed = removedMetaBytes.getAsLong();
+    storage.compact(ColumnFamily.META);
+    compactedMetaBytes = removed;
+  }
+}

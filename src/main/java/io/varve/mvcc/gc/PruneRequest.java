@@ -1,0 +1,32 @@
+package io.varve.mvcc.gc;
+
+import io.varve.model.Retention;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a prune is to do.
+ *
+ * @param retention a rule to apply once, to the versions that are flushed now; or null for only the
+ *     settings
+ * @param dryRun only count; with the settings' rule if none is given
+ * @param budget how long it may take before it leaves the rest to the next run
+ * @param log which files of the log it removes
+ */
+public record PruneRequest(
+    @Nullable Retention retention, boolean dryRun, Duration budget, LogTrimPolicy log) {
+  /** A prune on request. */
+  public PruneRequest(@Nullable Retention retention, boolean dryRun, Duration budget) {
+    this(retention, dryRun, budget, LogTrimPolicy.DONE_WITH);
+  }
+
+  /** The prune of the scheduled job. */
+  public static PruneRequest scheduled(Duration budget) {
+    return new PruneRequest(null, false, budget, LogTrimPolicy.BY_SETTINGS);
+  }
+
+  /** The prune that is run when there is no room left. */
+  public static PruneRequest makingRoom(Duration budget) {
+    return new PruneRequest(null, false, budget, LogTrimPolicy.FLUSHED);
+  }
+}

@@ -1,0 +1,49 @@
+package io.varve.mvcc.gc;
+
+import io.varve.model.Revision;
+import java.time.Duration;
+
+/**
+ * What a prune did, or would have done in a dry run.
+ *
+ * @param keys keys looked at
+ * @param versions versions removed, tombstones included
+ * @param bytes bytes of the keys and values removed
+ * @param logRecordsUpTo the log is trimmed below this revision
+ * @param prunedTo the smallest revision that can be read exactly
+ * @param position every log record up to this revision has been dealt with
+ * @param complete whether it has removed all that it may; versions that snapshots need do not count
+ * @param dryRun whether nothing was actually removed
+ * @param took time it took
+ */
+public record PruneResult(
+    long keys,
+    long versions,
+    long bytes,
+    Revision logRecordsUpTo,
+    Revision prunedTo,
+    Revision position,
+    boolean complete,
+    boolean dryRun,
+    Duration took) {
+  /** The result before the first prune. */
+  public static final PruneResult NONE =
+      new PruneResult(
+          0, 0, 0, Revision.ZERO, Revision.ZERO, Revision.ZERO, true, false, Duration.ZERO);
+
+  /**
+   * Combines this result with a later one: counts are added up, the rest is that of the later one.
+   */
+  public PruneResult plus(PruneResult later) {
+    return new PruneResult(
+        keys + later.keys,
+        versions + later.versions,
+        bytes + later.bytes,
+        later.logRecordsUpTo,
+        later.prunedTo,
+        later.position,
+        later.complete,
+        later.dryRun,
+        later.took);
+  }
+}

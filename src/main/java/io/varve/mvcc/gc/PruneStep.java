@@ -1,0 +1,248 @@
+package io.varve.mvcc.gc;
+
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.model.Expiry;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.Value;
+import io.varve.mvcc.schema.ExpiryTable;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.SortedIngest;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges the flushed versions of some keys and removes those that are no longer needed. Used by one
+ * thread.
+ *
+ * @param storage the engine
+ * @param floor the floor to raise before anything is removed
+ * @param expiries the table whose rows go with their versions
+ * @param garbage counts what is removed
+ * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
+ *     one is not its newest
+ */
+record PruneStep(
+    StorageService storage,
+    GcSafePoint floor,
+    ExpiryTable expiries,
+    GarbageCompactor garbage,
+    Predicate<Key> hasUnflushed) {
+  /** Bytes of values after which the cursor over the versions is opened again. */
+  static final long MAX_CURSOR_BYTES = 1 << 20;
+
+  /**
+   * The rule of one run.
+   *
+   * @param keepVersions newest versions of a key that stay in any case
+   * @param cutoff the last revision whose commit is older than keep-age
+   * @param flushed the flushed revision, or an earlier one; versions above it are ignored
+   * @param position what to store as the prune position along with removals
+   * @param dryRun whether to judge only
+   */
+  record Rule(int keepVersions, long cutoff, long flushed, long position, boolean dryRun) {}
+
+  /**
+   * What a step did.
+   *
+   * @param keys keys judged
+   * @param versions versions removed
+   * @param bytes bytes of their keys and values
+   * @param deferred keys of which something would have gone but for a snapshot
+   */
+  record Outcome(long keys, long versions, long bytes, Set<Key> deferred) {}
+
+  /** A version: its key in the engine, and the bytes of that and of its value. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Row(byte[] key, long expiresAtMs, long bytes, long renewedRevision) {}
+
+  /** The versions of a key, newest first; {@code buried} if the newest is a tombstone. */
+  private record Chain(Key key, List<Row> rows, boolean buried) {
+    RetentionFilter.Verdict judge(RetentionFilter fate) {
+      long[] revisions = new long[rows.size()];
+      long[] renewed = new long[revisions.length];
+      for (int i = 0; i < revisions.length; i++) {
+        renewed[i] = rows.get(i).renewedRevision();
+        revisions[i] = VersionedKeyCodec.revision(rows.get(i).key());
+      }
+      return fate.judge(revisions, renewed, buried);
+    }
+  }
+
+  /** Judges all of {@code keys}, and removes what may go in one ingestion. */
+  Outcome run(Collection<Key> keys, Rule rule) {
+    List<Chain> chains = read(keys, rule.flushed());
+    long[] held = floor.held();
+    RetentionFilter plan = new RetentionFilter(rule.keepVersions(), rule.cutoff(), held);
+    long raised = 0;
+    for (Chain chain : chains) {
+      raised = Math.max(raised, chain.judge(plan).floor());
+    }
+    RetentionFilter fate =
+        rule.dryRun()
+            ? plan
+            : new RetentionFilter(
+                rule.keepVersions(), rule.cutoff(), floor.raise(raised, rule.flushed(), held));
+    return remove(keys.size(), chains, fate, rule);
+  }
+
+  private Outcome remove(int keys, List<Chain> chains, RetentionFilter fate, Rule rule) {
+    Set<Key> deferred = new TreeSet<>();
+    List<Expiry> expiring = new ArrayList<>();
+    long versions = 0;
+    GarbageCompactor.Range removed = GarbageCompactor.Range.NONE;
+    try (SortedIngest removals = storage.ingest(ColumnFamily.VERSIONS)) {
+      if (!rule.dryRun()) {
+        removals.put(VersionedKeyCodec.FLOOR, VersionedKeyCodec.revisionBytes(floor.current()));
+        removals.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(rule.position()));
+      }
+      for (Chain chain : chains) {
+        RetentionFilter.Verdict verdict = chain.judge(fate);
+        if (verdict.deferred()) {
+          deferred.add(chain.key());
+        }
+        for (int i = 0; i < verdict.drops().length; i++) {
+          if (verdict.drops()[i]) {
+            Row row = chain.rows().get(i);
+            versions++;
+            removed = removed.plus(new GarbageCompactor.Range(row.bytes(), row.key(), row.key()));
+            if (!rule.dryRun()) {
+              removals.delete(row.key());
+              addExpiry(expiring, chain.key(), row);
+            }
+          }
+        }
+      }
+      if (versions > 0 && !rule.dryRun()) {
+        expiries.removePruned(expiring); // first: after a crash, only the versions lead to them
+        removals.commit();
+        garbage.add(removed);
+      }
+    }
+    return new Outcome(keys, versions, removed.bytes(), deferred);
+  }
+
+  private static void addExpiry(List<Expiry> expiring, Key key, Row row) {
+    if (row.expiresAtMs() != Value.NEVER) {
+      Revision revision = new Revision(VersionedKeyCodec.revision(row.key()));
+      expiring.add(new Expiry(row.expiresAtMs(), revision, key));
+    }
+  }
+
+  /** Reads the versions of the keys of which something may go, sorted by key. */
+  private List<Chain> read(Collection<Key> keys, long upTo) {
+    Key[] sorted = keys.toArray(Key[]::new);
+    Arrays.sort(sorted);
+    List<Chain> chains = new ArrayList<>();
+    try (RisingCursor rows = new RisingCursor(storage)) {
+      for (Key key : sorted) {
+        Chain chain = read(key, upTo, rows);
+        if (chain.rows().size() > 1 || chain.buried()) {
+          chains.add(chain);
+        }
+      }
+    }
+    return chains;
+  }
+
+  private Chain read(Key key, long upTo, RisingCursor rows) {
+    byte[] prefix = VersionedKeyCodec.lowerBound(key);
+    List<Row> found = new ArrayList<>(2);
+    boolean tombstone = false;
+    boolean hasLater = false;
+    for (byte[] row = rows.firstAtOrAbove(prefix);
+        row != null && VersionedKeyCodec.belongsTo(row, prefix);
+        row = rows.next()) {
+      if (VersionedKeyCodec.revision(row) > upTo) {
+        hasLater = true;
+        continue;
+      }
+      byte[] value = rows.value();
+      if (found.isEmpty()) {
+        tombstone = VersionValueCodec.decode(value) == null;
+      }
+      found.add(
+          new Row(
+              row,
+              VersionValueCodec.expiresAtMs(value),
+              (long) row.length + value.length,
+              VersionValueCodec.renewedRevision(value)));
+    }
+    return new Chain(key, found, tombstone && !hasLater && !hasUnflushed.test(key));
+  }
+
+  /**
+   * A cursor that only moves up. It seeks only if it is not at the row yet, since seeks are
+   * expensive.
+   *
+   * <p>An open cursor keeps every file that compactions replace meanwhile. A long history takes
+   * seconds to read, and where prune is to make room, these files could fill the disk. So the
+   * cursor is opened again now and then; only this thread changes flushed versions.
+   */
+  private static final class RisingCursor implements AutoCloseable {
+    private final StorageService storage;
+    private StorageIterator rows;
+    private byte @Nullable [] row;
+    private boolean isPastEnd;
+    private long readBytes;
+
+    RisingCursor(StorageService storage) {
+      this.storage = storage;
+      this.rows = storage.iterate(ColumnFamily.VERSIONS);
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+
+    private void openAgain(byte[] at) {
+      rows.close();
+      rows = storage.iterate(ColumnFamily.VERSIONS);
+      rows.seek(at);
+      readBytes = 0;
+    }
+
+    /**
+     * Returns the first row at or above {@code bound}, or null if there is none. Bounds must rise
+     * from call to call.
+     */
+    byte @Nullable [] firstAtOrAbove(byte[] bound) {
+      if (!isPastEnd && (row == null || Arrays.compareUnsigned(row, bound) < 0)) {
+        rows.seek(bound);
+        load();
+      }
+      return row;
+    }
+
+    byte @Nullable [] next() {
+      byte[] at = row;
+      if (at != null && readBytes >= MAX_CURSOR_BYTES) {
+        openAgain(at);
+      }
+      rows.next();
+      load();
+      return row;
+    }
+
+    private void load() {
+      isPastEnd = !rows.valid();
+      row = isPastEnd ? null : rows.key();
+    }
+
+    byte[] value() {
+      byte[] value = rows.value();
+      readBytes += value.length;
+      return value;
+    }
+  }
+}

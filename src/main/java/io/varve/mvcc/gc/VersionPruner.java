@@ -1,0 +1,280 @@
+package io.varve.mvcc.gc;
+
+import io.varve.log.Commit;
+import io.varve.log.CommitLog;
+import io.varve.log.LogCursor;
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.StoreException;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the keys that may have versions to remove, step by step. Used by one maintenance thread.
+ */
+final class VersionPruner {
+  /*
+   * Candidates come from the log: only a commit can supersede a version, so the keys of the records
+   * since the last run are all there are, and the cost follows the writes and not the size of the
+   * store. A record counts once it is flushed and older than keep-age. Judging looks at the whole
+   * history of its keys, so that a version which keep-versions protected until now is found by the
+   * record that pushed it out.
+   *
+   * If a snapshot still needs a version, its key is kept in memory and judged again in each later
+   * run; the position that is stored, and above which the log is not trimmed, stays below the
+   * record that brought it. So a restart finds it again.
+   *
+   * A rule that became stricter finds what the old one left only by looking at everything: a full
+   * scan in key order, a bounded number of keys a step, whose position is stored. Such a scan also
+   * takes the place of records that cannot be read.
+   */
+  private static final int KEYS_PER_STEP = 20_000;
+  private static final int RECORDS_PER_STEP = 200_000;
+  private static final int MAX_DEFERRED = 100_000;
+
+  private final StorageService storage;
+  private final CommitLog log;
+  private final PruneStep step;
+
+  /** Keys to be judged again, each with the revision of the first record that named it. */
+  private final Map<Key, Long> deferred = new LinkedHashMap<>();
+
+  /** The revision up to which every record was looked at. */
+  private long scannedTo;
+
+  /**
+   * The commit whose deleted ranges are being looked through, or 0, and the ranges that are left.
+   */
+  private long rangesOf;
+
+  private final Deque<KeyRange> rangesLeft = new ArrayDeque<>();
+
+  VersionPruner(StorageService storage, CommitLog log, PruneStep step) {
+    this.storage = storage;
+    this.log = log;
+    this.step = step;
+    this.scannedTo =
+        VersionedKeyCodec.revisionOf(storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.PRUNED));
+  }
+
+  /** Counts over the steps of a run. */
+  static final class Tally {
+    long keys;
+    long versions;
+    long bytes;
+
+    private void add(PruneStep.Outcome outcome) {
+      keys += outcome.keys();
+      versions += outcome.versions();
+      bytes += outcome.bytes();
+    }
+  }
+
+  /** Every record up to this revision is done with, deferred keys included. */
+  long position() {
+    long position = scannedTo;
+    for (long record : deferred.values()) {
+      position = Math.min(position, record - 1);
+    }
+    return position;
+  }
+
+  /** Every record up to this revision was looked at, by the rule of its time. */
+  long scannedTo() {
+    return scannedTo;
+  }
+
+  /** Notes that a scan has judged the key of every record up to {@code revision}. */
+  void scanned(long revision) {
+    scannedTo = Math.max(scannedTo, revision);
+  }
+
+  /**
+   * Leaves the keys of every record up to {@code revision} to a full scan that is still to begin.
+   */
+  void leaveToScan(long revision) {
+    deferred.clear();
+    scannedTo = Math.max(scannedTo, revision);
+  }
+
+  void retryDeferred(PruneRun run, Tally tally) {
+    List<Key> keys = new ArrayList<>(deferred.keySet());
+    for (int from = 0; from < keys.size() && run.mayGoOn(); from += KEYS_PER_STEP) {
+      List<Key> part = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_STEP));
+      PruneStep.Outcome outcome = step.run(part, run.rule(position()));
+      tally.add(outcome);
+      for (Key key : part) {
+        if (!outcome.deferred().contains(key)) {
+          deferred.remove(key);
+        }
+      }
+    }
+  }
+
+  /**
+   * Continues through the log. Returns true if nothing is left that this run may look at.
+   *
+   * @param orderScan called with a revision up to which the log cannot be read in full
+   */
+  boolean followLog(PruneRun run, Tally tally, LongConsumer orderScan) {
+    long limit = Math.min(run.cutoff(), run.flushed());
+    while (scannedTo < limit) {
+      if (!run.mayGoOn() || deferred.size() >= MAX_DEFERRED) {
+        return false;
+      }
+      Map<Key, Long> candidates = new HashMap<>();
+      long reached = collect(limit, candidates, orderScan);
+      long partOf = rangesOf;
+      rangesOf = 0; // should the step fail, the next one begins these ranges anew
+      PruneStep.Outcome outcome = step.run(candidates.keySet(), run.rule(position()));
+      rangesOf = partOf;
+      tally.add(outcome);
+      for (Key key : outcome.deferred()) {
+        deferred.putIfAbsent(key, candidates.getOrDefault(key, reached));
+      }
+      scannedTo = reached;
+    }
+    return true;
+  }
+
+  /**
+   * Adds the keys of the next records, each with its first record. Returns the last revision looked
+   * at.
+   */
+  private long collect(long limit, Map<Key, Long> candidates, LongConsumer orderScan) {
+    // A scan of all keys finds what was trimmed before it was looked at.
+    long reached = Math.max(scannedTo, log.bounds().base());
+    int records = 0;
+    try (LogCursor cursor = log.readAfter(reached)) {
+      Runnable skipRest = () -> orderScan.accept(limit);
+      for (LogRecord next = read(cursor, skipRest); next != null; next = read(cursor, skipRest)) {
+        if (next.revision() > limit) {
+          return limit;
+        }
+        if (next instanceof Commit commit) {
+          if (!collectDeleted(commit, candidates)) {
+            return reached; // the next step goes on with this one
+          }
+          for (Write write : commit.writes()) {
+            candidates.putIfAbsent(write.key(), commit.revision());
+          }
+        }
+        reached = next.revision();
+        if (candidates.size() >= KEYS_PER_STEP || ++records == RECORDS_PER_STEP) {
+          return reached;
+        }
+      }
+    }
+    return limit;
+  }
+
+  /** Returns the next record. If that cannot be read, runs {@code otherwise} and returns null. */
+  private static @Nullable LogRecord read(LogCursor cursor, Runnable otherwise) {
+    try {
+      return cursor.next();
+    } catch (StoreException e) {
+      if (e.code() == ErrorCode.STORE_UNAVAILABLE || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      otherwise.run();
+      return null;
+    }
+  }
+
+  /** Adds the next keys of the ranges that a commit has deleted. Returns whether none are left. */
+  private boolean collectDeleted(Commit commit, Map<Key, Long> candidates) {
+    if (rangesOf != commit.revision()) {
+      rangesOf = commit.revision();
+      rangesLeft.clear();
+      rangesLeft.addAll(commit.deletedRanges());
+    }
+    while (!rangesLeft.isEmpty() && candidates.size() < KEYS_PER_STEP) {
+      KeyRange range = rangesLeft.removeFirst();
+      KeyBatch batch =
+          collectKeys(VersionedKeyCodec.lowerBound(range), VersionedKeyCodec.upperBound(range));
+      batch.keys().forEach(key -> candidates.putIfAbsent(key, commit.revision()));
+      if (batch.next() != null) {
+        rangesLeft.addFirst(new KeyRange(VersionedKeyCodec.key(batch.next()), range.end()));
+      }
+    }
+    boolean areDone = rangesLeft.isEmpty();
+    rangesOf = areDone ? 0 : rangesOf;
+    return areDone;
+  }
+
+  /** Why a call of {@link #followKeys} has returned. */
+  enum ScanEnd {
+    DONE,
+    /** It has seen every key, and left versions that snapshots need for another pass. */
+    HELD_BACK,
+    OUT_OF_TIME
+  }
+
+  /** Continues a full scan, and passes {@code store} the place to continue from after each step. */
+  ScanEnd followKeys(
+      StoreMeta.FullPrune progress,
+      PruneRun run,
+      Tally tally,
+      Consumer<StoreMeta.FullPrune> store) {
+    StoreMeta.FullPrune at = progress;
+    while (run.mayGoOn()) {
+      KeyBatch batch = collectKeys(at.next(), null);
+      PruneStep.Outcome outcome = step.run(batch.keys(), run.rule(position()));
+      tally.add(outcome);
+      boolean anyDeferred = at.anyDeferred() || !outcome.deferred().isEmpty();
+      if (batch.next() == null) {
+        if (!anyDeferred) {
+          return ScanEnd.DONE;
+        }
+        store.accept(StoreMeta.FullPrune.start(at.retention()));
+        return ScanEnd.HELD_BACK;
+      }
+      at = new StoreMeta.FullPrune(at.retention(), anyDeferred, batch.next());
+      store.accept(at);
+    }
+    return ScanEnd.OUT_OF_TIME;
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // a position, never compared
+  private record KeyBatch(Set<Key> keys, byte @Nullable [] next) {}
+
+  /** The next keys with rows from {@code from} on, and below {@code to} unless that is null. */
+  private KeyBatch collectKeys(byte[] from, byte @Nullable [] to) {
+    Set<Key> keys = new LinkedHashSet<>();
+    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
+      rows.seek(from);
+      while (rows.valid() && (to == null || Arrays.compareUnsigned(rows.key(), to) < 0)) {
+        if (keys.size() == KEYS_PER_STEP) {
+          return new KeyBatch(keys, rows.key());
+        }
+        Key key = VersionedKeyCodec.key(rows.key());
+        keys.add(key);
+        byte[] above = VersionedKeyCodec.upperBound(key);
+        rows.next();
+        if (rows.valid() && Arrays.compareUnsigned(rows.key(), above) < 0) {
+          rows.seek(above);
+        }
+      }
+    }
+    return new KeyBatch(keys, null);
+  }
+}

@@ -1,0 +1,272 @@
+package io.varve.mvcc.read;
+
+import io.varve.commit.Watermarks;
+import io.varve.log.Commit;
+import io.varve.log.CommitLog;
+import io.varve.log.LogBounds;
+import io.varve.log.LogCursor;
+import io.varve.log.LogRecord;
+import io.varve.memtable.MemTables;
+import io.varve.model.CommitRecord;
+import io.varve.model.CommitRecord.KeyWrite;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the commits that survive any crash, in order: from the overlay while they are there, else
+ * from the log. Thread-safe.
+ */
+public final class CommitReader {
+  private final MemTables overlay;
+  private final LongSupplier damagedUpTo;
+  private final CommitLog log;
+  private final Watermarks visibility;
+  private final SnapshotManager snapshots;
+  private final LogPins pins;
+
+  public CommitReader(
+      MemTables overlay,
+      CommitLog log,
+      LongSupplier damagedUpTo,
+      Watermarks visibility,
+      SnapshotManager snapshots,
+      LogPins pins) {
+    this.overlay = overlay;
+    this.damagedUpTo = damagedUpTo;
+    this.log = log;
+    this.visibility = visibility;
+    this.snapshots = snapshots;
+    this.pins = pins;
+  }
+
+  /**
+   * Consecutive commits.
+   *
+   * @param commits the commits, oldest first
+   * @param upTo every commit up to this revision is among them or came before them
+   */
+  public record Stretch(List<Commit> commits, long upTo) {}
+
+  /** The newest revision that is visible and durable. */
+  public long newest() {
+    return visibility.settled();
+  }
+
+  /** The revision above which commits are still in the log, without known damage. */
+  public long base() {
+    return Math.max(log.bounds().base(), damagedUpTo.getAsLong());
+  }
+
+  /**
+   * Calls {@code listener} whenever {@link #newest} may have risen, on a thread that commits: it
+   * must return at once. There is one listener; a later one replaces it.
+   */
+  public void onMoved(Runnable listener) {
+    visibility.onSettled(listener);
+  }
+
+  /**
+   * Returns a reader of the commits after {@code revision}. Throws REVISION_PRUNED if some of them
+   * were trimmed from the log, REVISION_LOST if a crash took the revision back, and
+   * REVISION_IN_FUTURE.
+   */
+  public Reader after(Revision revision) {
+    snapshots.requireReached(revision);
+    long base = log.bounds().base();
+    if (revision.value() < base) {
+      throw StoreErrors.commitTrimmed(revision, new Revision(base + 1));
+    }
+    return new Reader(revision.value());
+  }
+
+  /**
+   * Returns the commit of {@code revision} with at most {@code maxWrites} of its writes to keys in
+   * {@code shown}. If it changed no such key, only its time is returned. Throws REVISION_PRUNED if
+   * the commit was trimmed from the log, and NOT_FOUND if the revision is not that of a commit: a
+   * change of something other than keys has a revision too.
+   */
+  public CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
+    snapshots.requireReached(revision);
+    try {
+      return describe(revision, shown, maxWrites);
+    } catch (StoreException e) {
+      throw snapshots.damage().note(e);
+    }
+  }
+
+  private CommitRecord describe(Revision revision, KeyRanges shown, int maxWrites) {
+    // In this order: a commit leaves the overlay only after it is in the log.
+    Commit commit = overlay.commit(revision.value());
+    if (commit == null) {
+      commit = logged(revision);
+    }
+    List<KeyWrite> writes =
+        commit.writes().stream()
+            .filter(write -> shown.contains(write.key()))
+            .limit(maxWrites + 1L)
+            .map(write -> new KeyWrite(write.key(), write.value() == null))
+            .toList();
+    List<KeyRange> deletedRanges =
+        commit.deletedRanges().stream().flatMap(range -> shown.within(range).stream()).toList();
+    boolean isHidden =
+        writes.isEmpty()
+            && deletedRanges.isEmpty()
+            && !(commit.writes().isEmpty() && commit.deletedRanges().isEmpty());
+    return new CommitRecord(
+        revision,
+        Instant.ofEpochMilli(commit.timeMs()),
+        isHidden ? null : commit.transactionId(),
+        isHidden ? null : commit.label(),
+        deletedRanges,
+        writes.stream().limit(maxWrites).toList(),
+        writes.size() > maxWrites);
+  }
+
+  private Commit logged(Revision revision) {
+    LogBounds bounds = log.bounds();
+    if (revision.value() > 0 && revision.value() <= bounds.base()) {
+      long oldest = bounds.first() == 0 ? bounds.base() + 1 : bounds.first();
+      throw StoreErrors.commitTrimmed(revision, new Revision(oldest));
+    }
+    Commit commit = revision.value() == 0 ? null : log.get(revision.value());
+    if (commit == null) {
+      throw StoreErrors.noSuchCommit(revision);
+    }
+    return commit;
+  }
+
+  /** Keeps the log after {@code revision} for a later reader. */
+  public LogPins.Pin pin(Revision revision) {
+    return pins.pin(revision.value());
+  }
+
+  /** Returns a reader of the commits after {@link #newest}. */
+  public Reader fromNewest() {
+    return new Reader(newest());
+  }
+
+  /**
+   * Reads commits forward. Used by one thread at a time. Does not keep the log from being trimmed.
+   */
+  public final class Reader implements AutoCloseable {
+    private long after;
+    private @Nullable LogCursor cursor;
+
+    private Reader(long after) {
+      this.after = after;
+    }
+
+    /** The revision up to which everything was read. */
+    public long position() {
+      return after;
+    }
+
+    /** As {@link LogCursor#bufferBytes}. */
+    public long bufferBytes() {
+      return cursor == null ? 0 : cursor.bufferBytes();
+    }
+
+    /** Continues after {@code revision}. */
+    public void seek(long revision) {
+      if (revision != after) {
+        close();
+        after = revision;
+      }
+    }
+
+    /**
+     * Returns the commits that follow, or none if there are none yet. Stops once they take {@code
+     * maxBytes} of heap, so the first commit is always included. Throws REVISION_PRUNED if they
+     * were trimmed from the log meanwhile.
+     */
+    public Stretch next(long maxBytes) {
+      long newest = newest();
+      if (newest <= after) {
+        return new Stretch(List.of(), after);
+      }
+      Part part = new Part(newest, maxBytes);
+      // In this order: a commit leaves the overlay only after it is in the log.
+      overlay.forEachAfter(after, logged -> part.follows(logged, after) && part.add(logged));
+      if (!part.isBegun) {
+        try {
+          readLog(part);
+        } catch (StoreException e) {
+          throw snapshots.damage().note(e);
+        }
+      } else {
+        close();
+        after = part.isFull ? part.commits.getLast().revision() : newest;
+      }
+      return new Stretch(part.commits, after);
+    }
+
+    private void readLog(Part part) {
+      if (cursor == null) {
+        cursor = log.readAfter(after);
+      }
+      while (!part.isFull) {
+        LogRecord next = cursor.next();
+        if (next == null) {
+          return;
+        }
+        if (next.revision() > part.newest) {
+          close(); // it has gone one record too far
+          after = part.newest;
+          return;
+        }
+        after = next.revision();
+        part.add(next);
+      }
+    }
+
+    @Override
+    public void close() {
+      if (cursor != null) {
+        cursor.close();
+        cursor = null;
+      }
+    }
+  }
+
+  /** Collects commits up to a revision and a number of bytes. */
+  private static final class Part {
+    private final List<Commit> commits = new ArrayList<>();
+    private final long newest;
+    private long bytesLeft;
+    private boolean isBegun;
+    private boolean isFull;
+
+    Part(long newest, long maxBytes) {
+      this.newest = newest;
+      this.bytesLeft = maxBytes;
+    }
+
+    /** Whether no record is missing between what was read and {@code logged}. */
+    boolean follows(LogRecord logged, long after) {
+      return isBegun || logged.previous() <= after;
+    }
+
+    /** Adds a record if it is a commit. Returns whether there is room for more. */
+    boolean add(LogRecord logged) {
+      if (logged.revision() > newest) {
+        return false;
+      }
+      isBegun = true;
+      if (!(logged instanceof Commit commit)) {
+        return true;
+      }
+      commits.add(commit);
+      bytesLeft -= commit.heapBytes();
+      isFull = bytesLeft <= 0;
+      return !isFull;
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.varve.mvcc.read;
+
+import io.varve.memtable.MemTableView;
+import io.varve.memtable.VersionNode;
+import io.varve.model.Expiry;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.StorageIterator;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells whether versions are the newest of their keys in a snapshot, by their revisions alone: no
+ * value is copied or cached. Ascending keys are fastest. Used by one thread; must be closed.
+ */
+public final class LatestVersionCheck implements AutoCloseable {
+  private final long snapshot;
+  private final MemTableView view;
+  private final StorageIterator rows;
+
+  /** The row that was looked for last, or null. */
+  private byte @Nullable [] target;
+
+  /** The first row at or above {@link #target}, or null if there is none. */
+  private byte @Nullable [] row;
+
+  /** The cursor must have been opened after the view was taken. */
+  LatestVersionCheck(long snapshot, MemTableView view, StorageIterator rows) {
+    this.snapshot = snapshot;
+    this.view = view;
+    this.rows = rows;
+  }
+
+  /** Whether the snapshot has a later version of the key than the one that expires, or none. */
+  public boolean isReplaced(Expiry expiry) {
+    long revision = expiry.revision().value();
+    if (revision > snapshot) {
+      return false;
+    }
+    VersionNode unflushed = view.find(expiry.key(), snapshot);
+    if (unflushed != null) {
+      return unflushed.revision() != revision;
+    }
+    moveTo(VersionedKeyCodec.encode(expiry.key(), snapshot));
+    return !Arrays.equals(row, VersionedKeyCodec.encode(expiry.key(), revision));
+  }
+
+  private void moveTo(byte[] next) {
+    boolean isAhead = target != null && Arrays.compareUnsigned(target, next) <= 0;
+    target = next;
+    if (isAhead && isBelow(next)) {
+      rows.next(); // far cheaper than a seek, and enough for keys that follow each other
+      load();
+    }
+    if (!isAhead || isBelow(next)) {
+      rows.seek(next);
+      load();
+    }
+  }
+
+  private boolean isBelow(byte[] bound) {
+    return row != null && Arrays.compareUnsigned(row, bound) < 0;
+  }
+
+  private void load() {
+    row = rows.valid() ? rows.key() : null;
+  }
+
+  @Override
+  public void close() {
+    rows.close();
+  }
+}

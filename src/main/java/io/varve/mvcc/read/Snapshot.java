@@ -1,0 +1,188 @@
+package io.varve.mvcc.read;
+
+import io.varve.model.Change;
+import io.varve.model.ChangePage;
+import io.varve.model.Entry;
+import io.varve.model.Expiry;
+import io.varve.model.HistoryEntry;
+import io.varve.model.Key;
+import io.varve.model.KeyCount;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
+import io.varve.model.StoreException;
+import io.varve.model.Value;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view of the store at one revision. Its versions stay readable until it is closed, so it must be
+ * closed. Thread-safe.
+ *
+ * <p>It shows what is stored, expired or not, unless it has a read time: see {@link #asOf}.
+ */
+public final class Snapshot implements AutoCloseable {
+  private final SnapshotRegistry.Lease lease;
+  private final SnapshotManager snapshots;
+  private final ExpiryFilter filter;
+
+  Snapshot(SnapshotRegistry.Lease lease, SnapshotManager snapshots) {
+    this(lease, snapshots, ExpiryFilter.NONE);
+  }
+
+  private Snapshot(SnapshotRegistry.Lease lease, SnapshotManager snapshots, ExpiryFilter filter) {
+    this.lease = lease;
+    this.snapshots = snapshots;
+    this.filter = filter;
+  }
+
+  /**
+   * Returns this snapshot without the keys that have expired at {@code timeMs}; with all keys for
+   * {@link Value#NEVER}. Closing either snapshot closes both.
+   */
+  public Snapshot asOf(long timeMs) {
+    return new Snapshot(lease, snapshots, new ExpiryFilter(timeMs, ExpiryFilter.NONE.listener()));
+  }
+
+  /**
+   * Returns this snapshot with a listener, which receives the expiry of each key that is read or
+   * counted, unless there is no read time. Closing either snapshot closes both.
+   */
+  public Snapshot reportingExpiries(Consumer<Expiry> listener) {
+    return new Snapshot(lease, snapshots, new ExpiryFilter(filter.timeMs(), listener));
+  }
+
+  /** The time at which expiries are judged, in ms since 1970, or {@link Value#NEVER}. */
+  public long readTimeMs() {
+    return filter.timeMs();
+  }
+
+  /** When its revision was committed, in ms since 1970; to the second for an old one. */
+  public long commitTimeMs() {
+    return read(() -> snapshots.times().timeOf(lease.revision())).toEpochMilli();
+  }
+
+  public Revision revision() {
+    return new Revision(lease.revision());
+  }
+
+  /** The entry of {@code key}, or null if there is none. */
+  public @Nullable Entry get(Key key) {
+    return filter.read(read(() -> snapshots.reader().get(key, lease.revision())));
+  }
+
+  /**
+   * Returns what a commit must write so that only the expiry of {@code key} changes, or null if
+   * there is no such key. For a large value that is a {@linkplain Value#renewal renewal}, so the
+   * commit must conflict with every write of the key after this snapshot.
+   */
+  public @Nullable Value renew(Key key, long expiresAtMs) {
+    return read(() -> snapshots.renew(key, lease.revision(), filter, expiresAtMs));
+  }
+
+  /** Returns {@code written} as a read sees it: resolved, if it came from {@link #renew}. */
+  public Value resolve(Key key, Value written) {
+    return read(() -> snapshots.reader().renewals().resolve(key, written));
+  }
+
+  /** Opens a check of versions, which must be closed before this snapshot is. */
+  public LatestVersionCheck checkVersions() {
+    return snapshots.reader().checkVersions(lease.revision());
+  }
+
+  /** The first entries of {@code range}, in the order of {@code options}. */
+  public ScanPage scan(KeyRange range, ScanOptions options) {
+    return read(() -> snapshots.scan().with(filter).page(range, options, lease.revision()));
+  }
+
+  /** Counts the first {@code limit} keys of {@code range}. */
+  public KeyCount count(KeyRange range, long limit) {
+    return read(() -> snapshots.scan().with(filter).count(range, limit, lease.revision()));
+  }
+
+  /** Whether a key of {@code range} is stored, expired or not. */
+  public boolean hasKeys(KeyRange range) {
+    return read(() -> snapshots.scan().hasKeys(range, lease.revision()));
+  }
+
+  /**
+   * The next keys of {@code range} that were put or deleted after {@code since}. Throws
+   * REVISION_PRUNED, REVISION_LOST and REVISION_IN_FUTURE as a read at {@code since} does.
+   *
+   * <p>A tombstone stays while a version under it is readable, so no key that existed at {@code
+   * since} is missed. A key that was both created and deleted later may be, once it is pruned. A
+   * put that has expired is shown as a delete.
+   */
+  public ChangePage changes(KeyRange range, Revision since, ScanOptions options) {
+    snapshots.requireReached(since);
+    ChangePage changes =
+        read(() -> snapshots.recent().page(range, since.value(), options, lease.revision()));
+    if (changes == null) {
+      changes =
+          read(() -> snapshots.scan().changes(range, since.value(), options, lease.revision()));
+    }
+    snapshots.registry().requireReadable(since);
+    return new ChangePage(changes.changes().stream().map(this::shown).toList(), changes.rest());
+  }
+
+  private Change shown(Change change) {
+    Value value = change.value();
+    return value != null && filter.hides(value)
+        ? new Change(change.key(), null, change.revision())
+        : change;
+  }
+
+  /**
+   * Whether a key of {@code range} was put or deleted after {@code since}. Throws as {@link
+   * #changes} does.
+   */
+  public boolean hasChanged(KeyRange range, Revision since) {
+    snapshots.requireReached(since);
+    boolean changed =
+        read(() -> snapshots.scan().hasChanged(range, since.value(), lease.revision()));
+    if (!changed) {
+      snapshots.registry().requireReadable(since);
+    }
+    return changed;
+  }
+
+  /** Up to {@code limit} versions of {@code key} at or below this revision, newest first. */
+  public List<HistoryEntry> history(Key key, int limit) {
+    return historyBefore(Revision.MAX_VALUE, key, limit, Long.MAX_VALUE);
+  }
+
+  /**
+   * Up to {@code limit} versions of {@code key} below {@code before}, newest first; stops once
+   * their values hold {@code maxBytes}.
+   */
+  public List<HistoryEntry> historyBefore(long before, Key key, int limit, long maxBytes) {
+    long newest = Math.min(lease.revision(), before - 1);
+    return newest < 1
+        ? List.of()
+        : read(() -> snapshots.reader().history(key, newest, limit, maxBytes));
+  }
+
+  /**
+   * Marks a snapshot on which no commit depends, so that conflict checks need not reach back to it.
+   */
+  void onlyKeeps() {
+    lease.onlyKeeps();
+  }
+
+  private <T extends @Nullable Object> T read(Supplier<T> reading) {
+    try {
+      return reading.get();
+    } catch (StoreException e) {
+      throw snapshots.damage().note(e);
+    }
+  }
+
+  /** Releases the revision. Idempotent. */
+  @Override
+  public void close() {
+    lease.close();
+  }
+}

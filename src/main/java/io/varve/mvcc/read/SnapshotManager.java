@@ -1,0 +1,200 @@
+package io.varve.mvcc.read;
+
+import io.varve.commit.RevisionAllocator;
+import io.varve.commit.StoreStateMachine;
+import io.varve.commit.Watermarks;
+import io.varve.log.Commit;
+import io.varve.log.CommitLog;
+import io.varve.memtable.MemTables;
+import io.varve.model.Entry;
+import io.varve.model.ErrorCode;
+import io.varve.model.FirstDamage;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.Value;
+import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.storage.StorageService;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Opens snapshots, and refuses revisions and times that cannot be read. Thread-safe. */
+public final class SnapshotManager {
+  /** How far the clock of a client, or of another node, may be ahead of this one. */
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
+
+  private final SnapshotRegistry registry;
+  private final Watermarks visibility;
+  private final RevisionAllocator revisions;
+  private final StoreStateMachine gate;
+  private final LostRevisionTable lost;
+  private final CommitTimes times;
+  private final StoreFormat format;
+  private final FirstDamage damage;
+  private final InstantSource clock;
+  private final VersionReader reader;
+  private final VersionScan scan;
+  private final LogChangeScan recent;
+  private final RecentDeletes recentDeletes;
+
+  public SnapshotManager(
+      StorageService storage,
+      CommitLog log,
+      MemTables memTables,
+      ReadCache cache,
+      SnapshotRegistry registry,
+      Watermarks visibility,
+      RevisionAllocator revisions,
+      StoreStateMachine gate,
+      LostRevisionTable lost,
+      CommitTimes times,
+      StoreFormat format,
+      FirstDamage damage,
+      InstantSource clock) {
+    this.registry = registry;
+    this.visibility = visibility;
+    this.revisions = revisions;
+    this.gate = gate;
+    this.lost = lost;
+    this.times = times;
+    this.format = format;
+    this.damage = damage;
+    this.clock = clock;
+    TombstoneRunCache runs = new TombstoneRunCache(memTables);
+    this.scan = new VersionScan(memTables, runs, storage);
+    this.recentDeletes =
+        new RecentDeletes(runs, scan, registry, visibility, RecentDeletes.LOOK_AFTER);
+    this.reader = new VersionReader(memTables, cache, storage, times);
+    this.recent = new LogChangeScan(log, reader);
+  }
+
+  SnapshotRegistry registry() {
+    return registry;
+  }
+
+  CommitTimes times() {
+    return times;
+  }
+
+  VersionReader reader() {
+    return reader;
+  }
+
+  VersionScan scan() {
+    return scan;
+  }
+
+  LogChangeScan recent() {
+    return recent;
+  }
+
+  FirstDamage damage() {
+    return damage;
+  }
+
+  /** Updates the cached runs of deleted keys; see {@link RecentDeletes#written}. */
+  public void ordered(Commit commit) {
+    recentDeletes.written(commit);
+  }
+
+  /** Caches the runs of keys that were deleted lately. To be called when a commit is visible. */
+  public void afterVisible() {
+    recentDeletes.look();
+  }
+
+  /** Renews {@code key} as {@link Snapshot#renew} does, after all ordered commits. */
+  public @Nullable Value renewNewest(Key key, long expiresAtMs) {
+    return renew(key, Revision.MAX_VALUE, ExpiryFilter.NONE, expiresAtMs);
+  }
+
+  private Snapshot reading(SnapshotRegistry.Lease lease) {
+    return new Snapshot(lease, this);
+  }
+
+  /** Implements {@link Snapshot#renew}. */
+  @Nullable Value renew(Key key, long snapshot, ExpiryFilter filter, long expiresAtMs) {
+    Entry stored = filter.read(reader.stored(key, snapshot));
+    if (stored == null) {
+      return null;
+    }
+    boolean isLarge = stored.value().length() > TtlRenewalResolver.MAX_COPIED_BYTES;
+    return isLarge && format.allowsRenewals()
+        ? Value.renewal(stored.revision().value(), expiresAtMs)
+        : stored.value().expiringAt(expiresAtMs);
+  }
+
+  public Snapshot newest() {
+    return reading(registerNewest(visibility::visible));
+  }
+
+  public Snapshot ofOrdered() {
+    return reading(
+        registerNewest(() -> gate.isOpen() ? revisions.lastCommitted() : visibility.visible()));
+  }
+
+  private SnapshotRegistry.Lease registerNewest(LongSupplier newest) {
+    gate.requireNotClosed();
+    while (true) {
+      try {
+        return registry.register(newest.getAsLong());
+      } catch (StoreException e) {
+        if (e.code() != ErrorCode.REVISION_PRUNED) {
+          throw e;
+        }
+        // Prune overtook us between the two steps; the newest revision has moved on.
+      }
+    }
+  }
+
+  public Snapshot at(Revision revision) {
+    return reading(registerAt(revision));
+  }
+
+  private SnapshotRegistry.Lease registerAt(Revision revision) {
+    requireReached(revision);
+    return registry.register(revision.value());
+  }
+
+  /** Refuses a revision that a crash took back, and one above the newest visible one. */
+  void requireReached(Revision revision) {
+    gate.requireNotClosed();
+    lost.require(revision);
+    long visible = visibility.visible();
+    if (revision.value() > visible) {
+      throw StoreErrors.revisionInFuture(revision.value(), new Revision(visible));
+    }
+  }
+
+  public Snapshot at(Instant time) {
+    gate.requireNotClosed();
+    long revision = times.lastRevisionAt(time.toEpochMilli());
+    lost.require(time, revision, times::timeOf);
+    requireReached(time);
+    long floor = registry.floor();
+    if (revision != 0 && revision < floor && times.isThinned(time)) {
+      // The revision may be an earlier one than that of the time, and may be held.
+      throw StoreErrors.revisionPruned(new Revision(revision), new Revision(floor));
+    }
+    return reading(registry.register(revision));
+  }
+
+  /** Refuses a time after both the clock and the newest commit, which may be ahead of the clock. */
+  private void requireReached(Instant time) {
+    Instant earliest = time.minus(MAX_CLOCK_SKEW);
+    Instant now = clock.instant();
+    long visible = visibility.visible();
+    if (earliest.isAfter(now) && (visible == 0 || earliest.isAfter(times.timeOf(visible)))) {
+      throw StoreErrors.timeInFuture(time, now, new Revision(visible));
+    }
+  }
+
+  /** Keeps {@code revision} readable, or the newest visible one if it is null. */
+  public SnapshotRegistry.Lease register(@Nullable Revision revision) {
+    return revision == null ? registerNewest(visibility::visible) : registerAt(revision);
+  }
+}

@@ -1,0 +1,83 @@
+package io.varve.mvcc.read;
+
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The run of deleted keys that a scan is stepping over, from the last live key or the start of the
+ * scan. Skips runs that are known, and remembers new ones. Used by one thread.
+ */
+final class TombstoneRun {
+  /** Deleted keys to step over between two lookups of a known run. */
+  private static final int ASK_EVERY = 16;
+
+  private final TombstoneRunCache runs;
+  private final boolean reverse;
+  private final long snapshot;
+
+  /** Where it begins in the order of the scan: inclusive upwards, exclusive downwards. */
+  private @Nullable Key edge;
+
+  private long keys;
+
+  /** Begins a scan of {@code range}. */
+  TombstoneRun(TombstoneRunCache runs, KeyRange range, boolean reverse, long snapshot) {
+    this.runs = runs;
+    this.reverse = reverse;
+    this.snapshot = snapshot;
+    this.edge = reverse ? range.end() : range.start();
+  }
+
+  /** Returns {@code range} without the run of deleted keys at its start, if one is known. */
+  KeyRange first(KeyRange range) {
+    Key start = range.start();
+    KeyRange rest = reverse || start == null ? null : runs.behind(start, range, false, snapshot);
+    if (rest == null) {
+      return range;
+    }
+    edge = rest.start();
+    return rest;
+  }
+
+  /**
+   * Steps over a deleted key. Returns the rest of {@code range} behind its run if that is known, or
+   * null.
+   */
+  @Nullable KeyRange dead(Key key, KeyRange range) {
+    KeyRange rest = keys % ASK_EVERY == 0 ? runs.behind(key, range, reverse, snapshot) : null;
+    if (rest == null) {
+      keys++;
+      return null;
+    }
+    endsBefore(key);
+    edge = reverse ? rest.end() : rest.start();
+    return rest;
+  }
+
+  /** Called when the scan has reached a live key. */
+  void live(Key key) {
+    endsBefore(key);
+    edge = reverse ? key : key.successor();
+  }
+
+  /** Called when the scan ends before {@code key}, which may be live. */
+  void endsBefore(Key key) {
+    if (keys > 0) {
+      runs.learn(
+          reverse ? new KeyRange(key.successor(), edge) : new KeyRange(edge, key), keys, snapshot);
+    }
+    keys = 0;
+  }
+
+  /** Called when the scan has reached the end of its range. */
+  void endsWith(KeyRange range) {
+    if (keys > 0) {
+      runs.learn(
+          reverse ? new KeyRange(range.start(), edge) : new KeyRange(edge, range.end()),
+          keys,
+          snapshot);
+    }
+    keys = 0;
+  }
+}

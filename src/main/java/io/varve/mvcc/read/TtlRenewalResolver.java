@@ -1,0 +1,61 @@
+package io.varve.mvcc.read;
+
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.VersionNode;
+import io.varve.model.Key;
+import io.varve.model.StoreErrors;
+import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageService;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves {@linkplain Value#renewal renewals} to the values that they renew. {@code
+ * RetentionFilter} keeps such a value as long as one of its renewals. Thread-safe.
+ */
+record TtlRenewalResolver(MemTables overlay, StorageService storage) {
+  /** Values up to this size are written again instead: that is cheap, and saves reads a lookup. */
+  static final int MAX_COPIED_BYTES = 1024;
+
+  /**
+   * Returns the value of a version that a registered snapshot sees. Throws {@code
+   * STORAGE_CORRUPTED} if it renews a version that is missing.
+   */
+  Value resolve(Key key, Value version) {
+    return version.isRenewal() ? required(find(key, version), version) : version;
+  }
+
+  /** As {@link #resolve}, for a store whose versions are all flushed. */
+  static Value resolveFlushed(StorageService storage, Key key, Value version) {
+    return version.isRenewal() ? required(findFlushed(storage, key, version), version) : version;
+  }
+
+  /** Returns the value of a renewal, or null if both were pruned a moment ago. */
+  @Nullable Value find(Key key, Value renewal) {
+    VersionNode unflushed = overlay.view().find(key, renewal.renewedRevision());
+    return unflushed != null && unflushed.revision() == renewal.renewedRevision()
+        ? renewed(unflushed.value(), renewal)
+        : findFlushed(storage, key, renewal);
+  }
+
+  private static @Nullable Value findFlushed(StorageService storage, Key key, Value renewal) {
+    byte[] row =
+        storage.get(
+            ColumnFamily.VERSIONS, VersionedKeyCodec.encode(key, renewal.renewedRevision()));
+    return row == null ? null : renewed(VersionValueCodec.decode(row), renewal);
+  }
+
+  private static @Nullable Value renewed(@Nullable Value value, Value renewal) {
+    return value == null || value.isRenewal() ? null : value.expiringAt(renewal.expiresAtMs());
+  }
+
+  private static Value required(@Nullable Value value, Value renewal) {
+    if (value == null) {
+      throw StoreErrors.corrupted(
+          "the renewed version of revision " + renewal.renewedRevision() + " is missing.", null);
+    }
+    return value;
+  }
+}

@@ -1,0 +1,172 @@
+package io.varve.mvcc.read;
+
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTableView;
+import io.varve.memtable.MemTables;
+import io.varve.memtable.VersionNode;
+import io.varve.model.Entry;
+import io.varve.model.HistoryEntry;
+import io.varve.model.Invariant;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.Value;
+import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageRow;
+import io.varve.storage.StorageService;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads single keys: the overlay first, then the read cache, then one seek. Thread-safe. */
+record VersionReader(
+    MemTables overlay, ReadCache cache, StorageService storage, CommitTimes times) {
+  /** The entry of {@code key} at {@code snapshot}, which the caller has registered, or null. */
+  @Nullable Entry get(Key key, long snapshot) {
+    Entry stored = stored(key, snapshot);
+    return stored == null || !stored.value().isRenewal()
+        ? stored
+        : new Entry(key, renewals().resolve(key, stored.value()), stored.revision());
+  }
+
+  LatestVersionCheck checkVersions(long snapshot) {
+    MemTableView view = overlay.view();
+    return new LatestVersionCheck(snapshot, view, storage.iterate(ColumnFamily.VERSIONS));
+  }
+
+  TtlRenewalResolver renewals() {
+    return new TtlRenewalResolver(overlay, storage);
+  }
+
+  /** As {@link #get}, but the value may be a renewal. */
+  @Nullable Entry stored(Key key, long snapshot) {
+    int stamp = cache.stamp(key);
+    MemTableView view = overlay.view();
+    VersionNode unflushed = view.find(key, snapshot);
+    if (unflushed != null) {
+      return entry(key, unflushed.revision(), unflushed.value());
+    }
+    ReadCache.Cached cached = cache.get(key);
+    if (cached != null && cached.revision() <= snapshot) {
+      return entry(key, cached.revision(), cached.value());
+    }
+    if (!view.mayChange(key)) {
+      ReadCache.Cached newest = seek(key, Revision.MAX_VALUE);
+      cache.fill(key, stamp, newest);
+      if (newest.revision() <= snapshot) {
+        return entry(key, newest.revision(), newest.value());
+      }
+    }
+    ReadCache.Cached found = seek(key, snapshot);
+    return entry(key, found.revision(), found.value());
+  }
+
+  private ReadCache.Cached seek(Key key, long snapshot) {
+    StorageRow row =
+        storage.first(
+            ColumnFamily.VERSIONS,
+            VersionedKeyCodec.encode(key, snapshot),
+            VersionedKeyCodec.upperBound(key));
+    if (row == null) {
+      return ReadCache.Cached.ABSENT;
+    }
+    long revision = VersionedKeyCodec.revision(row.key());
+    Invariant.check(
+        revision > 0 && revision <= snapshot, "a seek finds no newer version", revision, snapshot);
+    return new ReadCache.Cached(revision, VersionValueCodec.decode(row.value()));
+  }
+
+  private static @Nullable Entry entry(Key key, long revision, @Nullable Value value) {
+    return value == null ? null : new Entry(key, value, new Revision(revision));
+  }
+
+  /**
+   * Returns up to {@code limit} versions of {@code key} at or below {@code snapshot}, newest first.
+   * Stops once their values hold {@code maxBytes}.
+   */
+  List<HistoryEntry> history(Key key, long snapshot, int limit, long maxBytes) {
+    MemTableView view = overlay.view();
+    History versions = new History(key, view, snapshot, limit, maxBytes);
+    for (MemTable generation : view.unflushed()) {
+      VersionNode node = VersionNode.at(generation.newest(key), versions.below - 1);
+      while (node != null && !versions.isFull()) {
+        versions.add(node.revision(), times.timeOf(node.revision()), node.value());
+        node = node.older();
+      }
+    }
+    if (!versions.isFull() && versions.below > 1) {
+      addFlushed(key, versions);
+    }
+    return versions.found;
+  }
+
+  private void addFlushed(Key key, History versions) {
+    byte[] prefix = VersionedKeyCodec.lowerBound(key);
+    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS);
+        TimeIndex.Search commitTimes = times.searchFlushed()) {
+      rows.seek(VersionedKeyCodec.encode(key, versions.below - 1));
+      while (!versions.isFull() && rows.valid()) {
+        byte[] row = rows.key();
+        if (!VersionedKeyCodec.belongsTo(row, prefix)) {
+          return;
+        }
+        long revision = VersionedKeyCodec.revision(row);
+        versions.add(
+            revision,
+            Instant.ofEpochMilli(commitTimes.timeOf(revision)),
+            VersionValueCodec.decode(rows.value()));
+        rows.next();
+      }
+    }
+  }
+
+  /** Collects versions, newest first, until one of the bounds is reached. */
+  private final class History {
+    private final Key key;
+    private final MemTableView view;
+    private final boolean hasDeletedRanges;
+    private final int limit;
+    private final long maxBytes;
+    private final List<HistoryEntry> found = new ArrayList<>();
+    private long bytes;
+
+    /** The revision below which the next version lies. */
+    private long below;
+
+    History(Key key, MemTableView view, long snapshot, int limit, long maxBytes) {
+      this.key = key;
+      this.view = view;
+      this.hasDeletedRanges = view.hasDeletedRanges();
+      this.below = snapshot + 1;
+      this.limit = limit;
+      this.maxBytes = maxBytes;
+    }
+
+    boolean isFull() {
+      return found.size() >= limit || bytes >= maxBytes;
+    }
+
+    /** Adds a version, and before it the tombstone of a deleted range that ended it. */
+    void add(long revision, Instant time, @Nullable Value version) {
+      Value value =
+          version != null && version.isRenewal() ? renewals().find(key, version) : version;
+      if (value == null && version != null) {
+        return; // pruned while the history was read
+      }
+      long deleted =
+          hasDeletedRanges && value != null ? view.firstRangeDelete(key, revision, below) : 0;
+      if (deleted != 0) {
+        found.add(new HistoryEntry(new Revision(deleted), times.timeOf(deleted), null));
+      }
+      if (!isFull()) {
+        found.add(new HistoryEntry(new Revision(revision), time, value));
+        bytes += value == null ? 0 : value.length();
+      }
+      below = revision;
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.varve.mvcc.recovery;
+
+import io.varve.model.LostRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.mvcc.schema.StoreMeta;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a start recovers the store from what it found on disk. Pure: reads and writes nothing.
+ *
+ * @param recovered the newest commit that is left
+ * @param onDisk the newest of them that is on disk
+ * @param handedOut the highest revision that may have been assigned before
+ * @param readOnlyReason why the store opens read-only, or null
+ * @param lost the revisions that were visible once and are gone, or null
+ * @param isDamaged whether records are missing that were on stable storage
+ */
+public record RecoveryPlan(
+    long recovered,
+    long onDisk,
+    long handedOut,
+    @Nullable String readOnlyReason,
+    @Nullable LostRange lost,
+    boolean isDamaged) {
+
+  /**
+   * What was found on disk.
+   *
+   * @param flushed the flushed revision, which stands with the flushed versions
+   * @param logEnd the revision of the last log record, 0 if there is none
+   * @param carried the last commit that a store before this one has left in the heap, or 0
+   * @param synced the revision in the side file
+   * @param ceiling up to where revisions were reserved, and whether readers saw them early
+   * @param damage which file lacks something that was on stable storage, or null
+   */
+  record Found(
+      long flushed,
+      long logEnd,
+      long carried,
+      long synced,
+      StoreMeta.Ceiling ceiling,
+      @Nullable String damage) {}
+
+  /**
+   * Plans a start. What was flushed had been logged before, and what the side file names had been
+   * synced, so where either is missing, data is lost: the store then opens read-only until the
+   * operator accepts that. Revisions above what was recovered count as lost if a client may have
+   * seen commits there.
+   */
+  static RecoveryPlan of(Found found, boolean acceptDataLoss) {
+    long onDisk = Math.max(found.flushed(), found.logEnd());
+    long recovered = Math.max(onDisk, found.carried());
+    long handedOut = Math.max(recovered, Math.max(found.ceiling().revision(), found.synced()));
+    boolean missing =
+        found.damage() != null || found.flushed() > found.logEnd() || onDisk < found.synced();
+    if (missing && !acceptDataLoss) {
+      return new RecoveryPlan(recovered, onDisk, handedOut, reason(found), null, true);
+    }
+    boolean wasSeen = missing || found.ceiling().visibleEarly();
+    LostRange lost =
+        wasSeen && handedOut > recovered
+            ? new LostRange(new Revision(recovered), new Revision(handedOut))
+            : null;
+    return new RecoveryPlan(recovered, onDisk, handedOut, null, lost, missing);
+  }
+
+  private static String reason(Found found) {
+    long expected = Math.max(found.synced(), found.flushed());
+    String cause = found.damage() == null ? "" : " Cause: " + found.damage();
+    String what =
+        found.logEnd() >= expected && found.damage() != null
+            ? "Commits that were on stable storage are damaged or missing: " + found.damage()
+            : ("Commits that were on stable storage are missing: revision %s was reached, and the"
+                    + " log ends at %s.%s")
+                .formatted(expected, found.logEnd(), cause);
+    return what + " Restore a checkpoint, or " + StoreErrors.ACCEPT_LOSS + ".";
+  }
+}

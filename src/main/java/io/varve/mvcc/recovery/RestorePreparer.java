@@ -1,0 +1,76 @@
+package io.varve.mvcc.recovery;
+
+import io.varve.model.LostRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreId;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageService;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a copy of a checkpoint into a store of its own, before it is opened as one. */
+public final class RestorePreparer {
+  /*
+   * The copy has, in sorted files, everything up to the revision of the checkpoint; flushes of
+   * later commits waited until it was made. So nothing above that revision is there, and it needs
+   * no log: its own is made when it is first opened.
+   *
+   * The new store continues above every revision that the replaced store, or the one the checkpoint
+   * was made of, may have assigned. What lies between counts as lost, and the store id is new, so
+   * no ETag, page token or revision of the earlier store is ever answered from this one.
+   */
+  private RestorePreparer() {}
+
+  /**
+   * Prepares {@code copy}; durable when it returns. Throws {@code STORAGE_CORRUPTED} if it is no
+   * copy of a checkpoint of {@code revision}, and {@code UNKNOWN_FORMAT}.
+   *
+   * @param madeAt when the making of the checkpoint began: up to then nothing is missing
+   * @param handedOut the highest revision that the replaced store may have assigned
+   * @param replacedLog the name of the log of that store, which is deleted when the new one is
+   *     first opened; null if it is not known
+   * @return the new ceiling: the next commit gets a revision above it
+   */
+  public static Revision prepare(
+      StorageService copy,
+      Revision revision,
+      Instant madeAt,
+      StoreId newId,
+      long handedOut,
+      @Nullable String replacedLog) {
+    StoreFormat.require(copy.get(ColumnFamily.META, StoreFormat.key()));
+    StoreMeta meta = new StoreMeta(copy);
+    long flushed = VersionedKeyCodec.flushed(copy);
+    if (flushed != revision.value()) {
+      throw StoreErrors.corrupted(
+          "its sorted files end at revision " + flushed + ", not at " + revision + ".", null);
+    }
+    long ceiling =
+        LongStream.of(handedOut, meta.ceiling().revision(), revision.value()).max().getAsLong();
+    Revision upTo = new Revision(Math.min(ceiling, Revision.MAX_VALUE));
+    meta.beginAnew(newId, new LostRange(revision, upTo), madeAt.toEpochMilli(), replacedLog);
+    return upTo;
+  }
+
+  /** The highest revision that a store may have assigned. It must not be open for writing. */
+  public static long handedOut(StorageService storage) {
+    long ceiling = new StoreMeta(storage).ceiling().revision();
+    return Math.max(ceiling, VersionedKeyCodec.flushed(storage));
+  }
+
+  /** The name of the directory of a store's log, or null if it has none yet. */
+  public static @Nullable String logOf(StorageService storage) {
+    return new StoreMeta(storage).logName();
+  }
+
+  /** The revision in the side file of the last store in {@code directory}; 0 if there is none. */
+  public static long lastSynced(Path directory) {
+    return SyncedRevisionFile.readOfAnyStore(directory);
+  }
+}

@@ -1,0 +1,137 @@
+package io.varve.mvcc.recovery;
+
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The side file {@code SYNCED}: store id and last synced revision, one per line, in ASCII. The id
+ * is combined with a hash of the revision by exclusive or, so that a changed digit shows. Varve
+ * 0.2.0 wrote the plain id, and ignores the present form as the file of another store.
+ *
+ * <p>It is written about once a second, never on the way of a commit, and is a lower bound of what
+ * a start must find. A log that lost synced records at its end may look sound; this file shows the
+ * loss. Thread-safe.
+ */
+public final class SyncedRevisionFile {
+  private static final String NAME = "SYNCED";
+  private static final Pattern CONTENT = Pattern.compile("([0-9a-f]{16})\n([0-9]{1,16})\n");
+
+  private final Path directory;
+  private final Path file;
+  private final StoreId storeId;
+
+  /** What this run wrote, -1 if nothing. */
+  private long written = -1;
+
+  public SyncedRevisionFile(Path directory, StoreId storeId) {
+    this.directory = directory;
+    this.file = directory.resolve(NAME);
+    this.storeId = storeId;
+  }
+
+  private record Content(long idBits, long revision) {
+    /** The ids of the stores that may have written this. */
+    List<StoreId> storeIds() {
+      return List.of(StoreId.of(idBits ^ hash(revision)), StoreId.of(idBits));
+    }
+  }
+
+  /**
+   * Returns the revision in the file; 0 if there is no file. One that is damaged, or of another
+   * store, counts as missing, and {@code warning} is told so.
+   */
+  public long read(Consumer<String> warning) {
+    Content content = content(directory);
+    if (content != null && content.storeIds().contains(storeId)) {
+      return content.revision();
+    }
+    if (Files.exists(file)) {
+      warning.accept(
+          "File "
+              + file
+              + " is damaged or belongs to another store, and is written anew. This start cannot"
+              + " tell whether commits are missing at the very end of the log. Check the disk.");
+    }
+    return 0;
+  }
+
+  /** The revision in the file, whichever store wrote it; 0 if there is no file that can be read. */
+  static long readOfAnyStore(Path directory) {
+    Content content = content(directory);
+    return content == null ? 0 : content.revision();
+  }
+
+  /** The ids of the stores that may have written the file; none if it cannot be read. */
+  static List<StoreId> storeIds(Path directory) {
+    Content content = content(directory);
+    return content == null ? List.of() : content.storeIds();
+  }
+
+  private static @Nullable Content content(Path directory) {
+    try {
+      Matcher lines =
+          CONTENT.matcher(Files.readString(directory.resolve(NAME), StandardCharsets.US_ASCII));
+      long revision = lines.matches() ? Long.parseLong(lines.group(2)) : -1;
+      return revision < 0 || revision > Revision.MAX_VALUE
+          ? null
+          : new Content(HexFormat.fromHexDigitsToLong(lines.group(1)), revision);
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  /** The multiplier is odd, so no two revisions have the same hash. */
+  private static long hash(long revision) {
+    return revision * 0x9E3779B97F4A7C15L;
+  }
+
+  /** Writes {@code revision} unless this run has written it or a higher one. */
+  public synchronized void raiseTo(long revision) {
+    if (revision > written) {
+      write(revision);
+      written = revision;
+    }
+  }
+
+  /** Replaces the file: temporary file, fsync, rename, fsync of the directory. */
+  private void write(long revision) {
+    Path temporary = directory.resolve(NAME + ".tmp");
+    StoreId combined = StoreId.of(storeId.bits() ^ hash(revision));
+    byte[] content = (combined.text() + "\n" + revision + "\n").getBytes(StandardCharsets.US_ASCII);
+    try {
+      try (FileChannel channel =
+          FileChannel.open(
+              temporary,
+              StandardOpenOption.CREATE,
+              StandardOpenOption.TRUNCATE_EXISTING,
+              StandardOpenOption.WRITE)) {
+        ByteBuffer bytes = ByteBuffer.wrap(content);
+        while (bytes.hasRemaining()) {
+          channel.write(bytes);
+        }
+        channel.force(true);
+      }
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      try (FileChannel parent = FileChannel.open(directory, StandardOpenOption.READ)) {
+        parent.force(true);
+      }
+    } catch (IOException e) {
+      throw StoreErrors.io("write " + file, String.valueOf(e.getMessage()), e);
+    }
+  }
+}

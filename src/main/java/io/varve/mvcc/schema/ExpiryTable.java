@@ -1,0 +1,278 @@
+package io.varve.mvcc.schema;
+
+import io.varve.log.Commit;
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.model.Expiry;
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.model.Value;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Lists the versions that expire, in the order in which they do. Thread-safe.
+ *
+ * <p>Rows in {@code meta}:
+ *
+ * <pre>
+ * expiry/ ms since 1970, 8 | revision, 8 | key    | nothing |
+ * expiry-swept                                    | the row at which {@link #sweep} continues;
+ *                                                   nothing once it has ended |
+ * </pre>
+ */
+public final class ExpiryTable {
+  /*
+   * An expiry is a part of its version, and this table only serves to find those that are due. An
+   * entry is in the heap from the time its commit is ordered until a flush writes its row, in the
+   * synced batch that comes before the flushed revision moves. A start replays what was not
+   * flushed. A row stays when the key is written again, until it is due or prune removes its
+   * version: looking up the replaced version would cost each flush a read for every key. So before
+   * a key is expired, it must be checked that it still has the version of that revision.
+   */
+  private static final byte[] PREFIX = StoreMeta.ascii("expiry/");
+  private static final byte[] END = StoreMeta.ascii("expiry0");
+  private static final byte[] SWEPT_KEY = StoreMeta.ascii("expiry-swept");
+
+  /** Rows that one batch removes, and that one step of the sweep checks. */
+  private static final int STEP_ROWS = 2_000;
+
+  private static final Comparator<Expiry> FIRST =
+      Comparator.comparingLong(Expiry::atMs)
+          .thenComparing(Expiry::revision)
+          .thenComparing(Expiry::key);
+
+  private final StorageService storage;
+  private final InstantSource clock;
+
+  /** Expiries that have no row yet. Added under the commit lock, removed by the flush. */
+  private final NavigableSet<Expiry> recent = new ConcurrentSkipListSet<>(FIRST);
+
+  /**
+   * No row is below this one. A search begins here, and not at the tombstones of all rows that were
+   * removed. Each flush stores a new array, so that a search notices rows that it may have missed.
+   */
+  private final AtomicReference<byte[]> lowest = new AtomicReference<>(PREFIX);
+
+  private final AtomicLong removedBytes = new AtomicLong();
+
+  public ExpiryTable(StorageService storage, InstantSource clock) {
+    this.storage = storage;
+    this.clock = clock;
+  }
+
+  /** Adds the expiries of a record that was ordered or replayed. */
+  public void add(LogRecord logged) {
+    if (logged instanceof Commit commit) {
+      List<Write> writes = commit.writes();
+      for (int i = 0; i < writes.size(); i++) {
+        Value value = writes.get(i).value();
+        if (value != null && value.expiresAtMs() != Value.NEVER) {
+          recent.add(
+              new Expiry(
+                  value.expiresAtMs(), new Revision(commit.revision()), writes.get(i).key()));
+        }
+      }
+    }
+  }
+
+  /** Returns the expiries of a flush, and adds a row for each that it does not supersede. */
+  public List<Expiry> addFlushed(StorageBatch rows, ImmutableMemTables frozen) {
+    long revision = frozen.lastRevision();
+    List<Expiry> flushed =
+        recent.stream().filter(expiry -> expiry.revision().value() <= revision).toList();
+    for (Expiry expiry : flushed) {
+      if (frozen.isNewest(expiry.key(), expiry.revision().value())) {
+        rows.put(ColumnFamily.META, row(expiry), new byte[0]);
+      }
+    }
+    return flushed;
+  }
+
+  /** Writes the rows of all flushed versions above {@code revision} again. Reads every version. */
+  public void rebuildAbove(long revision) {
+    StorageBatch rows = new StorageBatch();
+    try (StorageIterator versions = storage.iterate(ColumnFamily.VERSIONS)) {
+      for (versions.seek(VersionedKeyCodec.FIRST_VERSION); versions.valid(); versions.next()) {
+        byte[] version = versions.key();
+        long written = VersionedKeyCodec.revision(version);
+        long atMs =
+            written > revision ? VersionValueCodec.expiresAtMs(versions.value()) : Value.NEVER;
+        if (atMs != Value.NEVER) {
+          Expiry expiry = new Expiry(atMs, new Revision(written), VersionedKeyCodec.key(version));
+          rows.put(ColumnFamily.META, row(expiry), new byte[0]);
+        }
+        if (rows.mutations().size() == STEP_ROWS) {
+          write(rows);
+          rows = new StorageBatch();
+        }
+      }
+    }
+    write(rows);
+  }
+
+  /** Removes from the heap what {@link #addFlushed} returned. Called once the rows are written. */
+  public void noteFlushed(List<Expiry> flushed) {
+    if (!flushed.isEmpty()) {
+      byte[] first = row(flushed.getFirst());
+      lowest.updateAndGet(row -> (Arrays.compareUnsigned(row, first) < 0 ? row : first).clone());
+      flushed.forEach(recent::remove);
+    }
+  }
+
+  /** Returns up to {@code limit} expiries that are due and {@code wanted}, the earliest first. */
+  public List<Expiry> due(int limit, Predicate<Expiry> wanted) {
+    long now = clock.millis();
+    List<Expiry> due = new ArrayList<>();
+    for (Expiry expiry : recent) {
+      if (expiry.atMs() > now || due.size() == limit) {
+        break;
+      }
+      if (wanted.test(expiry)) {
+        due.add(expiry);
+      }
+    }
+    addFlushedDue(due, limit, wanted, now);
+    return due.stream().sorted(FIRST).distinct().limit(limit).toList();
+  }
+
+  private void addFlushedDue(List<Expiry> due, int limit, Predicate<Expiry> wanted, long now) {
+    byte[] from = lowest.get();
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      rows.seek(from);
+      lowest.compareAndSet(from, StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : END);
+      for (int found = 0; found < limit && StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
+        Expiry expiry = expiry(rows.key());
+        if (expiry.atMs() > now) {
+          break;
+        }
+        if (wanted.test(expiry)) {
+          due.add(expiry);
+          found++;
+        }
+      }
+    }
+  }
+
+  /** Removes expiries that are done: their keys are deleted, or were written again. */
+  public void remove(Collection<Expiry> done) {
+    StorageBatch rows = new StorageBatch();
+    for (Expiry expiry : done) {
+      if (!recent.remove(expiry)) {
+        delete(rows, row(expiry));
+      }
+    }
+    write(rows);
+  }
+
+  /** Removes the rows of flushed versions that prune is about to remove, if they have any. */
+  public void removePruned(List<Expiry> pruned) {
+    StorageBatch rows = new StorageBatch();
+    for (Expiry expiry : pruned) {
+      byte[] row = row(expiry);
+      // A needless tombstone would slow down every search for the rows that are due.
+      if (storage.get(ColumnFamily.META, row) != null) {
+        delete(rows, row);
+      }
+      if (rows.mutations().size() == STEP_ROWS) {
+        write(rows);
+        rows = new StorageBatch();
+      }
+    }
+    write(rows);
+  }
+
+  /**
+   * Removes the rows whose versions Varve 0.2.0 has pruned, once in the life of a store. Returns
+   * false if the time ran out; the next call continues, also after a restart.
+   */
+  public boolean sweep(LongSupplier flushed, BooleanSupplier mayContinue) {
+    byte[] stored = storage.get(ColumnFamily.META, SWEPT_KEY);
+    byte[] next = stored == null ? PREFIX : stored;
+    while (next.length > 0) {
+      StorageBatch rows = new StorageBatch();
+      next = sweepStep(next, flushed.getAsLong(), rows);
+      write(rows.put(ColumnFamily.META, SWEPT_KEY, next));
+      if (next.length > 0 && !mayContinue.getAsBoolean()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the first row that is left to be checked, or no bytes if there is none. */
+  private byte[] sweepStep(byte[] from, long flushed, StorageBatch removals) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META);
+        StorageIterator versions = storage.iterate(ColumnFamily.VERSIONS)) {
+      rows.seek(from);
+      for (int i = 0; i < STEP_ROWS && StoreMeta.hasPrefix(rows, PREFIX); i++) {
+        Expiry expiry = expiry(rows.key());
+        byte[] version = VersionedKeyCodec.encode(expiry.key(), expiry.revision().value());
+        versions.seek(version);
+        boolean exists = versions.valid() && Arrays.equals(versions.key(), version);
+        if (!exists && expiry.revision().value() <= flushed) {
+          delete(removals, rows.key());
+        }
+        rows.next();
+      }
+      return StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : new byte[0];
+    }
+  }
+
+  /** Bytes of the rows that were removed since the store was opened. */
+  public long removedBytes() {
+    return removedBytes.get();
+  }
+
+  private void delete(StorageBatch rows, byte[] row) {
+    rows.delete(ColumnFamily.META, row);
+    removedBytes.addAndGet(row.length);
+  }
+
+  private void write(StorageBatch rows) {
+    if (!rows.isEmpty()) {
+      storage.write(rows);
+    }
+  }
+
+  private static byte[] row(Expiry expiry) {
+    byte[] key = expiry.key().array();
+    return ByteBuffer.allocate(PREFIX.length + 2 * Long.BYTES + key.length)
+        .put(PREFIX)
+        .putLong(expiry.atMs())
+        .putLong(expiry.revision().value())
+        .put(key)
+        .array();
+  }
+
+  private static Expiry expiry(byte[] row) {
+    int keyAt = PREFIX.length + 2 * Long.BYTES;
+    if (row.length <= keyAt) {
+      throw StoreErrors.corrupted("the row of an expiry cannot be read.", null);
+    }
+    ByteBuffer fields = ByteBuffer.wrap(row, PREFIX.length, 2 * Long.BYTES);
+    return new Expiry(
+        fields.getLong(),
+        new Revision(fields.getLong()),
+        Key.copyOf(Arrays.copyOfRange(row, keyAt, row.length)));
+  }
+}

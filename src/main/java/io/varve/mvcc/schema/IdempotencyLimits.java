@@ -1,0 +1,12 @@
+package io.varve.mvcc.schema;
+
+/**
+ * How many outcomes may be kept.
+ *
+ * @param maxCount outcomes at a time
+ * @param maxBytes bytes of their rows
+ */
+public record IdempotencyLimits(long maxCount, long maxBytes) {
+  /** The limits of the service unless configured otherwise. */
+  public static final IdempotencyLimits DEFAULTS = new IdempotencyLimits(5_000_000, 1L << 30);
+}

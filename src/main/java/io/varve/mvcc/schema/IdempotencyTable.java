@@ -1,0 +1,334 @@
+package io.varve.mvcc.schema;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.log.LogRecord;
+import io.varve.log.codec.IdempotencyRecordCodec;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
+import io.varve.model.LostRange;
+import io.varve.model.StoreErrors;
+import io.varve.model.TransactionErrors;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the outcomes of requests and transactions for clients that ask again. Thread-safe.
+ *
+ * <p>Rows in {@code meta}; names are ASCII, integers big-endian, and every write is synced:
+ *
+ * <pre>
+ * outcome/     id, 16 bytes                    | row of IdempotencyRecordCodec |
+ * outcome-end/ ms at which it ends, 8 | id, 16 | bytes of the row, 8 |
+ * outcome-total                                | outcomes, 8 | bytes of their rows, 8 |
+ * </pre>
+ */
+public final class IdempotencyTable {
+  /*
+   * An outcome is a part of its commit: it is in the same log record, so either both survive a
+   * crash or neither does. It is found as soon as the commit is ordered, visible or not, so a
+   * caller must look at its revision. It stays in the heap, and counts as heap of the overlay,
+   * until a flush writes its row, in the synced batch that comes before the flushed revision moves.
+   * A start replays what was not flushed, outcomes included; a flush that is done twice finds the
+   * row of the same revision, or of a later one, and leaves it.
+   *
+   * An id may be used again once its time is up. Of several outcomes of one id that are flushed
+   * together the newest gets a row. A row that is overwritten leaves its end row behind, so the
+   * expiry checks whether the row still ends at that time.
+   */
+  private static final byte[] ROW_PREFIX = StoreMeta.ascii("outcome/");
+  private static final byte[] END_PREFIX = StoreMeta.ascii("outcome-end/");
+  private static final byte[] TOTAL_KEY = StoreMeta.ascii("outcome-total");
+
+  /** Rows that one step of the expiry removes. */
+  private static final int STEP_ROWS = 1_000;
+
+  private static final long LONGEST_RETRY_MS = 3_600_000;
+
+  private final StorageService storage;
+  private final InstantSource clock;
+  private final IdempotencyLimits limits;
+
+  /** Outcomes that have no row yet. Added under the commit lock, removed by the flush. */
+  private final Map<IdempotencyId, CommittedIdempotencyRecord> recent = new ConcurrentHashMap<>();
+
+  private final AtomicLong recentBytes = new AtomicLong();
+  private final AtomicLong expiredBytes = new AtomicLong();
+
+  /**
+   * Held while rows are written, since they are counted. Lock order: maintenance, then this one.
+   */
+  private final ReentrantLock writing = new ReentrantLock();
+
+  /** The total in the row on disk. Written under {@link #writing}, read without it. */
+  private volatile Total total;
+
+  /** The ranges of lost commits, whose outcomes are ignored. */
+  private volatile List<LostRange> lostRanges = List.of();
+
+  private record Total(long count, long bytes) {
+    static final Total NONE = new Total(0, 0);
+
+    Total plus(Total more) {
+      return new Total(count + more.count, bytes + more.bytes);
+    }
+  }
+
+  public IdempotencyTable(StorageService storage, InstantSource clock, IdempotencyLimits limits) {
+    this.storage = storage;
+    this.clock = clock;
+    this.limits = limits;
+    this.total = readTotal();
+  }
+
+  private Total readTotal() {
+    byte[] row = storage.get(ColumnFamily.META, TOTAL_KEY);
+    if (row == null) {
+      return Total.NONE;
+    }
+    ByteBuffer fields = StoreMeta.fields("outcome-total", row, 2 * Long.BYTES);
+    return new Total(fields.getLong(), fields.getLong());
+  }
+
+  public void noteLost(List<LostRange> ranges) {
+    lostRanges = List.copyOf(ranges);
+  }
+
+  /** Adds the outcomes of a record that was ordered or replayed. */
+  public void add(LogRecord logged) {
+    for (IdempotencyRecord outcome : logged.outcomes()) {
+      CommittedIdempotencyRecord before =
+          recent.put(
+              outcome.id(),
+              new CommittedIdempotencyRecord(outcome, logged.revision(), logged.timeMs()));
+      recentBytes.addAndGet(bytesOf(outcome) - (before == null ? 0 : bytesOf(before.record())));
+    }
+  }
+
+  private static long bytesOf(IdempotencyRecord outcome) {
+    return IdempotencyRecordCodec.rowBytes(outcome);
+  }
+
+  /**
+   * Returns the outcome with this id, or null if there is none or it has expired. Its commit may
+   * not be visible yet, and may never be.
+   */
+  public @Nullable CommittedIdempotencyRecord find(IdempotencyId id) {
+    CommittedIdempotencyRecord found = recent.get(id);
+    if (found == null) {
+      found = findRow(id);
+    }
+    return found == null || found.keptUntilMs() <= clock.millis() ? null : found;
+  }
+
+  private @Nullable CommittedIdempotencyRecord findRow(IdempotencyId id) {
+    byte[] row = storage.get(ColumnFamily.META, rowKey(id));
+    CommittedIdempotencyRecord found =
+        row == null ? null : IdempotencyRecordCodec.decodeRow(id, row);
+    return found == null || isLost(found.revision()) ? null : found;
+  }
+
+  private boolean isLost(long revision) {
+    return lostRanges.stream().anyMatch(range -> range.contains(revision));
+  }
+
+  /** Throws {@code STORE_UNAVAILABLE} if no more outcomes can be kept until some expire. */
+  public void requireRoom() {
+    requireRoom(limits.maxBytes());
+  }
+
+  /** Throws as {@link #requireRoom()} does, but leaves a quarter of the bytes to small outcomes. */
+  public void requireRoomForLarge() {
+    requireRoom(limits.maxBytes() - limits.maxBytes() / 4);
+  }
+
+  private void requireRoom(long maxBytes) {
+    Total rows = total;
+    long count = rows.count() + recent.size();
+    long bytes = rows.bytes() + recentBytes.get();
+    if (count >= limits.maxCount() || bytes >= maxBytes) {
+      throw TransactionErrors.outcomesFull(
+          count, bytes, Math.clamp(msToNextEnd(), 1, LONGEST_RETRY_MS));
+    }
+  }
+
+  private long msToNextEnd() {
+    try (StorageIterator ends = storage.iterate(ColumnFamily.META)) {
+      ends.seek(END_PREFIX);
+      return StoreMeta.hasPrefix(ends, END_PREFIX)
+          ? endOf(ends.key()).timeMs() - clock.millis()
+          : 0;
+    }
+  }
+
+  public long count() {
+    return total.count() + recent.size();
+  }
+
+  /** Bytes of the rows of the outcomes that are kept. */
+  public long bytes() {
+    return total.bytes() + recentBytes.get();
+  }
+
+  /** Bytes of the rows that have expired since the store was opened. */
+  public long expiredBytes() {
+    return expiredBytes.get();
+  }
+
+  /** Writes {@code rows} and the outcomes of the generations, in one synced batch. */
+  public void flush(StorageBatch rows, ImmutableMemTables frozen) {
+    Collection<CommittedIdempotencyRecord> flushed = newestOf(frozen);
+    writing.lock();
+    try {
+      // Not the total in the heap: a write that reported a failure may have succeeded.
+      Total before = readTotal();
+      Total next = before;
+      for (CommittedIdempotencyRecord outcome : flushed) {
+        next = next.plus(put(rows, outcome));
+      }
+      write(rows, before, next);
+    } finally {
+      writing.unlock();
+    }
+    for (CommittedIdempotencyRecord outcome : flushed) {
+      if (recent.remove(outcome.record().id(), outcome)) {
+        recentBytes.addAndGet(-bytesOf(outcome.record()));
+      }
+    }
+  }
+
+  /** Returns the newest outcome of each id: earlier ones can no longer be found. */
+  private static Collection<CommittedIdempotencyRecord> newestOf(ImmutableMemTables frozen) {
+    Map<IdempotencyId, CommittedIdempotencyRecord> outcomes = new LinkedHashMap<>();
+    frozen.forEachRecord(
+        logged -> {
+          for (IdempotencyRecord outcome : logged.outcomes()) {
+            outcomes.put(
+                outcome.id(),
+                new CommittedIdempotencyRecord(outcome, logged.revision(), logged.timeMs()));
+          }
+        });
+    return outcomes.values();
+  }
+
+  /** Adds the rows of an outcome, unless it has them. Returns what that adds to the total. */
+  private Total put(StorageBatch rows, CommittedIdempotencyRecord outcome) {
+    IdempotencyId id = outcome.record().id();
+    byte[] before = storage.get(ColumnFamily.META, rowKey(id));
+    if (before != null
+        && IdempotencyRecordCodec.decodeRow(id, before).revision() >= outcome.revision()) {
+      return Total.NONE; // written by a flush that was cut short
+    }
+    byte[] row = IdempotencyRecordCodec.encodeRow(outcome);
+    byte[] endKey = endKey(outcome);
+    // The earlier outcome has an end row of its own, unless it ends at the same time.
+    byte[] sameEnd = before == null ? null : storage.get(ColumnFamily.META, endKey);
+    rows.put(ColumnFamily.META, rowKey(id), row);
+    rows.put(ColumnFamily.META, endKey, StoreMeta.longs(row.length));
+    return sameEnd == null ? new Total(1, row.length) : new Total(0, row.length - longOf(sameEnd));
+  }
+
+  /** Removes expired outcomes and returns how many. */
+  public int expireOverdue() {
+    long now = clock.millis();
+    int removed = 0;
+    int step;
+    do {
+      step = expireStep(now);
+      removed += step;
+    } while (step == STEP_ROWS);
+    return removed;
+  }
+
+  private int expireStep(long now) {
+    writing.lock();
+    try (StorageIterator ends = storage.iterate(ColumnFamily.META)) {
+      StorageBatch rows = new StorageBatch();
+      Total before = readTotal();
+      Total next = before;
+      int removed = 0;
+      for (ends.seek(END_PREFIX);
+          removed < STEP_ROWS && StoreMeta.hasPrefix(ends, END_PREFIX);
+          ends.next()) {
+        End end = endOf(ends.key());
+        if (end.timeMs() > now) {
+          break;
+        }
+        removeIfEnded(rows, end);
+        rows.delete(ColumnFamily.META, ends.key());
+        next = next.plus(new Total(-1, -longOf(ends.value())));
+        removed++;
+      }
+      if (removed > 0) {
+        write(rows, before, next);
+        expiredBytes.addAndGet(before.bytes() - next.bytes());
+      }
+      return removed;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private void removeIfEnded(StorageBatch rows, End end) {
+    byte[] key = rowKey(end.id());
+    byte[] row = storage.get(ColumnFamily.META, key);
+    if (row != null
+        && IdempotencyRecordCodec.decodeRow(end.id(), row).keptUntilMs() == end.timeMs()) {
+      rows.delete(ColumnFamily.META, key);
+    }
+  }
+
+  @GuardedBy("writing")
+  private void write(StorageBatch rows, Total before, Total next) {
+    if (!next.equals(before)) {
+      rows.put(ColumnFamily.META, TOTAL_KEY, StoreMeta.longs(next.count(), next.bytes()));
+    }
+    if (!rows.isEmpty()) {
+      storage.write(rows);
+    }
+    total = next;
+  }
+
+  private record End(long timeMs, IdempotencyId id) {}
+
+  private static End endOf(byte[] key) {
+    if (key.length != END_PREFIX.length + Long.BYTES + IdempotencyId.BYTES) {
+      throw StoreErrors.corrupted("the end row of an outcome cannot be read.", null);
+    }
+    ByteBuffer fields = ByteBuffer.wrap(key, END_PREFIX.length, key.length - END_PREFIX.length);
+    return new End(fields.getLong(), IdempotencyId.read(fields));
+  }
+
+  private static byte[] rowKey(IdempotencyId id) {
+    ByteBuffer key = ByteBuffer.allocate(ROW_PREFIX.length + IdempotencyId.BYTES).put(ROW_PREFIX);
+    id.write(key);
+    return key.array();
+  }
+
+  private static byte[] endKey(CommittedIdempotencyRecord outcome) {
+    ByteBuffer key = ByteBuffer.allocate(END_PREFIX.length + Long.BYTES + IdempotencyId.BYTES);
+    key.put(END_PREFIX).putLong(outcome.keptUntilMs());
+    outcome.record().id().write(key);
+    return key.array();
+  }
+
+  private static long longOf(byte[] row) {
+    if (row.length != Long.BYTES) {
+      throw StoreErrors.corrupted("the end row of an outcome cannot be read.", null);
+    }
+    return ByteBuffer.wrap(row).getLong();
+  }
+}

@@ -1,0 +1,81 @@
+package io.varve.mvcc.schema;
+
+import io.varve.log.Commit;
+import io.varve.log.LogReplication;
+import io.varve.log.Write;
+import io.varve.model.StoreErrors;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The version of a store's on-disk format, and the row of {@code meta} that records it. A store has
+ * version {@link #INITIAL} until its first renewal, so that older programs can open it as long as
+ * they can read it. Thread-safe.
+ */
+public final class StoreFormat {
+  /** The version of a new store, and the oldest one that this program reads. */
+  public static final int INITIAL = 3;
+
+  /** The newest version that this program reads. It adds renewals. */
+  public static final int NEWEST = 4;
+
+  private final StoreMeta meta;
+  private final @Nullable LogReplication cluster;
+  private volatile int version;
+
+  /** The format of an open store; {@code cluster} is null for a single store. */
+  public StoreFormat(StoreMeta meta, @Nullable LogReplication cluster) {
+    this.meta = meta;
+    this.cluster = cluster;
+    this.version = meta.format();
+  }
+
+  public int version() {
+    return version;
+  }
+
+  /** Whether every store that applies the log can read a renewal. */
+  public boolean allowsRenewals() {
+    return version == NEWEST || cluster == null || cluster.allRead(NEWEST);
+  }
+
+  /** Raises the version, on stable storage, if {@code commit} needs it. Holds the commit lock. */
+  public void raiseFor(Commit commit) {
+    for (int i = 0; version < NEWEST && i < commit.writes().size(); i++) {
+      Write write = commit.writes().get(i);
+      if (write.value() != null && write.value().isRenewal()) {
+        meta.writeFormat(NEWEST);
+        version = NEWEST;
+      }
+    }
+  }
+
+  /** Whether this program reads stores of this version. */
+  public static boolean isKnown(int version) {
+    return version >= INITIAL && version <= NEWEST;
+  }
+
+  /** Returns the key of the row, which is the same in every version. */
+  public static byte[] key() {
+    return StoreMeta.ascii("format");
+  }
+
+  static byte[] row(int version) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(version).array();
+  }
+
+  /**
+   * Throws {@code UNKNOWN_FORMAT} unless {@code row} names a known version, and {@code
+   * STORAGE_CORRUPTED} if it cannot be read. A missing row counts as version 0.
+   */
+  public static void require(byte @Nullable [] row) {
+    int found = versionIn(row);
+    if (!isKnown(found)) {
+      throw StoreErrors.unknownFormat(found, NEWEST);
+    }
+  }
+
+  static int versionIn(byte @Nullable [] row) {
+    return row == null ? 0 : StoreMeta.fields("format", row, Integer.BYTES).getInt();
+  }
+}

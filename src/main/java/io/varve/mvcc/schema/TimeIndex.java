@@ -1,0 +1,264 @@
+package io.varve.mvcc.schema;
+
+import io.varve.log.LogRecord;
+import io.varve.memtable.AppendList;
+import io.varve.memtable.MemTable;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commit times of flushed revisions, to the millisecond. One row of {@code meta} for each
+ * second with commits, and one for the progress of {@link #thin}:
+ *
+ * <pre>
+ * time/        second since 1970, 8 bytes | {@link TimeIndexRow}
+ * time-thinned                            | second of the last row that was thinned, 8 bytes
+ * </pre>
+ *
+ * <p>{@code TimeIndexSweep} removes thinned rows once their versions are pruned.
+ *
+ * <p>Thread-safe: it keeps no state of its own. One thread at a time may write.
+ */
+public record TimeIndex(StorageService storage) {
+  private static final byte[] PREFIX = StoreMeta.ascii("time/");
+  private static final byte[] THINNED_KEY = StoreMeta.ascii("time-thinned");
+
+  private static final long MS_PER_SECOND = 1000;
+
+  /** The commits of a second, counted from 1970. */
+  public record Row(long second, TimeIndexRow commits) {
+    long timeOf(long revision) {
+      return second * MS_PER_SECOND + commits.millisecondOf(revision);
+    }
+  }
+
+  /**
+   * Adds the records of a flush to {@code rows}, commits or not: each revision has a time. A flush
+   * that is repeated after a crash replaces what the first attempt wrote.
+   *
+   * <p>Times never fall in the index. They could if the clock was set back while the log was lost;
+   * such commits get the time of the one before.
+   */
+  public void addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
+    Row row = removeAbove(rows, oldestFirst.getFirst().records().get(0).previous());
+    long timeMs = row == null ? 0 : row.timeOf(row.commits().lastRevision());
+    for (MemTable generation : oldestFirst) {
+      AppendList<LogRecord> records = generation.records();
+      for (int i = 0; i < records.size(); i++) {
+        LogRecord logged = records.get(i);
+        timeMs = Math.max(timeMs, logged.timeMs());
+        long second = timeMs / MS_PER_SECOND;
+        if (row == null || row.second() != second) {
+          put(rows, row);
+          row = new Row(second, new TimeIndexRow());
+        }
+        row.commits().add((int) (timeMs % MS_PER_SECOND), logged.revision());
+      }
+    }
+    put(rows, row);
+  }
+
+  /**
+   * Removes the commits above {@code revision}, which is that of a commit or 0. Returns the newest
+   * row that is left, or null.
+   */
+  public @Nullable Row removeAbove(StorageBatch rows, long revision) {
+    try (StorageIterator found = storage.iterate(ColumnFamily.META)) {
+      found.seekForPrev(key(Long.MAX_VALUE));
+      Row row = row(found);
+      while (row != null && row.commits().lastRevision() > revision) {
+        found.prev();
+        Row before = row(found);
+        if (before == null ? revision > 0 : before.commits().lastRevision() < revision) {
+          row.commits().removeAbove(revision);
+          put(rows, row);
+          return row;
+        }
+        rows.delete(ColumnFamily.META, key(row.second()));
+        row = before;
+      }
+      return row;
+    }
+  }
+
+  /** The newest revision in the index; 0 if there is none. Its row is never removed by prune. */
+  public long lastRevision() {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      rows.seekForPrev(key(Long.MAX_VALUE));
+      return isOnRow(rows) ? lastRevision(rows) : 0;
+    }
+  }
+
+  /** Adds the revisions up to {@code revision}, which the index has lost, at the present time. */
+  public void extendTo(StorageBatch rows, long revision, long nowMs) {
+    long timeMs = Math.max(nowMs, timeOf(lastRevision()));
+    long second = timeMs / MS_PER_SECOND;
+    byte[] known = storage.get(ColumnFamily.META, key(second));
+    TimeIndexRow commits = known == null ? new TimeIndexRow() : TimeIndexRow.decode(known);
+    commits.add((int) (timeMs % MS_PER_SECOND), revision);
+    put(rows, new Row(second, commits));
+  }
+
+  private static void put(StorageBatch rows, @Nullable Row row) {
+    if (row != null) {
+      rows.put(ColumnFamily.META, key(row.second()), row.commits().encode());
+    }
+  }
+
+  /**
+   * Returns the last revision committed at or before {@code timeMs}; 0 if there is none. Where the
+   * millisecond is not known, that is the last one of the second before: never a later commit.
+   */
+  public long lastRevisionAt(long timeMs) {
+    if (timeMs < 0) {
+      return 0; // its row would sort above all others
+    }
+    long second = timeMs / MS_PER_SECOND;
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      rows.seekForPrev(key(second));
+      if (isOnRow(rows) && second(rows) == second) {
+        int millisecond = (int) (timeMs % MS_PER_SECOND);
+        long last = TimeIndexRow.decode(rows.value()).lastRevisionAt(millisecond);
+        if (last != 0) {
+          return last;
+        }
+        rows.prev();
+      }
+      return isOnRow(rows) ? lastRevision(rows) : 0;
+    }
+  }
+
+  /** Returns the commit time of one revision as {@link Search#timeOf} does. */
+  public long timeOf(long revision) {
+    try (Search search = search()) {
+      return search.timeOf(revision);
+    }
+  }
+
+  /** Begins to look up commit times in the index as it is now. */
+  public Search search() {
+    return new Search(storage.iterate(ColumnFamily.META));
+  }
+
+  /**
+   * Looks up the commit times of revisions in falling order, as the versions of a key come: each
+   * search begins where the last one ended. Used by one thread; must be closed.
+   */
+  public static final class Search implements AutoCloseable {
+    /** On the row before {@link #found}, once there is one. */
+    private final StorageIterator rows;
+
+    private @Nullable Row found;
+    private long lastBeforeFound = Long.MAX_VALUE;
+
+    private Search(StorageIterator rows) {
+      this.rows = rows;
+    }
+
+    /**
+     * Returns when {@code revision} was committed, in ms since 1970, rounded down to the second
+     * where the millisecond is not known; 0 if no row reaches that far.
+     */
+    public long timeOf(long revision) {
+      if (revision <= lastBeforeFound) {
+        find(revision);
+      }
+      return found == null ? 0 : found.timeOf(revision);
+    }
+
+    private void find(long revision) {
+      if (found == null) {
+        rows.seekForPrev(key(Long.MAX_VALUE));
+        if (!isOnRow(rows) || lastRevision(rows) < revision) {
+          return;
+        }
+      }
+      long low = 0;
+      long high = second(rows);
+      long step = 1; // grows: the next version is often near
+      while (low < high) {
+        long middle = Math.max((low + high) >>> 1, high - step);
+        rows.seekForPrev(key(middle));
+        if (isOnRow(rows) && lastRevision(rows) >= revision) {
+          high = second(rows);
+          step *= 2;
+        } else {
+          low = middle + 1;
+        }
+      }
+      rows.seek(key(high));
+      found = row(rows);
+      rows.prev();
+      lastBeforeFound = isOnRow(rows) ? lastRevision(rows) : 0;
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+
+  /**
+   * Removes the milliseconds of seconds whose revisions all lie below {@code revision}, from where
+   * the last call ended. Looks at {@code maxRows} rows at most.
+   *
+   * <p>The first row keeps them. Otherwise a time within it would be answered with revision 0, the
+   * empty store, and not refused as pruned.
+   */
+  public void thin(long revision, int maxRows) {
+    StorageBatch thinned = new StorageBatch();
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      rows.seek(key(thinnedTo()));
+      if (!isOnRow(rows)) {
+        return;
+      }
+      long reached = 0;
+      rows.next();
+      for (int i = 0; i < maxRows && isOnRow(rows) && lastRevision(rows) < revision; i++) {
+        byte[] row = rows.value(Long.BYTES + 1);
+        if (row.length > Long.BYTES) {
+          thinned.put(ColumnFamily.META, rows.key(), Arrays.copyOf(row, Long.BYTES));
+        }
+        reached = second(rows);
+        rows.next();
+      }
+      if (reached > 0) {
+        thinned.put(ColumnFamily.META, THINNED_KEY, StoreMeta.longs(reached));
+      }
+    }
+    if (!thinned.isEmpty()) {
+      storage.write(thinned);
+    }
+  }
+
+  /** The second of the last row that {@link #thin} has reached; 0 if there is none. */
+  public long thinnedTo() {
+    byte[] row = storage.get(ColumnFamily.META, THINNED_KEY);
+    return row == null ? 0 : StoreMeta.fields("time-thinned", row, Long.BYTES).getLong();
+  }
+
+  public static byte[] key(long second) {
+    return StoreMeta.numbered(PREFIX, second);
+  }
+
+  public static boolean isOnRow(StorageIterator rows) {
+    return StoreMeta.hasPrefix(rows, PREFIX);
+  }
+
+  public static long second(StorageIterator rows) {
+    return StoreMeta.numberAfter(PREFIX, rows.key());
+  }
+
+  public static long lastRevision(StorageIterator rows) {
+    return StoreMeta.fields("time", rows.value(Long.BYTES), Long.BYTES).getLong();
+  }
+
+  private static @Nullable Row row(StorageIterator rows) {
+    return isOnRow(rows) ? new Row(second(rows), TimeIndexRow.decode(rows.value())) : null;
+  }
+}

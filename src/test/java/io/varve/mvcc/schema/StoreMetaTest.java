@@ -1,0 +1,277 @@
+package io.varve.mvcc.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.log.LogRecord;
+import io.varve.model.ErrorCode;
+import io.varve.model.LostRange;
+import io.varve.model.Retention;
+import io.varve.model.Revision;
+import io.varve.model.StoreFailure;
+import io.varve.model.StoreId;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.InMemoryStorageService;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests for {@link StoreMeta}. The bytes are on disk: never change an expected value. */
+final class StoreMetaTest {
+  private static final StoreId ID = StoreId.of(0xABCDEF);
+
+  private final StorageService storage = InMemoryStorageService.create();
+  private final StoreMeta meta = new StoreMeta(storage);
+  private final LostRevisionTable losses =
+      new LostRevisionTable(storage, () -> Instant.ofEpochMilli(2_000));
+
+  @Test
+  void openOrCreate_goldenBytes() {
+    assertThat(meta.openOrCreate(ID)).isEqualTo(ID);
+
+    assertThat(rows())
+        .containsExactly("format=00000003", "store-id=" + hexOfText("0000000000abcdef"));
+  }
+
+  @Test
+  void openOrCreate_again() {
+    meta.openOrCreate(ID);
+
+    assertThat(meta.openOrCreate(StoreId.of(1))).isEqualTo(ID);
+  }
+
+  @Test
+  void openOrCreate_unknownFormat() {
+    meta.openOrCreate(ID);
+    write(text("format"), hex("00000005"));
+
+    assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
+        .containsEntry("found", 5)
+        .containsEntry("known", 4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"00000001", "00000002"})
+  void openOrCreate_earlierFormat(String format) {
+    meta.openOrCreate(ID);
+    write(text("format"), hex(format));
+
+    assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).detail())
+        .contains("Open it once with Varve 0.2.0");
+    assertThat(rows()).contains("format=" + format);
+  }
+
+  @Test
+  void openOrCreate_formatWithoutAnId() {
+    write(text("format"), hex("00000003"));
+
+    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> meta.openOrCreate(ID));
+  }
+
+  @Test
+  void log_goldenBytes() {
+    meta.openOrCreate(ID);
+    assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(1, false));
+    assertThat(meta.logName()).as("there is none").isNull();
+    StoreMeta.FullPrune scan = StoreMeta.FullPrune.start(new Retention(1, Duration.ZERO));
+
+    meta.logWasMade(meta.log(), scan);
+
+    assertThat(rows())
+        .contains("log=000000000000000101", "full-prune=000000010000000000000000000001");
+    assertThat(meta.logName()).isEqualTo("0000000000abcdef-0000000000000001");
+    assertThat(meta.replaceLog(meta.log())).isEqualTo(new StoreMeta.LogRow(2, false));
+    assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(2, false));
+    assertThat(meta.logName()).isNull();
+    meta.logWasMade(meta.log(), null);
+    assertThat(rows()).contains("log=000000000000000201");
+  }
+
+  @Test
+  void beginAnew_keepsTheFirstId() {
+    meta.openOrCreate(ID);
+    LostRange gone = new LostRange(new Revision(1), new Revision(1));
+    assertThat(meta.lineageId()).isEqualTo(ID);
+
+    meta.beginAnew(StoreId.of(1), gone, 0, null);
+    meta.beginAnew(StoreId.of(2), gone, 0, null);
+
+    assertThat(meta.lineageId()).isEqualTo(ID);
+    assertThat(meta.openOrCreate(StoreId.of(3))).isEqualTo(StoreId.of(2));
+  }
+
+  @Test
+  void beginAnew_namesTheLogThatGoes() {
+    meta.openOrCreate(ID);
+    meta.logWasMade(new StoreMeta.LogRow(7, false), null);
+    LostRange gone = new LostRange(new Revision(5), new Revision(5));
+
+    meta.beginAnew(StoreId.of(1), gone, 0, "0000000000abcdef-0000000000000007");
+
+    assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(1, false));
+    assertThat(meta.replacedLog()).isEqualTo("0000000000abcdef-0000000000000007");
+    meta.forgetReplacedLog();
+    assertThat(meta.replacedLog()).isNull();
+    meta.beginAnew(StoreId.of(2), gone, 0, "x");
+    meta.beginAnew(StoreId.of(3), gone, 0, null);
+    assertThat(meta.replacedLog()).isNull();
+  }
+
+  @Test
+  void openOrCreate_halfOfTheRows() {
+    write(text("store-id"), text("0000000000abcdef"));
+
+    StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID));
+  }
+
+  @Test
+  void singleRows_goldenBytes() {
+    meta.writeCeiling(new StoreMeta.Ceiling(258, true));
+    meta.writePrunedTo(259);
+    meta.write(
+        StoreMeta.putState(
+            new StorageBatch(),
+            new LogRecord.RetentionChange(1, 0, 0, new Retention(10, Duration.ofMinutes(5)))));
+    meta.writeFullPrune(
+        new StoreMeta.FullPrune(new Retention(1, Duration.ZERO), true, hex("610000")));
+
+    assertThat(rows())
+        .containsExactly(
+            "ceiling=000000000000010201",
+            "full-prune=00000001000000000000000001610000",
+            "pruned-to=0000000000000103",
+            "retention=0000000a00000000000493e0");
+    assertThat(meta.ceiling()).isEqualTo(new StoreMeta.Ceiling(258, true));
+    assertThat(meta.prunedTo()).isEqualTo(259);
+    assertThat(meta.retention()).isEqualTo(new Retention(10, Duration.ofMinutes(5)));
+    assertThat(meta.fullPrune())
+        .usingRecursiveComparison()
+        .isEqualTo(new StoreMeta.FullPrune(new Retention(1, Duration.ZERO), true, hex("610000")));
+  }
+
+  @Test
+  void singleRows_absent() {
+    assertThat(meta.ceiling()).isEqualTo(new StoreMeta.Ceiling(0, false));
+    assertThat(meta.prunedTo()).isZero();
+    assertThat(meta.retention()).isNull();
+    assertThat(meta.fullPrune()).isNull();
+    losses.load();
+    assertThat(losses.ranges()).isEmpty();
+    assertThat(meta.replacedLog()).isNull();
+  }
+
+  @Test
+  void endFullPrune_forgetsIt() {
+    meta.writeFullPrune(StoreMeta.FullPrune.start(new Retention(1, Duration.ZERO)));
+    meta.endFullPrune();
+
+    assertThat(meta.fullPrune()).isNull();
+  }
+
+  @Test
+  void lostRanges_goldenBytes() {
+    LostRange first = new LostRange(new Revision(5), new Revision(16));
+    LostRange second = new LostRange(new Revision(20), new Revision(32));
+    storage.write(LostRevisionTable.put(new StorageBatch(), first, 1_000));
+    losses.settle();
+    losses.add(second);
+    losses.add(first); // known already
+
+    assertThat(rows())
+        .containsExactly(
+            "lost-times/0000000000000005=00000000000003e800000000000007d0",
+            "lost-times/0000000000000014=00000000000000007fffffffffffffff",
+            "lost/0000000000000005=0000000000000010",
+            "lost/0000000000000014=0000000000000020");
+    losses.load();
+    assertThat(losses.ranges()).containsExactly(first, second);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "format, 000001",
+    "format, 0000000100",
+    "ceiling, 0000000000000102",
+    "ceiling, ffffffffffffffff00",
+    "pruned-to, 00",
+    "retention, 0000000a",
+    "retention, 000000000000000000000000",
+    "retention, 00000001ffffffffffffffff",
+    "full-prune, 000000010000000000000000",
+    "log, 0000000000000001"
+  })
+  void read_damagedRow(String name, String row) {
+    meta.openOrCreate(ID);
+    write(text(name), hex(row));
+
+    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> read(name));
+  }
+
+  private @Nullable Object read(String name) {
+    return switch (name) {
+      case "format" -> meta.openOrCreate(ID);
+      case "ceiling" -> meta.ceiling();
+      case "pruned-to" -> meta.prunedTo();
+      case "retention" -> meta.retention();
+      case "log" -> meta.log();
+      default -> meta.fullPrune();
+    };
+  }
+
+  @Test
+  void read_damagedStoreId() {
+    meta.openOrCreate(ID);
+    write(text("store-id"), text("0000"));
+
+    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> meta.openOrCreate(ID));
+  }
+
+  @Test
+  void read_damagedNumberedRows() {
+    write(text("lost/1234567"), hex("0000000000000010"));
+
+    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, losses::load);
+  }
+
+  private void write(byte[] key, byte[] value) {
+    storage.write(new StorageBatch().put(ColumnFamily.META, key, value));
+  }
+
+  private List<String> rows() {
+    List<String> found = new ArrayList<>();
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      for (rows.seekToFirst(); rows.valid(); rows.next()) {
+        String name = new String(rows.key(), StandardCharsets.ISO_8859_1);
+        int slash = name.indexOf('/') + 1;
+        String number = slash == 0 ? "" : HexFormat.of().formatHex(rows.key()).substring(2 * slash);
+        found.add(
+            (slash == 0 ? name : name.substring(0, slash) + number)
+                + "="
+                + HexFormat.of().formatHex(rows.value()));
+      }
+    }
+    return found;
+  }
+
+  private static byte[] text(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private static String hexOfText(String text) {
+    return HexFormat.of().formatHex(text(text));
+  }
+
+  private static byte[] hex(String hex) {
+    return HexFormat.of().parseHex(hex);
+  }
+}
