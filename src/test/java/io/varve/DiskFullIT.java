@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -77,13 +77,13 @@ final class DiskFullIT {
     return await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
   }
 
-  private Answer put(String key) {
+  private Response put(String key) {
     return api.put("/v1/kv/" + key, VALUE);
   }
 
   private void assertReadable(List<String> keys) throws IOException {
     for (String key : keys) {
-      Answer answer = api.get("/v1/kv/" + key);
+      Response answer = api.get("/v1/kv/" + key);
       if (answer.status() != 200) {
         throw new AssertionError(key + ": " + answer.body() + "\n" + server.log());
       }
@@ -125,7 +125,7 @@ final class DiskFullIT {
         .until(
             () -> {
               String key = "k" + written.size();
-              Answer answer = put(key);
+              Response answer = put(key);
               if (answer.status() == 201) {
                 written.add(key);
                 return false;
@@ -139,7 +139,7 @@ final class DiskFullIT {
   }
 
   private boolean healthAndMetersTell() {
-    Answer health = api.get("/actuator/health/writes");
+    Response health = api.get("/actuator/health/writes");
     return health.status() == 503
         && health.json().get("details").get("alarm").asString().equals("DISK")
         && api.get("/actuator/prometheus").body().contains("varve_alarm{type=\"disk\"} 1.0");
@@ -158,7 +158,7 @@ final class DiskFullIT {
     patiently()
         .until(
             () -> {
-              Answer refused = put("refused");
+              Response refused = put("refused");
               assertThat(refused.status()).isIn(200, 201, 503, 507); // until the disk is looked at
               return refused.status() == 507;
             });

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,22 +75,22 @@ final class FullOfHistoryIT {
     }
   }
 
-  private Answer put() {
+  private Response put() {
     return api().put("/v1/kv/k" + written % KEYS, written + VALUE);
   }
 
   private int pruneRuns() {
-    Answer status = api().get("/v1/status");
+    Response status = api().get("/v1/status");
     assertThat(status.status()).as(status.body()).isEqualTo(200);
     return status.json().get("prune").get("runs").asInt();
   }
 
   private void overwriteUntilFull(Room room) {
     for (int i = 0; i < ENOUGH; i++) {
-      Answer answer = put();
+      Response answer = put();
       if (answer.status() == 507) {
         assertThat(answer.json().get("code").asString()).isEqualTo("DISK_FULL");
-        Answer health = api().get("/actuator/health/writes");
+        Response health = api().get("/actuator/health/writes");
         assertThat(health.json().get("details").get("alarm").asString()).isIn(room.name(), "NONE");
         return;
       }

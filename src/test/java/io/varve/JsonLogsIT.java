@@ -37,7 +37,7 @@ final class JsonLogsIT {
             "--logging.level.org.springframework.web.servlet.DispatcherServlet=debug",
             "--varve.tracing.endpoint=http://127.0.0.1:1/v1/traces",
             "--varve.tracing.sampling=1")) {
-      Api.Answer get = server.api().get("/v1/limits");
+      Api.Response get = server.api().get("/v1/limits");
       String response = get.header(TracingFilter.TRACE_RESPONSE);
       await().atMost(ServerProcess.PATIENCE).until(() -> server.log().contains(FAILED));
       server.terminate();

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.client.BreakingNetwork;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ final class MirrorIT {
           .untilAsserted(
               () -> assertThat(entries(here, "mirror/")).isEqualTo(entries(there, "accounts/")));
       assertThat(entries(here, "mirror/")).hasSize(ACCOUNTS);
-      Answer refused = here.put("/v1/kv/mirror/0", "mine");
+      Response refused = here.put("/v1/kv/mirror/0", "mine");
       assertThat(refused.status()).isEqualTo(403);
       assertThat(refused.json().get("code").asString()).isEqualTo("RANGE_IS_MIRRORED");
     } finally {
@@ -266,7 +266,7 @@ final class MirrorIT {
       Api here = follower.api();
       source.api().put("/v1/kv/a/x", "1", "Content-Type", "application/octet-stream");
       awaitEqual(source.api(), here);
-      Answer made = here.post("/v1/admin/checkpoints", "");
+      Response made = here.post("/v1/admin/checkpoints", "");
       source.api().txn("{\"success\":[{\"touch\":{\"key\":\"a/x\",\"ttl\":\"PT1H\"}}]}");
       awaitEqual(source.api(), here);
       String restore = "/v1/admin/checkpoints/" + made.json().get("id").asString() + "/restore";
@@ -304,7 +304,7 @@ final class MirrorIT {
   }
 
   private static void tell(Api follower, String what) {
-    Answer answer = follower.post("/v1/admin/sync/all/" + what, "");
+    Response answer = follower.post("/v1/admin/sync/all/" + what, "");
     assertThat(answer.status()).as(what).isEqualTo(204);
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -41,7 +41,7 @@ final class ProcessIT {
     first.kill();
 
     ServerProcess second = start("second");
-    Answer get = second.api().get("/v1/kv/kept");
+    Response get = second.api().get("/v1/kv/kept");
     assertThat(get.status()).isEqualTo(200);
     assertThat(get.body()).isEqualTo("v");
     assertThat(get.header("Content-Type")).isEqualTo("text/plain");
@@ -73,13 +73,13 @@ final class ProcessIT {
   void terminate_flushesAndExitsWithZero() throws Exception {
     ServerProcess first =
         start("first", "--spring.profiles.active=wal-off", "--varve.flush.interval=1h");
-    Answer put = first.api().put("/v1/kv/kept", "v");
+    Response put = first.api().put("/v1/kv/kept", "v");
     first.terminate();
     assertThat(first.awaitExit()).isZero();
     assertThat(first.log()).contains("Store closed at revision " + put.revision());
 
     ServerProcess second = start("second", "--spring.profiles.active=wal-off");
-    Answer get = second.api().get("/v1/kv/kept");
+    Response get = second.api().get("/v1/kv/kept");
     assertThat(get.body()).isEqualTo("v");
     assertThat(get.storeId()).isEqualTo(put.storeId());
     assertThat(get.revision()).isEqualTo(put.revision());
@@ -157,7 +157,7 @@ final class ProcessIT {
 
   /** This one included. */
   private static int activeRequests(Api api) {
-    Answer answer = api.get("/actuator/metrics/http.server.requests.active");
+    Response answer = api.get("/actuator/metrics/http.server.requests.active");
     return answer.json().get("measurements").get(0).get("value").asInt();
   }
 

@@ -242,7 +242,7 @@ final class SmallHeapIT {
     if (!request.path().contains("{transaction}")) {
       return send(request, fill(request.path()));
     }
-    Api.Answer begun = api.post("/v1/transactions", "{\"timeout\":\"PT2M\"}");
+    Api.Response begun = api.post("/v1/transactions", "{\"timeout\":\"PT2M\"}");
     if (begun.status() != 201) {
       return new Response(begun.status(), begun.body());
     }

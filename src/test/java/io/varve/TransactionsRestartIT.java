@@ -3,7 +3,7 @@ package io.varve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,12 +51,12 @@ final class TransactionsRestartIT {
   }
 
   private String begin() {
-    Answer begun = api.post("/v1/transactions", "{}");
+    Response begun = api.post("/v1/transactions", "{}");
     assertThat(begun.status()).as(begun.body()).isEqualTo(201);
     return begun.header("Location");
   }
 
-  private Answer commit(String transaction) {
+  private Response commit(String transaction) {
     return api.send("POST", transaction + "/commit", "");
   }
 
@@ -65,13 +65,13 @@ final class TransactionsRestartIT {
     start();
     String transaction = begin();
     api.put(transaction + "/kv/kept", "v");
-    Answer committed = commit(transaction);
+    Response committed = commit(transaction);
     assertThat(committed.status()).isEqualTo(200);
     String nothingWritten = begin();
     api.get(nothingWritten + "/kv/kept");
-    Answer committedNothing = commit(nothingWritten);
-    List<Supplier<Answer>> writes = keyedWrites(beginToWrite());
-    List<Answer> answers = writes.stream().map(Supplier::get).toList();
+    Response committedNothing = commit(nothingWritten);
+    List<Supplier<Response>> writes = keyedWrites(beginToWrite());
+    List<Response> answers = writes.stream().map(Supplier::get).toList();
     assertThat(answers).noneMatch(answer -> answer.status() >= 300);
     String open = begin();
     api.put(open + "/kv/never", "v");
@@ -102,7 +102,7 @@ final class TransactionsRestartIT {
   }
 
   private void assertGone(String transaction) {
-    for (Answer answer :
+    for (Response answer :
         List.of(
             api.get(transaction),
             api.get(transaction + "/kv/never"),
@@ -114,21 +114,21 @@ final class TransactionsRestartIT {
     }
   }
 
-  private void assertCommitted(String transaction, Answer committed) {
-    Answer status = api.get(transaction);
+  private void assertCommitted(String transaction, Response committed) {
+    Response status = api.get(transaction);
     assertThat(status.status()).isEqualTo(200);
     assertThat(status.json().get("state").asString()).isEqualTo("COMMITTED");
     assertThat(status.json().get("revision")).isEqualTo(committed.json().get("revision"));
-    Answer again = commit(transaction);
+    Response again = commit(transaction);
     assertThat(again.status()).isEqualTo(200);
     assertThat(again.body()).isEqualTo(committed.body());
-    Answer rollback = api.send("POST", transaction + "/rollback", "");
+    Response rollback = api.send("POST", transaction + "/rollback", "");
     assertThat(rollback.status()).isEqualTo(410);
     assertThat(rollback.json().get("code").asString()).isEqualTo("TRANSACTION_FINISHED");
   }
 
   /** Writes of each kind, each under a key of its own, and a commit. */
-  private List<Supplier<Answer>> keyedWrites(String transaction) {
+  private List<Supplier<Response>> keyedWrites(String transaction) {
     return List.of(
         () -> api.put("/v1/kv/w/put", "v", "Idempotency-Key", "k-put"),
         () -> api.delete("/v1/kv/w/put", "Idempotency-Key", "k-delete"),
@@ -156,7 +156,7 @@ final class TransactionsRestartIT {
         () -> api.send("POST", transaction + "/commit", "", "Idempotency-Key", "k-commit"));
   }
 
-  private Answer keyed(String path, String body, String key) {
+  private Response keyed(String path, String body, String key) {
     return api.send("POST", path, body, "Content-Type", JSON, "Idempotency-Key", key);
   }
 
@@ -164,17 +164,17 @@ final class TransactionsRestartIT {
   void walOff_keyedWrites_areReplayedOnceTheyAreFlushed() throws Exception {
     String[] walOff = {"--spring.profiles.active=wal-off", "--varve.flush.interval=1h"};
     start(walOff);
-    List<Supplier<Answer>> writes = keyedWrites(beginToWrite());
-    List<Answer> answers = writes.stream().map(Supplier::get).toList();
+    List<Supplier<Response>> writes = keyedWrites(beginToWrite());
+    List<Response> answers = writes.stream().map(Supplier::get).toList();
     assertThat(answers).noneMatch(answer -> answer.status() >= 300);
     assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
-    Answer unflushed = api.put("/v1/kv/w/lost", "v", "Idempotency-Key", "k-lost");
+    Response unflushed = api.put("/v1/kv/w/lost", "v", "Idempotency-Key", "k-lost");
     assertThat(unflushed.status()).isEqualTo(201);
 
     started.getLast().kill();
     start(walOff);
     assertReplayed(writes, answers);
-    Answer lost = api.put("/v1/kv/w/lost", "v", "Idempotency-Key", "k-lost");
+    Response lost = api.put("/v1/kv/w/lost", "v", "Idempotency-Key", "k-lost");
     assertThat(lost.status()).as("lost with its commit").isEqualTo(201);
     assertThat(lost.header("Idempotency-Replayed")).isEmpty();
     stopAndStart(walOff);
@@ -189,10 +189,10 @@ final class TransactionsRestartIT {
     return transaction;
   }
 
-  private static void assertReplayed(List<Supplier<Answer>> writes, List<Answer> answers) {
+  private static void assertReplayed(List<Supplier<Response>> writes, List<Response> answers) {
     for (int i = 0; i < writes.size(); i++) {
-      Answer first = answers.get(i);
-      Answer again = writes.get(i).get();
+      Response first = answers.get(i);
+      Response again = writes.get(i).get();
       assertThat(again.status()).as("write %d: %s", i, again.body()).isEqualTo(first.status());
       assertThat(again.bytes()).as("write %d", i).isEqualTo(first.bytes());
       assertThat(again.header("Idempotency-Replayed")).as("write %d", i).isEqualTo("true");
@@ -203,7 +203,7 @@ final class TransactionsRestartIT {
   }
 
   private void assertReusedKeyIsRefused() {
-    Answer other = api.put("/v1/kv/w/put", "other", "Idempotency-Key", "k-put");
+    Response other = api.put("/v1/kv/w/put", "other", "Idempotency-Key", "k-put");
     assertThat(other.status()).isEqualTo(422);
     assertThat(other.json().get("code").asString()).isEqualTo("IDEMPOTENCY_KEY_REUSED");
   }

@@ -133,7 +133,7 @@ final class SettingsCheck implements EnvironmentPostProcessor {
 
   private static boolean isTooLong(String duration) {
     try {
-      return DurationStyle.detectAndParse(duration).compareTo(FieldValidation.LONGEST) > 0;
+      return DurationStyle.detectAndParse(duration).compareTo(FieldValidation.MAX_DURATION) > 0;
     } catch (IllegalArgumentException _) {
       return false; // binding reports what is no duration
     }

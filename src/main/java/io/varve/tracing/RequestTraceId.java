@@ -15,7 +15,7 @@ public final class RequestTraceId {
   }
 
   /** Notes the id for longer than the span lasts, since an error may be answered after it. */
-  static void note(ServletRequest request, String traceId) {
+  static void set(ServletRequest request, String traceId) {
     request.setAttribute(ID, traceId);
   }
 }

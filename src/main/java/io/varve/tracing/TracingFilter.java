@@ -34,14 +34,14 @@ public final class TracingFilter implements Filter {
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws IOException, ServletException {
     var context = new RequestObservationContext((HttpServletRequest) request);
-    var answer = (HttpServletResponse) response;
+    var httpResponse = (HttpServletResponse) response;
     Observation observation = Observation.start("varve.request", () -> context, observations);
     try (Observation.Scope _ = observation.openScope()) {
       SpanContext span = Span.current().getSpanContext();
-      RequestTraceId.note(request, span.getTraceId());
-      answer.setHeader(TRACE_RESPONSE, traceResponse(span));
+      RequestTraceId.set(request, span.getTraceId());
+      httpResponse.setHeader(TRACE_RESPONSE, traceResponse(span));
       chain.doFilter(request, response);
-      context.setResponse(answer);
+      context.setResponse(httpResponse);
     } finally {
       observation.stop();
     }

@@ -8,7 +8,7 @@ import io.varve.ServerProcess;
 import io.varve.VarveApplication;
 import io.varve.evm.rpc.TestRpc;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class LinearizableReadsIT {
   private static final String FAILED_COMPARE =
       "{\"compare\":[{\"key\":\"x\",\"exists\":false}],\"success\":[{\"delete\":{\"key\":\"x\"}}]}";
 
-  private static final Map<String, Function<Api, Answer>> CALLS =
+  private static final Map<String, Function<Api, Response>> CALLS =
       Map.ofEntries(
           Map.entry("get", api -> api.get("/v1/kv/x")),
           Map.entry("head", api -> api.head("/v1/entries/x")),
@@ -82,7 +82,7 @@ final class LinearizableReadsIT {
           .until(() -> member(1).isLeader() || member(2).isLeader());
       assertThat(api(member(1).isLeader() ? 1 : 2).put("/v1/kv/x", "new").status()).isEqualTo(200);
 
-      Map<String, Function<Api, Answer>> calls = new TreeMap<>(CALLS);
+      Map<String, Function<Api, Response>> calls = new TreeMap<>(CALLS);
       calls.put("watch", api -> api.get("/v1/watch?key=x&snapshot=true"));
       assertThat(statuses(calls)).allSatisfy((_, status) -> assertThat(status).isEqualTo(503));
       assertThat(api(0).get("/v1/kv/x?consistency=local").body()).isEqualTo("old");
@@ -96,7 +96,8 @@ final class LinearizableReadsIT {
         .atMost(ServerProcess.PATIENCE)
         .untilAsserted(
             () -> {
-              Answer page = api(1).get("/v1/entries?prefix=x&limit=1", "Varve-Forwarded-By", "n9");
+              Response page =
+                  api(1).get("/v1/entries?prefix=x&limit=1", "Varve-Forwarded-By", "n9");
               assertThat(page.status()).isEqualTo(200);
               String next = "/v1/entries?pageToken=" + page.json().get("nextPageToken").asString();
               assertThat(api(2).get(next, "Varve-Forwarded-By", "n9").body()).contains("x2");
@@ -107,7 +108,7 @@ final class LinearizableReadsIT {
    * Sends all calls to the first node at once, since a node that is not current takes seconds to
    * say so.
    */
-  private Map<String, Integer> statuses(Map<String, Function<Api, Answer>> calls) {
+  private Map<String, Integer> statuses(Map<String, Function<Api, Response>> calls) {
     Map<String, CompletableFuture<Integer>> sent = new TreeMap<>();
     calls.forEach((name, call) -> sent.put(name, async(() -> call.apply(api(0)).status())));
     sent.put(

@@ -146,7 +146,7 @@ final class StoreFormatIT {
         Map<String, String> before = listing(data.resolve("checkpoints"));
 
         for (String action : List.of("verify", "restore")) {
-          Api.Answer refused = call(context, id, action);
+          Api.Response refused = call(context, id, action);
           assertThat(refused.status()).as(refused.body()).isEqualTo(409);
           assertThat(refused.json().get("code").asString()).isEqualTo("UNKNOWN_FORMAT");
           assertThat(refused.json().get("detail").asString())
@@ -220,7 +220,8 @@ final class StoreFormatIT {
     return new Api(context.getEnvironment().getRequiredProperty("local.server.port", int.class));
   }
 
-  private static Api.Answer call(ConfigurableApplicationContext context, String id, String action) {
+  private static Api.Response call(
+      ConfigurableApplicationContext context, String id, String action) {
     String path = "/v1/admin/checkpoints/" + id + "/" + action;
     String store = '"' + context.getBean(StoreManager.class).storeId().text() + '"';
     return action.equals("restore")

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -165,7 +165,7 @@ final class FeatureModelIT {
   }
 
   private void holdAndPrune() {
-    Answer hold = call(api, "/v1/admin/holds", "{\"ttl\":\"PT1H\"}");
+    Response hold = call(api, "/v1/admin/holds", "{\"ttl\":\"PT1H\"}");
     model.holds.put(hold.json().get("id").asString(), hold.json().get("revision").asLong());
     RandomWrites.KEYS.forEach(writes()::put);
     var _ = call(api, "/v1/admin/flush", "");
@@ -173,7 +173,7 @@ final class FeatureModelIT {
         .atMost(ServerProcess.PATIENCE)
         .until(
             () -> api.get("/v1/status").json().get("openSnapshots").asInt() <= model.holds.size());
-    Answer pruned = call(api, "/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
+    Response pruned = call(api, "/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     softly.assertThat(pruned.json().get("complete").asBoolean()).as("prune is complete").isTrue();
     model.keptFrom = model.states.lastKey();
   }
@@ -221,8 +221,8 @@ final class FeatureModelIT {
     assertThat(process.waitFor()).as(output).isZero();
   }
 
-  private static Answer call(Api store, String path, String body) {
-    Answer answer = store.post(path, body);
+  private static Response call(Api store, String path, String body) {
+    Response answer = store.post(path, body);
     assertThat(answer.status()).as("%s: %s", path, answer.body()).isBetween(200, 204);
     return answer;
   }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.crossing.StoreModel.Value;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +63,7 @@ record RandomWrites(Api api, StoreModel model, Random random, SoftAssertions sof
   }
 
   private JsonNode post(String path, String json) {
-    Answer answer = api.post(path, json.replace('\'', '"'));
+    Response answer = api.post(path, json.replace('\'', '"'));
     assertThat(answer.status()).as("%s %s: %s", path, json, answer.body()).isBetween(200, 202);
     return answer.json();
   }

@@ -2,7 +2,7 @@ package io.varve.crossing;
 
 import io.varve.crossing.StoreModel.Value;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.WatchedLines;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
 
   /** A state that must be kept is readable, and one that is readable is so in every view. */
   void compareAt(long revision) {
-    Answer count = api().get("/v1/count?prefix=k/&revision=" + revision);
+    Response count = api().get("/v1/count?prefix=k/&revision=" + revision);
     boolean isKept = revision >= model.keptFrom || model.holds.containsValue(revision);
     if (count.status() != 200) {
       softly
@@ -42,7 +42,7 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
     }
     SortedMap<String, Value> then = model.at(revision);
     softly.assertThat(count.json().get("keys").asInt()).as("count").isEqualTo(then.size());
-    Answer changes = api().get("/v1/entries?prefix=k/&changedSince=" + revision);
+    Response changes = api().get("/v1/entries?prefix=k/&changedSince=" + revision);
     if (isKept) {
       softly.assertThat(scan(api(), "revision=" + revision)).as("scan").isEqualTo(then);
       softly.assertThat(changes.status()).as("changes since a kept state").isEqualTo(200);

@@ -14,7 +14,7 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.varve.VarveApplication;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ final class JwtIT {
     return api.get(path, "Authorization", "Bearer " + token).status();
   }
 
-  private Answer put(String key, String token) {
+  private Response put(String key, String token) {
     return api.put("/v1/kv/" + key, "v", "Authorization", "Bearer " + token);
   }
 
@@ -206,7 +206,7 @@ final class JwtIT {
   @Test
   void badTokens_openNothing_andAreNotLogged(CapturedOutput output) throws Exception {
     for (Map.Entry<String, String> bad : badTokens().entrySet()) {
-      Answer answer = api.get("/v1/kv/a/none", "Authorization", "Bearer " + bad.getValue());
+      Response answer = api.get("/v1/kv/a/none", "Authorization", "Bearer " + bad.getValue());
       assertThat(answer.status()).as(bad.getKey()).isEqualTo(401);
       assertThat(answer.body()).as(bad.getKey()).contains("UNAUTHENTICATED");
       assertThat(answer.header("WWW-Authenticate")).isEqualTo("Bearer");
@@ -277,7 +277,7 @@ final class JwtIT {
         String token =
             late.sign(
                 late.claims("x").claim("roles", "reader").claim("varve_prefixes", "a/").build());
-        Answer answer = api(other).get("/v1/kv/a/none", "Authorization", "Bearer " + token);
+        Response answer = api(other).get("/v1/kv/a/none", "Authorization", "Bearer " + token);
         assertThat(answer.status()).isEqualTo(503);
         assertThat(answer.body()).contains("STORE_UNAVAILABLE", "\"retryable\":true");
         assertThat(get(api(other), "/livez", "")).isEqualTo(200);

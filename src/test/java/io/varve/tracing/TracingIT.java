@@ -68,7 +68,7 @@ final class TracingIT {
 
   @Test
   void put_inATrace_isBelowItsCaller() {
-    Api.Answer put =
+    Api.Response put =
         api.put(
             "/v1/kv/traced",
             "x",
@@ -104,7 +104,7 @@ final class TracingIT {
 
   @Test
   void get_withoutATrace_beginsOne() {
-    Api.Answer get = api.get("/v1/kv/nothing-here");
+    Api.Response get = api.get("/v1/kv/nothing-here");
     assertThat(get.status()).isEqualTo(404);
     ExportedSpan server = named(awaitSpans(traceId(get), 1), "GET /v1/kv/**");
     assertThat(server.parentId()).isEmpty();
@@ -114,14 +114,14 @@ final class TracingIT {
 
   @Test
   void traceparent_thatIsNone_isPassedOver() {
-    Api.Answer get = api.get("/v1/limits", "traceparent", "00-" + CALLER_TRACE + "-zz-01");
+    Api.Response get = api.get("/v1/limits", "traceparent", "00-" + CALLER_TRACE + "-zz-01");
     assertThat(named(awaitSpans(traceId(get), 1), "GET /v1/limits").parentId()).isEmpty();
   }
 
   @Test
   void traceparent_ofATraceThatIsNotKept_isFollowed() {
     String trace = "5bf92f3577b34da6a3ce929d0e0e4736";
-    Api.Answer unsampled =
+    Api.Response unsampled =
         api.get("/v1/limits", "traceparent", "00-%s-%s-00".formatted(trace, CALLER_SPAN));
     assertThat(unsampled.header(TracingFilter.TRACE_RESPONSE))
         .startsWith("00-" + trace)
@@ -133,7 +133,7 @@ final class TracingIT {
   @Test
   void refusedWrite_isNoError() {
     api.put("/v1/kv/guarded", "x");
-    Api.Answer refused = api.put("/v1/kv/guarded", "y", "If-None-Match", "*");
+    Api.Response refused = api.put("/v1/kv/guarded", "y", "If-None-Match", "*");
     assertThat(refused.status()).isEqualTo(412);
     List<ExportedSpan> spans = awaitSpans(traceId(refused), 2);
     assertThat(spans)
@@ -144,7 +144,7 @@ final class TracingIT {
 
   @Test
   void transactionThatReads_hasTheRevisionItRead() {
-    Api.Answer read = api.txn("{\"success\":[{\"get\":{\"key\":\"a\"}}]}");
+    Api.Response read = api.txn("{\"success\":[{\"get\":{\"key\":\"a\"}}]}");
     assertThat(named(awaitSpans(traceId(read), 2), "transaction").attributes())
         .containsEntry("varve.transaction.outcome", "READ_ONLY")
         .containsEntry("varve.revision", read.revision());
@@ -154,7 +154,7 @@ final class TracingIT {
   void commit_ofAnInteractiveTransaction_hasASpan() {
     String id = api.post("/v1/transactions", "{}").json().get("id").asString();
     api.put("/v1/transactions/" + id + "/kv/inside", "x");
-    Api.Answer commit = api.send("POST", "/v1/transactions/" + id + "/commit", "");
+    Api.Response commit = api.send("POST", "/v1/transactions/" + id + "/commit", "");
     List<ExportedSpan> spans = awaitSpans(traceId(commit), 2);
     ExportedSpan server = named(spans, "POST /v1/transactions/{id}/commit");
     assertThat(named(spans, "transaction").parentId()).isEqualTo(server.spanId());
@@ -267,8 +267,8 @@ final class TracingIT {
     }
   }
 
-  private static String traceId(Api.Answer answer) {
-    return traceId(answer.header(TracingFilter.TRACE_RESPONSE));
+  private static String traceId(Api.Response response) {
+    return traceId(response.header(TracingFilter.TRACE_RESPONSE));
   }
 
   private static String traceId(String traceResponse) {

@@ -39,7 +39,7 @@ final class TracingProcessIT {
     try (ServerProcess server =
         ServerProcess.start(temp, "server", List.of("-Xlog:class+load:file=" + classes))) {
       Api api = server.api();
-      Api.Answer put =
+      Api.Response put =
           api.put(
               "/v1/kv/a",
               "x",
@@ -64,7 +64,7 @@ final class TracingProcessIT {
   void stop_sendsTheLastSpans() throws Exception {
     try (TestCollector collector = TestCollector.open();
         ServerProcess server = start(ENDPOINT + collector.endpoint(), EVERY)) {
-      Api.Answer put = server.api().put("/v1/kv/a", "x");
+      Api.Response put = server.api().put("/v1/kv/a", "x");
       server.terminate();
       assertThat(server.awaitExit()).isZero();
       assertThat(collector.spans(put.header(TracingFilter.TRACE_RESPONSE).substring(3, 35)))

@@ -38,12 +38,12 @@ public final class Api {
   }
 
   /** What the server answered. */
-  public static final class Answer {
+  public static final class Response {
     private final int status;
     private final HttpHeaders headers;
     private final byte[] bytes;
 
-    Answer(int status, HttpHeaders headers, byte[] bytes) {
+    Response(int status, HttpHeaders headers, byte[] bytes) {
       this.status = status;
       this.headers = headers;
       this.bytes = bytes;
@@ -87,59 +87,59 @@ public final class Api {
     }
 
     /** This answer as it was before the server compressed it, if it did. */
-    public Answer decoded() {
+    public Response decoded() {
       if (!header("Content-Encoding").equals("gzip") || bytes.length == 0) {
         return this;
       }
       try (var body = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-        return new Answer(status, headers, body.readAllBytes());
+        return new Response(status, headers, body.readAllBytes());
       } catch (IOException e) {
         throw new AssertionError("the answer is not in gzip", e);
       }
     }
   }
 
-  public Answer get(String path, String... headers) {
+  public Response get(String path, String... headers) {
     return exchange("GET", path, BodyPublishers.noBody(), headers);
   }
 
-  public Answer put(String path, String body, String... headers) {
+  public Response put(String path, String body, String... headers) {
     return send("PUT", path, body, headers);
   }
 
-  public Answer delete(String path, String... headers) {
+  public Response delete(String path, String... headers) {
     return exchange("DELETE", path, BodyPublishers.noBody(), headers);
   }
 
-  public Answer post(String path, String json) {
+  public Response post(String path, String json) {
     return send("POST", path, json, "Content-Type", "application/json");
   }
 
-  public Answer txn(String json) {
+  public Response txn(String json) {
     return post("/v1/txn", json);
   }
 
   /** Asks for the headers only. */
-  public Answer head(String path, String... headers) {
+  public Response head(String path, String... headers) {
     return exchange("HEAD", path, BodyPublishers.noBody(), headers);
   }
 
-  public Answer send(String method, String path, String body, String... headers) {
+  public Response send(String method, String path, String body, String... headers) {
     return exchange(method, path, BodyPublishers.ofString(body), headers);
   }
 
-  public Answer send(String method, String path, byte[] body, String... headers) {
+  public Response send(String method, String path, byte[] body, String... headers) {
     return exchange(method, path, BodyPublishers.ofByteArray(body), headers);
   }
 
   /** Sends a body in chunks, without telling its length ahead. */
-  public Answer sendChunked(String method, String path, byte[] body, String... headers) {
+  public Response sendChunked(String method, String path, byte[] body, String... headers) {
     HttpRequest.BodyPublisher publisher =
         BodyPublishers.fromPublisher(BodyPublishers.ofByteArray(body));
     return exchange(method, path, publisher, headers);
   }
 
-  private Answer exchange(
+  private Response exchange(
       String method, String path, HttpRequest.BodyPublisher body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
@@ -150,9 +150,9 @@ public final class Api {
     }
     try {
       HttpResponse<byte[]> response = CLIENT.send(request.build(), BodyHandlers.ofByteArray());
-      Answer answer = new Answer(response.statusCode(), response.headers(), response.body());
-      Contract.check(method, path, headers, answer);
-      return answer;
+      Response received = new Response(response.statusCode(), response.headers(), response.body());
+      Contract.check(method, path, headers, received);
+      return received;
     } catch (IOException e) {
       throw new AssertionError("no answer to " + method + " " + path, e);
     } catch (InterruptedException e) {
@@ -162,26 +162,26 @@ public final class Api {
   }
 
   /** Asserts a plain JSON answer. */
-  public static void assertJson(Answer answer, int status, String body) {
-    assertThat(answer.body()).isEqualTo(body);
-    assertThat(answer.status()).isEqualTo(status);
-    assertThat(answer.header("Content-Type")).isEqualTo("application/json");
-    assertStateHeaders(answer);
+  public static void assertJson(Response response, int status, String body) {
+    assertThat(response.body()).isEqualTo(body);
+    assertThat(response.status()).isEqualTo(status);
+    assertThat(response.header("Content-Type")).isEqualTo("application/json");
+    assertStateHeaders(response);
   }
 
   /** Asserts a problem: all of its body, its status and its headers. */
-  public static void assertProblem(Answer answer, Problem expected) {
-    assertThat(answer.body()).isEqualTo(expected.toJson());
-    assertThat(answer.status()).isEqualTo(expected.status());
-    assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
-    assertStateHeaders(answer);
+  public static void assertProblem(Response response, Problem expected) {
+    assertThat(response.body()).isEqualTo(expected.toJson());
+    assertThat(response.status()).isEqualTo(expected.status());
+    assertThat(response.header("Content-Type")).isEqualTo("application/problem+json");
+    assertStateHeaders(response);
   }
 
   /** Asserts the headers that every answer has. */
-  public static void assertStateHeaders(Answer answer) {
-    assertThat(answer.storeId()).matches("[0-9a-f]{16}");
-    assertThat(answer.header("Varve-Revision")).matches("[0-9]+");
-    assertThat(answer.header("Varve-Durable-Revision")).matches("[0-9]+");
+  public static void assertStateHeaders(Response response) {
+    assertThat(response.storeId()).matches("[0-9a-f]{16}");
+    assertThat(response.header("Varve-Revision")).matches("[0-9]+");
+    assertThat(response.header("Varve-Durable-Revision")).matches("[0-9]+");
   }
 
   /** A problem that a test expects. */
@@ -222,7 +222,7 @@ public final class Api {
     }
 
     /** The same, worth a retry. */
-    public Problem worthARetry() {
+    public Problem asRetryable() {
       return new Problem(status, code, title, detail, instance, true, more);
     }
 

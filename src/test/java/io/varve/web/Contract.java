@@ -83,39 +83,39 @@ final class Contract {
   }
 
   /** Asserts that the document foresees this answer to this request. */
-  static void check(String method, String target, String[] requestHeaders, Api.Answer received) {
-    Api.Answer answer = received.decoded();
+  static void check(String method, String target, String[] requestHeaders, Api.Response received) {
+    Api.Response response = received.decoded();
     String path = target.replaceFirst("\\?.*$", "");
     if (!path.startsWith("/v1/")) {
       return; // of the actuator or the Swagger UI
     }
-    checkProblem(answer);
-    boolean isRawValue = isRawValue(method, path, requestHeaders, answer);
-    boolean isStream = !isRawValue && isStream(answer);
+    checkProblem(response);
+    boolean isRawValue = isRawValue(method, path, requestHeaders, response);
+    boolean isStream = !isRawValue && isStream(response);
     if (isStream) {
-      checkLines(method, path, answer);
+      checkLines(method, path, response);
     }
     List<String> faults =
-        report(method, path, answer, isRawValue).getMessages().stream()
+        report(method, path, response, isRawValue).getMessages().stream()
             .filter(message -> message.getLevel() == ValidationReport.Level.ERROR)
             // A value may be empty, and so may a stream.
             .filter(message -> !((isRawValue || isStream) && message.getKey().equals(NO_BODY)))
-            .filter(message -> !isRefused(message.getKey(), answer))
+            .filter(message -> !isRefused(message.getKey(), response))
             .map(ValidationReport.Message::toString)
             .toList();
     assertThat(faults)
-        .as("%s %s answered %d: %s", method, target, answer.status(), answer.body())
+        .as("%s %s answered %d: %s", method, target, response.status(), response.body())
         .isEmpty();
   }
 
-  private static boolean isStream(Api.Answer answer) {
-    return answer.headers().firstValue("Content-Type").equals(Optional.of(NDJSON));
+  private static boolean isStream(Api.Response response) {
+    return response.headers().firstValue("Content-Type").equals(Optional.of(NDJSON));
   }
 
   /** The library above does not look into streams: each line must be what the document says. */
-  private static void checkLines(String method, String path, Api.Answer answer) {
+  private static void checkLines(String method, String path, Api.Response response) {
     Schema schema = OfDocument.LINES.computeIfAbsent(method + " " + path, Contract::lineSchema);
-    answer
+    response
         .body()
         .lines()
         .limit(MAX_LINES)
@@ -147,9 +147,9 @@ final class Contract {
   }
 
   private static ValidationReport report(
-      String method, String path, Api.Answer answer, boolean isRawValue) {
-    SimpleResponse.Builder response = SimpleResponse.Builder.status(answer.status());
-    answer
+      String method, String path, Api.Response actual, boolean isRawValue) {
+    SimpleResponse.Builder response = SimpleResponse.Builder.status(actual.status());
+    actual
         .headers()
         .map()
         .forEach(
@@ -161,13 +161,13 @@ final class Contract {
                     isRawValue && name.equalsIgnoreCase("Content-Type")
                         ? List.of("application/octet-stream")
                         : values));
-    response.withBody(answer.body());
+    response.withBody(actual.body());
     String template = KEY.matcher(path).replaceFirst("$1key");
     boolean isEntry =
         !isRawValue
             && method.equals("GET")
-            && answer.status() == 200
-            && answer.headers().firstValue("Content-Type").orElse("").startsWith("application/json")
+            && actual.status() == 200
+            && actual.headers().firstValue("Content-Type").orElse("").startsWith("application/json")
             && template.matches(".*/kv(-b64)?/key");
     return OfDocument.VALIDATOR.validateResponse(
         // An entry that was negotiated is that of the path of entries, which alone documents it.
@@ -183,7 +183,7 @@ final class Contract {
   }
 
   private static boolean isRawValue(
-      String method, String path, String[] requestHeaders, Api.Answer answer) {
+      String method, String path, String[] requestHeaders, Api.Response response) {
     boolean wantsJson = false;
     for (int i = 0; i < requestHeaders.length; i += 2) {
       wantsJson |=
@@ -191,30 +191,30 @@ final class Contract {
               && requestHeaders[i + 1].contains("application/json");
     }
     return method.equals("GET")
-        && answer.status() == 200
+        && response.status() == 200
         && KEY.matcher(path).matches()
         && !path.matches("/v1/entries(-b64)?/.*")
         && !wantsJson;
   }
 
   /** Whether a request that the document does not know was turned away, as it must be. */
-  private static boolean isRefused(String fault, Api.Answer answer) {
-    boolean isOfStranger = answer.status() == 401; // who is not told what there is
+  private static boolean isRefused(String fault, Api.Response response) {
+    boolean isOfStranger = response.status() == 401; // who is not told what there is
     return switch (fault) {
-      case NO_PATH -> isOfStranger || answer.status() == 404 || answer.status() == 400;
-      case NO_METHOD -> isOfStranger || answer.status() == 405;
+      case NO_PATH -> isOfStranger || response.status() == 404 || response.status() == 400;
+      case NO_METHOD -> isOfStranger || response.status() == 405;
       default -> false;
     };
   }
 
   /** Asserts that a problem, if this is one, is one of RFC 9457, and that every error is one. */
-  static void checkProblem(Api.Answer answer) {
-    Optional<String> contentType = answer.headers().firstValue("Content-Type");
-    if (answer.status() >= 400) {
+  static void checkProblem(Api.Response response) {
+    Optional<String> contentType = response.headers().firstValue("Content-Type");
+    if (response.status() >= 400) {
       assertThat(contentType).contains(PROBLEM_JSON);
     }
-    if (contentType.equals(Optional.of(PROBLEM_JSON)) && answer.bytes().length > 0) {
-      checkProblem(answer.status(), answer.body());
+    if (contentType.equals(Optional.of(PROBLEM_JSON)) && response.bytes().length > 0) {
+      checkProblem(response.status(), response.body());
     }
   }
 

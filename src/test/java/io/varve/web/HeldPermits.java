@@ -15,7 +15,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** Calls that take a turn of their kind, and keep it until they are let go. */
 @TestComponent
 @RestController
-@Requires(Requires.By.CALLER)
+@Requires(Requires.Permission.AUTHENTICATED)
 public final class HeldPermits {
   private final Bulkheads admission;
   private final Queue<CountDownLatch> held = new ConcurrentLinkedQueue<>();

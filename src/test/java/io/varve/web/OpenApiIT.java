@@ -125,23 +125,25 @@ final class OpenApiIT {
       }
       node.get("responses")
           .properties()
-          .forEach(answer -> assertAnswer(document, operation, answer.getKey(), answer.getValue()));
+          .forEach(
+              response ->
+                  assertAnswer(document, operation, response.getKey(), response.getValue()));
     }
   }
 
   private static void assertAnswer(
-      JsonNode document, Operation operation, String status, JsonNode answer) {
+      JsonNode document, Operation operation, String status, JsonNode response) {
     String where = operation + " answering " + status;
-    assertThat(answer.path("description").asString("")).as(where).isNotBlank();
-    assertThat(answer.path("headers").propertyNames())
+    assertThat(response.path("description").asString("")).as(where).isNotBlank();
+    assertThat(response.path("headers").propertyNames())
         .as(where)
         .contains("Varve-Store-Id", "Varve-Revision", "Varve-Durable-Revision");
     if (Integer.parseInt(status) < 400) {
       return;
     }
-    JsonNode body = answer.path("content").path("application/problem+json");
+    JsonNode body = response.path("content").path("application/problem+json");
     if (operation.method().equals("head")) {
-      assertThat(answer.has("content")).as(where).isFalse();
+      assertThat(response.has("content")).as(where).isFalse();
       return;
     }
     assertThat(body.path("examples")).as(where).isNotEmpty();
@@ -153,7 +155,7 @@ final class OpenApiIT {
                   document.at(example.getValue().get("$ref").asString().substring(1)).path("value");
               assertThat(value.path("code").asString("")).as(where).isEqualTo(example.getKey());
               assertThat(value.path("status").asInt()).as(where).hasToString(status);
-              assertThat(answer.get("description").asString()).contains(example.getKey());
+              assertThat(response.get("description").asString()).contains(example.getKey());
             });
   }
 
@@ -253,7 +255,7 @@ final class OpenApiIT {
   @Test
   void swaggerUi_isThere() {
     Api api = new Api(port);
-    Api.Answer first = api.get("/swagger-ui.html");
+    Api.Response first = api.get("/swagger-ui.html");
     assertThat(first.status()).isEqualTo(302);
     assertThat(first.header("Location")).endsWith("/swagger-ui/index.html");
     assertFile(api, "/swagger-ui/index.html", "text/html", "swagger-initializer.js");
@@ -270,9 +272,9 @@ final class OpenApiIT {
   }
 
   private static void assertFile(Api api, String path, String type, String part) {
-    Api.Answer answer = api.get(path);
-    assertThat(answer.status()).as(path).isEqualTo(200);
-    assertThat(answer.header("Content-Type")).as(path).startsWith(type);
-    assertThat(answer.body()).as(path).contains(part);
+    Api.Response response = api.get(path);
+    assertThat(response.status()).as(path).isEqualTo(200);
+    assertThat(response.header("Content-Type")).as(path).startsWith(type);
+    assertThat(response.body()).as(path).contains(part);
   }
 }

@@ -56,11 +56,11 @@ public final class OpenConnection implements AutoCloseable {
   /** Sends a whole request; its answer. */
   public RawMessage exchange(String method, String target, String body) throws IOException {
     request(method, target, body);
-    RawMessage answer = answer(method);
-    if (answer == null) {
+    RawMessage response = answer(method);
+    if (response == null) {
       throw new IOException("the server has closed the connection");
     }
-    return answer;
+    return response;
   }
 
   @Override

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.jobs.JobRunner;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,24 +60,24 @@ final class ProblemIT {
     "POST, /v1/status, GET"
   })
   void wrongMethod_isNotAllowed(String method, String path, String allowed) {
-    Answer answer = api.send(method, path, "{}", "Content-Type", "application/json");
+    Response response = api.send(method, path, "{}", "Content-Type", "application/json");
     assertProblem(
-        answer,
+        response,
         Problem.of(
             405,
             "METHOD_NOT_ALLOWED",
             "Method not allowed",
             "This resource does not support the method " + method + ".",
             path));
-    assertThat(answer.header("Allow").split(", ")).containsExactlyInAnyOrder(allowed.split(" "));
+    assertThat(response.header("Allow").split(", ")).containsExactlyInAnyOrder(allowed.split(" "));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"text/plain", "application/x-www-form-urlencoded", "garbage"})
   void wrongContentType_isUnsupported(String contentType) {
-    Answer answer = api.send("POST", "/v1/txn", "{}", "Content-Type", contentType);
+    Response response = api.send("POST", "/v1/txn", "{}", "Content-Type", contentType);
     assertProblem(
-        answer,
+        response,
         Problem.of(
             415,
             "UNSUPPORTED_MEDIA_TYPE",
@@ -89,16 +89,16 @@ final class ProblemIT {
   @ParameterizedTest
   @ValueSource(strings = {"*", "*/*", "application/*"})
   void contentTypeOfAnyKind_isNoFaultOfOurs(String contentType) {
-    Answer unknown = api.get("/v1/nothing", "Content-Type", contentType);
+    Response unknown = api.get("/v1/nothing", "Content-Type", contentType);
     assertProblem(
         unknown,
         Problem.of(
             404, "NOT_FOUND", "No such resource", "There is nothing at this path.", "/v1/nothing"));
     for (String path : new String[] {"/v1/transactions", "/v1/admin/prune", "/v1/txn"}) {
       for (String body : new String[] {"", "{}"}) {
-        Answer answer = api.send("POST", path, body, "Content-Type", contentType);
-        assertThat(answer.status()).as(answer.body()).isEqualTo(415);
-        assertThat(answer.json().get("code").asString()).isEqualTo("UNSUPPORTED_MEDIA_TYPE");
+        Response response = api.send("POST", path, body, "Content-Type", contentType);
+        assertThat(response.status()).as(response.body()).isEqualTo(415);
+        assertThat(response.json().get("code").asString()).isEqualTo("UNSUPPORTED_MEDIA_TYPE");
       }
     }
   }
@@ -106,17 +106,17 @@ final class ProblemIT {
   @ParameterizedTest
   @ValueSource(strings = {"/v1/transactions", "/v1/admin/prune"})
   void bodyThatMayBeLeftOut_isJsonOrNothing(String path) {
-    Answer answer = api.send("POST", path, "{}", "Content-Type", "application/yaml");
-    assertThat(answer.status()).isEqualTo(415);
-    assertThat(answer.header("Accept")).isEqualTo("application/json");
+    Response response = api.send("POST", path, "{}", "Content-Type", "application/yaml");
+    assertThat(response.status()).isEqualTo(415);
+    assertThat(response.header("Accept")).isEqualTo("application/json");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16", "ISO-8859-1"})
   void charsetInAccept_isIgnored(String charset) {
-    Answer answer = api.get("/v1/entries", "Accept", "application/json;charset=" + charset);
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("Content-Type")).isEqualTo("application/json");
+    Response response = api.get("/v1/entries", "Accept", "application/json;charset=" + charset);
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.header("Content-Type")).isEqualTo("application/json");
     assertThat(api.get("/v1/entries", "Accept", "text/html;charset=" + charset).status())
         .isEqualTo(406);
   }
@@ -138,15 +138,15 @@ final class ProblemIT {
               + path
               + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
               + "Content-Length: 100\r\n\r\n{\"succ");
-      Answer answer =
+      Response response =
           RawHttp.send(
               port,
               "POST "
                   + path
                   + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
                   + "Transfer-Encoding: chunked\r\n\r\nzz\r\n{}");
-      assertThat(answer.status()).isEqualTo(400);
-      assertThat(answer.json().get("code").asString()).isEqualTo("MALFORMED_REQUEST");
+      assertThat(response.status()).isEqualTo(400);
+      assertThat(response.json().get("code").asString()).isEqualTo("MALFORMED_REQUEST");
     }
     assertThat(output.getAll()).doesNotContain(" ERROR ").doesNotContain(" WARN ");
   }
@@ -166,11 +166,11 @@ final class ProblemIT {
 
   @Test
   void conflict_namesBothSides() {
-    Answer answer = api.post("/test/conflict", "");
-    long conflicting = answer.json().get("conflicts").get(0).get("conflictRevision").asLong();
-    long snapshot = answer.revision();
+    Response response = api.post("/test/conflict", "");
+    long conflicting = response.json().get("conflicts").get(0).get("conflictRevision").asLong();
+    long snapshot = response.revision();
     assertProblem(
-        answer,
+        response,
         Problem.of(
                 409,
                 "TRANSACTION_CONFLICT",
@@ -181,7 +181,7 @@ final class ProblemIT {
                     + (conflicting - 1)
                     + ".",
                 "/test/conflict")
-            .worthARetry()
+            .asRetryable()
             .with(
                 "\"conflicts\":[{\"key\":\"contested\",\"kind\":\"READ_WRITE\",\"snapshotRevision\":"
                     + (conflicting - 1)
@@ -193,10 +193,10 @@ final class ProblemIT {
 
   @Test
   void bug_hasATraceIdThatTheLogKnows(CapturedOutput output) {
-    Answer answer = api.post("/test/bug", "");
-    String traceId = answer.json().get("traceId").asString();
+    Response response = api.post("/test/bug", "");
+    String traceId = response.json().get("traceId").asString();
     assertProblem(
-        answer,
+        response,
         Problem.of(
                 500,
                 "INTERNAL_ERROR",
@@ -209,27 +209,27 @@ final class ProblemIT {
 
   @Test
   void ioFailure_isUnavailable(CapturedOutput output) {
-    Answer answer = api.post("/test/io", "");
-    String traceId = answer.json().get("traceId").asString();
+    Response response = api.post("/test/io", "");
+    String traceId = response.json().get("traceId").asString();
     assertProblem(
-        answer,
+        response,
         Problem.of(
                 503,
                 "STORAGE_IO",
                 "Store cannot be read or written",
                 "The store failed to write: the disk is gone.",
                 "/test/io")
-            .worthARetry()
+            .asRetryable()
             .with("\"operation\":\"write\",\"traceId\":\"" + traceId + "\""));
-    assertThat(answer.header("Retry-After")).isEqualTo("1");
+    assertThat(response.header("Retry-After")).isEqualTo("1");
     assertThat(output.getAll()).contains(traceId);
   }
 
   @Test
   void unknownOutcome_isNotWorthABlindRetry() {
-    Answer answer = api.post("/test/unknown-outcome", "");
+    Response response = api.post("/test/unknown-outcome", "");
     assertProblem(
-        answer,
+        response,
         Problem.of(
                 503,
                 "STORE_UNAVAILABLE",
@@ -238,14 +238,14 @@ final class ProblemIT {
                     + " retry.",
                 "/test/unknown-outcome")
             .with("\"outcome\":\"unknown\""));
-    assertThat(answer.header("Retry-After")).isEmpty();
+    assertThat(response.header("Retry-After")).isEmpty();
   }
 
   @Test
   void stall_saysWhenToRetry() {
-    Answer answer = api.post("/test/stall", "");
+    Response response = api.post("/test/stall", "");
     assertProblem(
-        answer,
+        response,
         Problem.of(
                 503,
                 "WRITE_STALL",
@@ -253,17 +253,17 @@ final class ProblemIT {
                 "Unflushed data has reached the limit of 256 bytes, and the flush has not caught"
                     + " up. Try again later.",
                 "/test/stall")
-            .worthARetry()
+            .asRetryable()
             .with("\"actual\":256,\"limit\":256,\"retryAfterMs\":4001"));
-    assertThat(answer.header("Retry-After")).isEqualTo("5");
+    assertThat(response.header("Retry-After")).isEqualTo("5");
   }
 
   @Test
   void tooManyTransactions_saysWhenToRetry() {
-    Answer answer = api.post("/test/too-many", "");
-    assertThat(answer.status()).isEqualTo(429);
-    assertThat(answer.json().get("code").asString()).isEqualTo("TOO_MANY_TRANSACTIONS");
-    assertThat(answer.header("Retry-After")).isEqualTo("1");
+    Response response = api.post("/test/too-many", "");
+    assertThat(response.status()).isEqualTo(429);
+    assertThat(response.json().get("code").asString()).isEqualTo("TOO_MANY_TRANSACTIONS");
+    assertThat(response.header("Retry-After")).isEqualTo("1");
   }
 
   @Test
@@ -296,18 +296,18 @@ final class ProblemIT {
                         }));
     started.await();
     try {
-      Answer answer = api.post("/v1/admin/" + job, "");
+      Response response = api.post("/v1/admin/" + job, "");
       assertProblem(
-          answer,
+          response,
           Problem.of(
                   409,
                   "JOB_RUNNING",
                   "Job is running",
                   "The " + job + " job is running. Try again when it has finished.",
                   "/v1/admin/" + job)
-              .worthARetry()
+              .asRetryable()
               .with("\"job\":\"" + job + "\""));
-      assertThat(answer.header("Retry-After")).isEqualTo("1");
+      assertThat(response.header("Retry-After")).isEqualTo("1");
     } finally {
       finish.countDown();
       running.join();

@@ -16,12 +16,12 @@ public final class RawHttp {
   private RawHttp() {}
 
   /** A GET of exactly this path. */
-  public static Api.Answer get(int port, String path) throws IOException {
+  public static Api.Response get(int port, String path) throws IOException {
     return send(port, "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
   }
 
   /** Sends these bytes and reads until the server closes the connection. */
-  public static Api.Answer send(int port, String bytes) throws IOException {
+  public static Api.Response send(int port, String bytes) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
@@ -41,7 +41,7 @@ public final class RawHttp {
     }
   }
 
-  private static Api.Answer parse(byte[] all) {
+  private static Api.Response parse(byte[] all) {
     String text = new String(all, StandardCharsets.ISO_8859_1);
     int end = text.indexOf("\r\n\r\n");
     String[] lines = text.substring(0, end).split("\r\n", -1);
@@ -53,12 +53,12 @@ public final class RawHttp {
           .computeIfAbsent(line.substring(0, colon), _ -> new ArrayList<>())
           .add(line.substring(colon + 1).strip());
     }
-    Api.Answer answer =
-        new Api.Answer(
+    Api.Response response =
+        new Api.Response(
             status,
             HttpHeaders.of(headers, (_, _) -> true),
             Arrays.copyOfRange(all, end + 4, all.length));
-    Contract.checkProblem(answer);
-    return answer;
+    Contract.checkProblem(response);
+    return response;
   }
 }

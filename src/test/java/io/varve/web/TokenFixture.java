@@ -3,8 +3,8 @@ package io.varve.web;
 import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -102,7 +102,8 @@ public final class TokenFixture {
     }
   }
 
-  private static Answer send(Api api, String method, String path, String body, String... headers) {
+  private static Response send(
+      Api api, String method, String path, String body, String... headers) {
     String[] all = Arrays.copyOf(headers, headers.length + 2);
     all[headers.length] = "Content-Type";
     all[headers.length + 1] = path.equals("/v1/bulk") ? "application/x-ndjson" : "application/json";
@@ -111,14 +112,14 @@ public final class TokenFixture {
         : api.send(method, path, body, all);
   }
 
-  public static void assertRefused(Answer answer, String method, String path) {
-    assertThat(answer.header("WWW-Authenticate")).as("%s %s", method, path).isEqualTo("Bearer");
+  public static void assertRefused(Response response, String method, String path) {
+    assertThat(response.header("WWW-Authenticate")).as("%s %s", method, path).isEqualTo("Bearer");
     if (method.equals("HEAD")) {
-      assertThat(answer.status()).isEqualTo(401);
+      assertThat(response.status()).isEqualTo(401);
       return;
     }
     assertProblem(
-        answer,
+        response,
         Problem.of(
             401,
             "UNAUTHENTICATED",

@@ -24,7 +24,7 @@ public final class WatchedLines implements AutoCloseable {
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final HttpResponse<InputStream> answer;
+  private final HttpResponse<InputStream> response;
   private final BufferedReader lines;
 
   private WatchedLines(int port, String query, String... headers) {
@@ -34,14 +34,14 @@ public final class WatchedLines implements AutoCloseable {
       request.headers(headers);
     }
     try {
-      answer = client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+      response = client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
-    assertThat(answer.statusCode()).isEqualTo(200);
-    lines = new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8));
+    assertThat(response.statusCode()).isEqualTo(200);
+    lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
   }
 
   /** Opens a watch, which must be let in. */
@@ -57,7 +57,7 @@ public final class WatchedLines implements AutoCloseable {
   }
 
   public String header(String name) {
-    return answer.headers().firstValue(name).orElse("");
+    return response.headers().firstValue(name).orElse("");
   }
 
   /** The next line; fails at the end. */

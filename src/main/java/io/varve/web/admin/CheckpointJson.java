@@ -15,9 +15,10 @@ final class CheckpointJson {
   private CheckpointJson() {}
 
   @Schema(name = "Checkpoints", description = "The checkpoints.")
-  record All(@Schema(description = "The checkpoints, newest first.") List<One> checkpoints) {
-    static All of(List<Checkpoint> found) {
-      return new All(found.stream().map(One::of).toList());
+  record Listing(
+      @Schema(description = "The checkpoints, newest first.") List<Details> checkpoints) {
+    static Listing of(List<Checkpoint> found) {
+      return new Listing(found.stream().map(Details::of).toList());
     }
   }
 
@@ -26,7 +27,7 @@ final class CheckpointJson {
       description =
           "A checkpoint. If its manifest cannot be read, it is damaged, and only the id is"
               + " present.")
-  record One(
+  record Details(
       @Schema(
               description = "The id, which is also the name of its directory.",
               example = "20261124T104500Z-r913")
@@ -63,16 +64,16 @@ final class CheckpointJson {
               description = "A SHA-256 hash over all keys and values at its revision.",
               example = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08")
           @Nullable String contentSha256) {
-    static One of(Checkpoint checkpoint) {
+    static Details of(Checkpoint checkpoint) {
       CheckpointManifest manifest = checkpoint.manifest();
       return manifest == null
-          ? new One(
+          ? new Details(
               checkpoint.id(), null, null, null, null, null, null, null, null, null, null, null)
           : of(manifest);
     }
 
-    static One of(CheckpointManifest manifest) {
-      return new One(
+    static Details of(CheckpointManifest manifest) {
+      return new Details(
           manifest.id(),
           manifest.revision(),
           manifest.bytes(),

@@ -36,7 +36,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Makes, lists, verifies and restores checkpoints. Makes them with the same job as the timer. */
 @RestController
-@Requires(Requires.By.ADMINISTER)
+@Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
 final class CheckpointsController {
   private static final String PATH = "/v1/admin/checkpoints";
@@ -44,19 +44,19 @@ final class CheckpointsController {
   private final CheckpointService checkpoints;
   private final CheckpointJob job;
   private final JobRunner<CheckpointManifest> runner;
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final WorkPools pools;
-  private final ObjectProvider<LeaderRoutingFilter> group;
+  private final ObjectProvider<LeaderRoutingFilter> clusterRouting;
 
   CheckpointsController(
       CheckpointService checkpoints,
       CheckpointJob job,
       JobRunner<CheckpointManifest> runner,
-      StoreManager sessions,
+      StoreManager stores,
       WorkPools pools,
-      ObjectProvider<LeaderRoutingFilter> group) {
-    this.group = group;
-    this.sessions = sessions;
+      ObjectProvider<LeaderRoutingFilter> clusterRouting) {
+    this.clusterRouting = clusterRouting;
+    this.stores = stores;
     this.pools = pools;
     this.checkpoints = checkpoints;
     this.job = job;
@@ -65,10 +65,10 @@ final class CheckpointsController {
 
   @Operation(summary = "List the checkpoints")
   @ApiResponse(responseCode = "200", description = "The checkpoints.")
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  CheckpointJson.All listCheckpoints() {
-    return CheckpointJson.All.of(checkpoints.list());
+  CheckpointJson.Listing listCheckpoints() {
+    return CheckpointJson.Listing.of(checkpoints.list());
   }
 
   @Operation(
@@ -79,22 +79,22 @@ final class CheckpointsController {
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.CHECKPOINT_DAMAGED, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "201", description = "The checkpoint was created.")
   @ApiResponseHeaders("Location")
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  ResponseEntity<CheckpointJson.One> createCheckpoint(HttpServletRequest request) {
-    CheckpointManifest made =
+  ResponseEntity<CheckpointJson.Details> createCheckpoint(HttpServletRequest request) {
+    CheckpointManifest created =
         pools.job(() -> runner.runNow(() -> job.runOnce(CheckpointOrigin.MANUAL)));
-    return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + made.id()))
-        .body(CheckpointJson.One.of(made));
+    return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + created.id()))
+        .body(CheckpointJson.Details.of(created));
   }
 
   @Operation(summary = "Read the description of a checkpoint")
   @ApiParams.CheckpointId
   @ApiResponse(responseCode = "200", description = "The checkpoint.")
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
-  CheckpointJson.One getCheckpoint(@PathVariable String id) {
-    return CheckpointJson.One.of(checkpoints.get(id));
+  CheckpointJson.Details getCheckpoint(@PathVariable String id) {
+    return CheckpointJson.Details.of(checkpoints.get(id));
   }
 
   @Operation(summary = "Delete a checkpoint")
@@ -121,7 +121,7 @@ final class CheckpointsController {
   @ApiResponse(
       responseCode = "200",
       description = "The result. Damage is reported here, not as an error.")
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{id}/verify", produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.Verification verifyCheckpoint(@PathVariable String id) {
     return CheckpointJson.Verification.of(pools.job(() -> checkpoints.verify(id)));
@@ -159,7 +159,7 @@ final class CheckpointsController {
       HttpServletRequest request,
       @PathVariable String id,
       @RequestBody(required = false) RestorePrecondition.@Nullable Body body) {
-    if (group.getIfAvailable() != null) {
+    if (clusterRouting.getIfAvailable() != null) {
       throw StoreErrors.of(
           ErrorCode.FORBIDDEN,
           "A node of a group cannot restore a checkpoint, since the other nodes would keep the old"
@@ -171,6 +171,6 @@ final class CheckpointsController {
         pools.job(
             () ->
                 checkpoints.restore(
-                    id, () -> replaced.check(sessions.storeId()), sessions::whileClosed)));
+                    id, () -> replaced.check(stores.storeId()), stores::whileClosed)));
   }
 }

@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Shows and changes the group that this node is in. */
 @RestController
-@Requires(Requires.By.ADMINISTER)
+@Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
 final class ClusterController {
   private static final String MEMBERS = "/v1/admin/cluster/members";
@@ -60,7 +60,7 @@ final class ClusterController {
           "Returns the nodes of the group and its leader, as this node knows them. A store without"
               + " a group has neither.")
   @ApiResponse(responseCode = "200", description = "The state of the group.")
-  @Requires(Requires.By.CALLER)
+  @Requires(Requires.Permission.AUTHENTICATED)
   @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
   ClusterJson getCluster() {
     return member == null
@@ -125,7 +125,7 @@ final class ClusterController {
       description = "A node that is stopped transfers its leadership automatically.")
   @ApiResponse(responseCode = "204", description = "Another node leads the group.")
   @ApiErrors(ErrorCode.NOT_FOUND)
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = "/v1/admin/cluster/transfer", consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void transferLeadership(@RequestBody NextLeader next) {

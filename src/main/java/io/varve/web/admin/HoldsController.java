@@ -41,19 +41,19 @@ import org.springframework.web.bind.annotation.RestController;
  * Manages holds: revisions that prune leaves alone, for work that reads the same state for hours.
  */
 @RestController
-@Requires(Requires.By.OPERATE)
+@Requires(Requires.Permission.OPERATE)
 @Tag(name = "Admin")
 final class HoldsController {
   private static final String PATH = "/v1/admin/holds";
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
 
-  HoldsController(StoreManager sessions) {
-    this.sessions = sessions;
+  HoldsController(StoreManager stores) {
+    this.stores = stores;
   }
 
   private RevisionHolds holds() {
-    return sessions.store().holds();
+    return stores.store().holds();
   }
 
   @Operation(
@@ -72,18 +72,18 @@ final class HoldsController {
   ResponseEntity<HoldJson> addHold(HttpServletRequest request, @RequestBody AddRequest body) {
     Duration ttl = ttl(body.ttl());
     String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
-    HoldJson made =
+    HoldJson created =
         HoldJson.of(
             holds().add(id, body.revisionOrNull(), ttl, FieldValidation.label(body.label())));
-    return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + made.id()))
-        .body(made);
+    return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + created.id()))
+        .body(created);
   }
 
   @Operation(summary = "List the holds")
   @ApiResponse(responseCode = "200", description = "The holds in force.")
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  HoldJson.AllOf listHolds() {
-    return HoldJson.AllOf.of(holds().list());
+  HoldJson.Listing listHolds() {
+    return HoldJson.Listing.of(holds().list());
   }
 
   @Operation(summary = "Read a hold")
@@ -148,10 +148,10 @@ final class HoldsController {
     }
 
     @Schema(name = "Holds", description = "The holds in force.")
-    record AllOf(
+    record Listing(
         @Schema(description = "The holds, in the order of their revisions.") List<HoldJson> holds) {
-      static AllOf of(List<Hold> holds) {
-        return new AllOf(holds.stream().map(HoldJson::of).toList());
+      static Listing of(List<Hold> holds) {
+        return new Listing(holds.stream().map(HoldJson::of).toList());
       }
     }
   }
@@ -168,7 +168,7 @@ final class HoldsController {
       @Schema(
               description = "A label for the hold.",
               example = "nightly export",
-              maxLength = FieldValidation.MAX_LABEL)
+              maxLength = FieldValidation.MAX_LABEL_LENGTH)
           @Nullable String label) {
     @Nullable Revision revisionOrNull() {
       return revision == null ? null : FieldValidation.revision("revision", revision);

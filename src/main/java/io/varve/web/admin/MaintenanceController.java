@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Runs upkeep on demand, with the same jobs as the timers. */
 @RestController
-@Requires(Requires.By.OPERATE)
+@Requires(Requires.Permission.OPERATE)
 @Tag(name = "Admin", description = "Maintenance, statistics and limits.")
 final class MaintenanceController {
   private final JobRunner<FlushResult> flush;

@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Lists and controls followers: ranges that follow other stores. */
 @RestController
-@Requires(Requires.By.ADMINISTER)
+@Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
 final class MirrorsController {
   private static final String PATH = "/v1/admin/sync";
@@ -44,7 +44,7 @@ final class MirrorsController {
       description =
           "Followers that run come first, then those that keep a range but are not in the"
               + " settings.")
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   AllFollowers listFollowers() {
     return new AllFollowers(followers.status().stream().map(FollowerJson::of).toList());
@@ -54,7 +54,7 @@ final class MirrorsController {
       summary = "Pause a follower",
       description = "The follower pauses until it is resumed or the service restarts.")
   @FollowerName
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/pause")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void pauseFollower(@PathVariable String name) {
@@ -65,7 +65,7 @@ final class MirrorsController {
       summary = "Resume a follower",
       description = "Also continues a blocked follower, once the cause is fixed.")
   @FollowerName
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/resume")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void resumeFollower(@PathVariable String name) {
@@ -78,7 +78,7 @@ final class MirrorsController {
           "Writes what differs, and then continues from there. This also accepts a source that was"
               + " restored or replaced: keys that it does not have are deleted.")
   @FollowerName
-  @Requires(Requires.By.OPERATE)
+  @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/resync")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void resyncFollower(@PathVariable String name) {

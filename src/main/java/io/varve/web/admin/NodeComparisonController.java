@@ -20,19 +20,19 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Compares the stores of the nodes of a cluster on demand. */
 @RestController
-@Requires(Requires.By.OPERATE)
+@Requires(Requires.Permission.OPERATE)
 @Tag(name = "Admin")
 final class NodeComparisonController {
   private static final String DIGEST =
       "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
   /** Null where the store is in no cluster. */
-  private final @Nullable ClusterNode member;
+  private final @Nullable ClusterNode node;
 
   private final WorkPools pools;
 
-  NodeComparisonController(@Nullable ClusterNode member, WorkPools pools) {
-    this.member = member;
+  NodeComparisonController(@Nullable ClusterNode node, WorkPools pools) {
+    this.node = node;
     this.pools = pools;
   }
 
@@ -49,11 +49,11 @@ final class NodeComparisonController {
   @ApiErrors(ErrorCode.NOT_FOUND)
   @PostMapping(path = "/v1/admin/cluster/compare", produces = MediaType.APPLICATION_JSON_VALUE)
   ComparisonJson compareNodes() {
-    if (member == null) {
+    if (node == null) {
       throw StoreErrors.of(
           ErrorCode.NOT_FOUND, "This store is in no cluster: varve.cluster.enabled is not set.");
     }
-    return ComparisonJson.of(pools.job(member::compare));
+    return ComparisonJson.of(pools.job(node::compare));
   }
 
   @Schema(name = "NodeComparison", description = "The digests of all nodes at one revision.")

@@ -32,10 +32,10 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reports the status of the service and its limits. */
 @RestController
-@Requires(Requires.By.OBSERVE)
+@Requires(Requires.Permission.OBSERVE)
 @Tag(name = "Admin")
 final class StatusController {
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final FlushJob flush;
   private final PruneJob prune;
   private final CheckpointJob checkpoint;
@@ -46,7 +46,7 @@ final class StatusController {
   private final LimitsJson limits;
 
   StatusController(
-      StoreManager sessions,
+      StoreManager stores,
       TransactionOptions options,
       FlushJob flush,
       PruneJob prune,
@@ -58,7 +58,7 @@ final class StatusController {
       CallerRateLimits callers,
       InstantSource clock,
       ObjectProvider<BuildProperties> build) {
-    this.sessions = sessions;
+    this.stores = stores;
     this.flush = flush;
     this.prune = prune;
     this.checkpoint = checkpoint;
@@ -70,9 +70,9 @@ final class StatusController {
     this.version = found == null ? "unknown" : found;
     this.limits =
         LimitsJson.of(
-            sessions.transactions().limits(),
+            stores.transactions().limits(),
             options.timeout(),
-            sessions.registry().settings(),
+            stores.registry().settings(),
             holds,
             watch,
             limits,
@@ -81,7 +81,7 @@ final class StatusController {
 
   @Operation(summary = "Read the limits in force")
   @ApiResponse(responseCode = "200", description = "The limits.")
-  @Requires(Requires.By.CALLER)
+  @Requires(Requires.Permission.AUTHENTICATED)
   @GetMapping(path = "/v1/limits", produces = MediaType.APPLICATION_JSON_VALUE)
   LimitsJson getLimits() {
     return limits;
@@ -90,11 +90,11 @@ final class StatusController {
   @Operation(summary = "Read the statistics of the service")
   @ApiResponse(responseCode = "200", description = "The current statistics.")
   @GetMapping(path = "/v1/status", produces = MediaType.APPLICATION_JSON_VALUE)
-  StatusAnswer getStatus() {
-    StoreStatus store = sessions.store().status();
+  StatusResponse getStatus() {
+    StoreStatus store = stores.store().status();
     Instant now = clock.instant();
     long oldestMs = store.unflushed().oldestMs();
-    return new StatusAnswer(
+    return new StatusResponse(
         version,
         store.storeId().text(),
         store.state(),
@@ -106,7 +106,7 @@ final class StatusController {
         store.revisions().flushed().value(),
         store.revisions().prunedTo().value(),
         store.revisions().lost().stream().map(LostRangeJson::of).toList(),
-        sessions.store().estimateFlushedKeys() + store.unflushed().keys(),
+        stores.store().estimateFlushedKeys() + store.unflushed().keys(),
         store.engine().estimatedVersions() + store.unflushed().versions(),
         new Lag(
             store.revisions().visible().value() - store.revisions().flushed().value(),
@@ -118,7 +118,7 @@ final class StatusController {
         store.logBytes(),
         store.engine().diskFreeBytes(),
         TransactionRatesJson.of(rates.get()),
-        sessions.transactions().activeTransactions(),
+        stores.transactions().activeTransactions(),
         store.snapshots().open(),
         store.snapshots().oldest().value(),
         store.snapshots().holds(),
@@ -155,7 +155,7 @@ final class StatusController {
   }
 
   @Schema(description = "The current statistics of the service.")
-  record StatusAnswer(
+  record StatusResponse(
       @Schema(description = "The version of the program.", example = "0.1.0") String version,
       @Schema(description = "The id of the store.", example = "3f2a9c01d4e5b678") String storeId,
       @Schema(description = "The state of the store.", example = "OPEN") StoreState state,

@@ -66,7 +66,7 @@ public final class AuditLog {
   }
 
   /** Remembers the code of an error that is reported within an answer. */
-  public static void noteCode(ServletRequest request, ErrorCode code) {
+  public static void setErrorCode(ServletRequest request, ErrorCode code) {
     request.setAttribute(CODE, code.name());
   }
 
@@ -74,8 +74,8 @@ public final class AuditLog {
    * Logs a request that ends in an error, before its client gets the answer. Requests that the
    * server could not parse have not passed this filter and are not logged.
    */
-  public void failed(HttpServletRequest request, HttpServletResponse response, ErrorCode code) {
-    noteCode(request, code);
+  public void logFailure(HttpServletRequest request, HttpServletResponse response, ErrorCode code) {
+    setErrorCode(request, code);
     if (request.getAttribute(SEEN) != null) {
       write(request, response, HttpStatuses.of(code).value());
     }
@@ -93,33 +93,33 @@ public final class AuditLog {
       chain.doFilter(request, response);
       isDone = true;
     } finally {
-      var answered = (HttpServletResponse) response;
-      int status = isDone ? answered.getStatus() : HttpStatus.INTERNAL_SERVER_ERROR.value();
-      write((HttpServletRequest) request, answered, status);
+      var httpResponse = (HttpServletResponse) response;
+      int status = isDone ? httpResponse.getStatus() : HttpStatus.INTERNAL_SERVER_ERROR.value();
+      write((HttpServletRequest) request, httpResponse, status);
     }
   }
 
   private void write(HttpServletRequest request, HttpServletResponse response, int status) {
     Caller caller = Caller.orNull(request);
     boolean isRefused = isRefused(request, caller, status);
-    boolean isOfAdmin = caller != null && caller.administration() != null;
-    if ((!isRefused && !isOfAdmin) || request.getAttribute(WRITTEN) != null) {
+    boolean isAdminCall = caller != null && caller.adminAction() != null;
+    if ((!isRefused && !isAdminCall) || request.getAttribute(WRITTEN) != null) {
       return;
     }
     request.setAttribute(WRITTEN, true);
-    Caller.Refusal refusal = caller == null ? null : caller.refusal();
+    Caller.Denial denial = caller == null ? null : caller.denial();
     AuditLine line =
         new AuditLine(
             isRefused ? "refused" : "admin",
             clock.instant(),
             caller == null ? null : caller.name(),
             request.getRemoteAddr(),
-            limited(request.getMethod()),
-            limited(request.getRequestURI()),
-            action(caller, refusal),
-            refusal == null || refusal.range().equals(KeyRange.ALL)
+            truncate(request.getMethod()),
+            truncate(request.getRequestURI()),
+            action(caller, denial),
+            denial == null || denial.range().equals(KeyRange.ALL)
                 ? null
-                : BoundsJson.of(refusal.range()),
+                : BoundsJson.of(denial.range()),
             response.getHeader(RevisionHeaders.REVISION),
             status,
             (String) request.getAttribute(CODE),
@@ -146,14 +146,13 @@ public final class AuditLog {
     if (status == HttpStatus.UNAUTHORIZED.value() || status == HttpStatus.FORBIDDEN.value()) {
       return true;
     }
-    return caller == null ? !RawRequestPath.area(request).isOpen() : caller.refusal() != null;
+    return caller == null ? !RawRequestPath.area(request).isPublic() : caller.denial() != null;
   }
 
-  private static @Nullable String action(
-      @Nullable Caller caller, Caller.@Nullable Refusal refused) {
+  private static @Nullable String action(@Nullable Caller caller, Caller.@Nullable Denial refused) {
     Action action = refused == null ? null : refused.action();
     if (action == null && caller != null) {
-      action = caller.administration();
+      action = caller.adminAction();
     }
     return action == null ? null : action.verb();
   }
@@ -168,7 +167,7 @@ public final class AuditLog {
     return parent.matches() ? parent.group(1) : null;
   }
 
-  private static @Nullable String limited(@Nullable String text) {
+  private static @Nullable String truncate(@Nullable String text) {
     return text == null || text.length() <= MAX_CHARACTERS
         ? text
         : text.substring(0, MAX_CHARACTERS) + "…";

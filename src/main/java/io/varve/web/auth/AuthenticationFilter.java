@@ -28,7 +28,7 @@ import org.springframework.security.core.context.SecurityContextHolder;
  * outside of the API is decided here; the methods of the API decide for themselves.
  */
 public final class AuthenticationFilter implements Filter {
-  private final AuthenticationMode identification;
+  private final AuthenticationMode authentication;
   private final ErrorWriter errors;
 
   /** Writes the error response to a request that is refused. */
@@ -37,23 +37,23 @@ public final class AuthenticationFilter implements Filter {
         throws IOException;
   }
 
-  public AuthenticationFilter(AuthenticationMode identification, ErrorWriter errors) {
-    this.identification = identification;
+  public AuthenticationFilter(AuthenticationMode authentication, ErrorWriter errors) {
+    this.authentication = authentication;
     this.errors = errors;
   }
 
   @Override
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    var asked = (HttpServletRequest) request;
-    RawRequestPath.Area area = RawRequestPath.area(asked);
-    Caller caller = area.isOpen() ? null : identify(asked);
-    if (area.isOpen()) {
+    var httpRequest = (HttpServletRequest) request;
+    RawRequestPath.Area area = RawRequestPath.area(httpRequest);
+    Caller caller = area.isPublic() ? null : authenticate(httpRequest);
+    if (area.isPublic()) {
       chain.doFilter(request, response);
     } else if (caller == null) {
-      errors.write(asked, (HttpServletResponse) response, AccessErrors.unauthenticated());
+      errors.write(httpRequest, (HttpServletResponse) response, AccessErrors.unauthenticated());
     } else {
-      admit(asked, (HttpServletResponse) response, caller, area, chain);
+      admit(httpRequest, (HttpServletResponse) response, caller, area, chain);
     }
   }
 
@@ -68,7 +68,7 @@ public final class AuthenticationFilter implements Filter {
     try {
       requireForArea(caller, request, area);
       if (area != RawRequestPath.Area.API) {
-        IdempotencyKey.refuseUnlessRead(request); // the Actuator keeps no answers under keys
+        IdempotencyKey.rejectUnlessRead(request); // the Actuator keeps no answers under keys
       }
     } catch (StoreException e) {
       errors.write(request, response, e);
@@ -81,7 +81,7 @@ public final class AuthenticationFilter implements Filter {
   private static void requireForArea(
       Caller caller, HttpServletRequest request, RawRequestPath.Area area) {
     switch (area) {
-      case HEALTH, CONSOLE, DOCUMENT, API -> {}
+      case HEALTH, CONSOLE, OPENAPI, API -> {}
       case METRICS ->
           caller.require(HttpMethods.isRead(request) ? Action.OBSERVE : Action.ADMINISTER);
       case OTHER -> caller.require(Action.ADMINISTER);
@@ -89,15 +89,15 @@ public final class AuthenticationFilter implements Filter {
   }
 
   /** Returns the authenticated caller, or null where authentication is required and missing. */
-  private @Nullable Caller identify(HttpServletRequest request) {
-    if (!identification.isNeeded()) {
+  private @Nullable Caller authenticate(HttpServletRequest request) {
+    if (!authentication.isNeeded()) {
       return new Caller(Principal.ANONYMOUS);
     }
     if (SecurityContextHolder.getContext().getAuthentication()
         instanceof CallerAuthentication known) {
       return new Caller(known.caller());
     }
-    CertificateCallers callers = identification.certificates();
+    CertificateCallers callers = authentication.certificates();
     if (callers == null) {
       return null;
     }

@@ -30,11 +30,11 @@ public final class AuthorizationInterceptor implements HandlerInterceptor, WebMv
   @Override
   public boolean preHandle(
       HttpServletRequest request, HttpServletResponse response, Object handler) {
-    if (handler instanceof HandlerMethod method && isOfTheApi(method)) {
+    if (handler instanceof HandlerMethod method && isApiHandler(method)) {
       Caller caller = Caller.of(request);
-      switch (guardOf(method)) {
-        case OPERATION -> {}
-        case CALLER -> caller.needsNothing();
+      switch (permissionOf(method)) {
+        case PER_OPERATION -> {}
+        case AUTHENTICATED -> caller.markAuthorized();
         case OPERATE -> caller.require(Action.OPERATE);
         case ADMINISTER -> caller.require(Action.ADMINISTER);
         case OBSERVE -> caller.require(Action.OBSERVE);
@@ -50,25 +50,27 @@ public final class AuthorizationInterceptor implements HandlerInterceptor, WebMv
       HttpServletResponse response,
       Object handler,
       @Nullable ModelAndView view) {
-    if (handler instanceof HandlerMethod method && isOfTheApi(method) && !response.isCommitted()) {
-      Caller.of(request).requireDecided();
+    if (handler instanceof HandlerMethod method
+        && isApiHandler(method)
+        && !response.isCommitted()) {
+      Caller.of(request).requireAuthorizationChecked();
     }
   }
 
   /**
    * Whether a method is of the API. The one that answers errors is not: it is open to all callers.
    */
-  public static boolean isOfTheApi(HandlerMethod method) {
+  public static boolean isApiHandler(HandlerMethod method) {
     return method.getBeanType().getName().startsWith(API)
         && !ErrorController.class.isAssignableFrom(method.getBeanType());
   }
 
-  private static Requires.By guardOf(HandlerMethod method) {
+  private static Requires.Permission permissionOf(HandlerMethod method) {
     Requires own = method.getMethodAnnotation(Requires.class);
-    Requires guarded = own == null ? method.getBeanType().getAnnotation(Requires.class) : own;
-    if (guarded == null) {
+    Requires required = own == null ? method.getBeanType().getAnnotation(Requires.class) : own;
+    if (required == null) {
       throw StoreErrors.internal("determine the required rights", null);
     }
-    return guarded.value();
+    return required.value();
   }
 }

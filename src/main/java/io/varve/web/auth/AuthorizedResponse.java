@@ -12,7 +12,7 @@ import java.io.PrintWriter;
  * error needs no check. Used by the thread of the request.
  */
 final class AuthorizedResponse extends HttpServletResponseWrapper {
-  private static final int FIRST_REFUSAL = 400;
+  private static final int FIRST_ERROR_STATUS = 400;
 
   private final Caller caller;
 
@@ -24,27 +24,27 @@ final class AuthorizedResponse extends HttpServletResponseWrapper {
   /** Returns the stream. Throws INTERNAL_ERROR if authorization was not checked. */
   @Override
   public ServletOutputStream getOutputStream() throws IOException {
-    requireDecided();
+    requireAuthorizationChecked();
     return super.getOutputStream();
   }
 
   /** Returns the writer. Throws INTERNAL_ERROR if authorization was not checked. */
   @Override
   public PrintWriter getWriter() throws IOException {
-    requireDecided();
+    requireAuthorizationChecked();
     return super.getWriter();
   }
 
   /** Flushes the answer. Throws INTERNAL_ERROR if authorization was not checked. */
   @Override
   public void flushBuffer() throws IOException {
-    requireDecided();
+    requireAuthorizationChecked();
     super.flushBuffer();
   }
 
-  private void requireDecided() {
-    if (getStatus() < FIRST_REFUSAL) {
-      caller.requireDecided();
+  private void requireAuthorizationChecked() {
+    if (getStatus() < FIRST_ERROR_STATUS) {
+      caller.requireAuthorizationChecked();
     }
   }
 }

@@ -12,7 +12,7 @@ public final class BearerTokenParser implements BearerTokenResolver {
   private static final String SCHEME = "Bearer ";
 
   /** Characters of a token besides letters and digits (RFC 6750, section 2.1). */
-  private static final String MARKS = "._~+/-";
+  private static final String PUNCTUATION = "._~+/-";
 
   /**
    * Returns the token, or null where there is none or more than one header: it is ambiguous which
@@ -20,7 +20,7 @@ public final class BearerTokenParser implements BearerTokenResolver {
    */
   @Override
   public @Nullable String resolve(HttpServletRequest request) {
-    if (RawRequestPath.area(request).isOpen()) {
+    if (RawRequestPath.area(request).isPublic()) {
       return null;
     }
     Enumeration<String> all = request.getHeaders(HttpHeaders.AUTHORIZATION);
@@ -42,7 +42,7 @@ public final class BearerTokenParser implements BearerTokenResolver {
     }
     String token = trimSpaces(header, SCHEME.length());
     int end = 0;
-    while (end < token.length() && isOfTokens(token.charAt(end))) {
+    while (end < token.length() && isTokenCharacter(token.charAt(end))) {
       end++;
     }
     boolean isSome = end > 0;
@@ -68,10 +68,10 @@ public final class BearerTokenParser implements BearerTokenResolver {
     return text.substring(begin, end);
   }
 
-  private static boolean isOfTokens(char c) {
+  private static boolean isTokenCharacter(char c) {
     return (c >= 'a' && c <= 'z')
         || (c >= 'A' && c <= 'Z')
         || (c >= '0' && c <= '9')
-        || MARKS.indexOf(c) >= 0;
+        || PUNCTUATION.indexOf(c) >= 0;
   }
 }

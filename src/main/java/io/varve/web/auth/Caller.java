@@ -24,9 +24,9 @@ public final class Caller {
 
   private final Principal principal;
   private final @Nullable ClientCertificate certificate;
-  private boolean decided;
-  private @Nullable Action administration;
-  private @Nullable Refusal refusal;
+  private boolean isAuthorizationChecked;
+  private @Nullable Action adminAction;
+  private @Nullable Denial denial;
 
   /**
    * What was refused.
@@ -34,7 +34,7 @@ public final class Caller {
    * @param action what was to be done
    * @param range the keys it was about; all keys where the action is not about keys
    */
-  record Refusal(Action action, KeyRange range) {}
+  record Denial(Action action, KeyRange range) {}
 
   Caller(Principal principal) {
     this(principal, null);
@@ -84,21 +84,21 @@ public final class Caller {
 
   /** Throws FORBIDDEN unless the caller may do this with every key of the range. */
   public void require(Action action, KeyRange range) {
-    decided = true;
+    isAuthorizationChecked = true;
     if (!principal.allows(action, range)) {
-      refuse(action, range);
+      recordDenial(action, range);
       throw AccessErrors.forbidden(action.verb(), range);
     }
   }
 
   /** Throws FORBIDDEN unless the caller may do this with the service as a whole. */
   void require(Action action) {
-    decided = true;
+    isAuthorizationChecked = true;
     if (action == Action.OPERATE || action == Action.ADMINISTER) {
-      administration = action;
+      adminAction = action;
     }
     if (!principal.allows(action, KeyRange.ALL)) {
-      refuse(action, KeyRange.ALL);
+      recordDenial(action, KeyRange.ALL);
       throw AccessErrors.forbidden(action.verb());
     }
   }
@@ -110,25 +110,25 @@ public final class Caller {
 
   /** Throws FORBIDDEN unless there are keys with which the caller may do this. */
   public void requireSome(Action action) {
-    decided = true;
+    isAuthorizationChecked = true;
     if (!principal.allowsSome(action)) {
-      refuse(action, KeyRange.ALL);
+      recordDenial(action, KeyRange.ALL);
       throw AccessErrors.forbidden(action.verb());
     }
   }
 
   /** Throws FORBIDDEN unless there are keys of {@code range} with which the caller may do this. */
   public void requireSome(Action action, KeyRange range) {
-    decided = true;
+    isAuthorizationChecked = true;
     if (!principal.allowsSome(action, range)) {
-      refuse(action, range);
+      recordDenial(action, range);
       throw AccessErrors.forbidden(action.verb(), range);
     }
   }
 
   /** Throws FORBIDDEN unless the caller may read all keys of these conditions. */
   public void requireConditions(List<Condition> conditions) {
-    decided = true;
+    isAuthorizationChecked = true;
     for (Condition condition : conditions) {
       require(Action.READ, condition.range());
     }
@@ -136,7 +136,7 @@ public final class Caller {
 
   /** Throws FORBIDDEN unless the caller may do all of these operations. */
   public void requireOperations(List<Operation> operations) {
-    decided = true;
+    isAuthorizationChecked = true;
     for (Operation operation : operations) {
       switch (operation) {
         case Operation.Get get -> require(Action.READ, get.key());
@@ -160,36 +160,36 @@ public final class Caller {
    * Refers to a transaction of this caller: that of another caller with the same id is not found.
    */
   public TransactionRef transaction(String id) {
-    decided = true;
+    isAuthorizationChecked = true;
     return new TransactionRef(principal.id(), id);
   }
 
   /** Records the first refusal, which ends the request. */
-  private void refuse(Action action, KeyRange range) {
-    if (refusal == null) {
-      refusal = new Refusal(action, range);
+  private void recordDenial(Action action, KeyRange range) {
+    if (denial == null) {
+      denial = new Denial(action, range);
     }
   }
 
   /** Marks the request as authorized, since it requires no right. */
-  public void needsNothing() {
-    decided = true;
+  public void markAuthorized() {
+    isAuthorizationChecked = true;
   }
 
   /** Throws INTERNAL_ERROR unless authorization was checked. */
-  void requireDecided() {
-    if (!decided) {
+  void requireAuthorizationChecked() {
+    if (!isAuthorizationChecked) {
       throw StoreErrors.internal("authorize the caller", null);
     }
   }
 
   /** The administrative action that the caller asked for, or null. */
-  @Nullable Action administration() {
-    return administration;
+  @Nullable Action adminAction() {
+    return adminAction;
   }
 
   /** What was refused, or null. */
-  @Nullable Refusal refusal() {
-    return refusal;
+  @Nullable Denial denial() {
+    return denial;
   }
 }

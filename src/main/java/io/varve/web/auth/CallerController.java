@@ -28,11 +28,11 @@ final class CallerController {
 
   @Operation(summary = "Read the name and the rights of the caller")
   @ApiResponse(responseCode = "200", description = "The name and the rights of the caller.")
-  @Requires(Requires.By.CALLER)
+  @Requires(Requires.Permission.AUTHENTICATED)
   @GetMapping(path = "/v1/caller", produces = MediaType.APPLICATION_JSON_VALUE)
-  CallerAnswer getCaller(HttpServletRequest request) {
+  CallerResponse getCaller(HttpServletRequest request) {
     Caller caller = Caller.of(request);
-    return new CallerAnswer(
+    return new CallerResponse(
         caller.principal().name(),
         Arrays.stream(Action.values())
             .filter(caller.principal()::allowsSome)
@@ -45,14 +45,14 @@ final class CallerController {
       description =
           "Returns up to 200 lines, newest first. The list begins with the start of this node.")
   @ApiResponse(responseCode = "200", description = "The newest lines.")
-  @Requires(Requires.By.ADMINISTER)
+  @Requires(Requires.Permission.ADMINISTER)
   @GetMapping(path = "/v1/admin/audit", produces = MediaType.APPLICATION_JSON_VALUE)
-  AuditAnswer getAudit() {
-    return new AuditAnswer(audit.recent());
+  AuditResponse getAudit() {
+    return new AuditResponse(audit.recent());
   }
 
   @Schema(description = "The caller and its rights.")
-  record CallerAnswer(
+  record CallerResponse(
       @Schema(
               description =
                   "The name of the token, or the subject of the JWT; `anonymous` without"
@@ -84,5 +84,5 @@ final class CallerController {
   }
 
   @Schema(description = "The newest lines of the audit log.")
-  record AuditAnswer(@Schema(description = "The lines, newest first.") List<AuditLine> lines) {}
+  record AuditResponse(@Schema(description = "The lines, newest first.") List<AuditLine> lines) {}
 }

@@ -13,12 +13,12 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Requires {
   /** The required right. */
-  By value();
+  Permission value();
 
   /** What a call may require. */
-  enum By {
+  enum Permission {
     /** The method authorizes each operation on keys, or uses only what belongs to the caller. */
-    OPERATION,
+    PER_OPERATION,
     /** The right to run the upkeep of the service. */
     OPERATE,
     /** The right to administer the service. */
@@ -26,6 +26,6 @@ public @interface Requires {
     /** The right to observe the service. */
     OBSERVE,
     /** An authenticated caller, with any rights. */
-    CALLER
+    AUTHENTICATED
   }
 }

@@ -17,27 +17,27 @@ import org.springframework.security.oauth2.server.resource.authentication.Bearer
  * The caller of a request that may outlast the token or its rights. Used by one thread at a time.
  */
 public final class StreamCredentials {
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Principal principal;
-  private final AuthenticationMode identification;
+  private final AuthenticationMode authentication;
   private final @Nullable String token;
   private final @Nullable ClientCertificate certificate;
   private long checkedNanos = System.nanoTime();
 
   private StreamCredentials(
-      Caller caller, AuthenticationMode identification, @Nullable String token) {
+      Caller caller, AuthenticationMode authentication, @Nullable String token) {
     this.principal = caller.principal();
-    this.identification = identification;
+    this.authentication = authentication;
     this.token = token;
     this.certificate = caller.certificate();
   }
 
   /** Returns the caller of {@code request}, which was admitted just now. */
   public static StreamCredentials of(
-      HttpServletRequest request, AuthenticationMode identification) {
+      HttpServletRequest request, AuthenticationMode authentication) {
     return new StreamCredentials(
-        Caller.of(request), identification, new BearerTokenParser().resolve(request));
+        Caller.of(request), authentication, new BearerTokenParser().resolve(request));
   }
 
   /** The caller, with the rights that {@link #isUnchanged} compares with. */
@@ -48,13 +48,13 @@ public final class StreamCredentials {
   /** Whether the credentials still give the same rights, as of a second ago at the most. */
   public boolean isUnchanged() {
     long now = System.nanoTime();
-    AuthenticationManager manager = identification.manager();
-    if (manager == null || now - checkedNanos < FRESH_NANOS) {
+    AuthenticationManager manager = authentication.manager();
+    if (manager == null || now - checkedNanos < RECHECK_NANOS) {
       return true;
     }
     checkedNanos = now;
     if (certificate != null) {
-      Principal owner = Objects.requireNonNull(identification.certificates()).owner(certificate);
+      Principal owner = Objects.requireNonNull(authentication.certificates()).owner(certificate);
       return owner != null && principal.hasRightsOf(owner);
     }
     try {

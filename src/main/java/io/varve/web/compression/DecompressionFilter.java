@@ -25,19 +25,21 @@ public final class DecompressionFilter implements Filter {
   @Override
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    var asked = (HttpServletRequest) request;
-    var answer = (HttpServletResponse) response;
-    RawRequestPath.Area area = RawRequestPath.area(asked);
+    var httpRequest = (HttpServletRequest) request;
+    var httpResponse = (HttpServletResponse) response;
+    RawRequestPath.Area area = RawRequestPath.area(httpRequest);
     if (area == RawRequestPath.Area.HEALTH) {
       chain.doFilter(request, response);
       return;
     }
-    boolean isDecoded = area == RawRequestPath.Area.API && DecompressedRequest.isNeeded(asked);
-    try (var coded = new CodedResponse(asked, answer, pools);
-        var decoded = isDecoded ? new DecompressedRequest(asked, answer, pools) : null) {
-      chain.doFilter(decoded == null ? asked : decoded, coded);
+    boolean isDecoded =
+        area == RawRequestPath.Area.API && DecompressedRequest.isNeeded(httpRequest);
+    try (var coded = new CodedResponse(httpRequest, httpResponse, pools);
+        var decoded =
+            isDecoded ? new DecompressedRequest(httpRequest, httpResponse, pools) : null) {
+      chain.doFilter(decoded == null ? httpRequest : decoded, coded);
       coded.finish();
-      CompleteResponseValve.note(asked);
+      CompleteResponseValve.note(httpRequest);
     }
   }
 }

@@ -35,7 +35,7 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Applies many writes in one commit, without conditions. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Batch and bulk", description = "Many writes in one request.")
 final class BatchController {
   private final TransactionOptions options;
@@ -67,7 +67,7 @@ final class BatchController {
   @ApiResponse(
       responseCode = "200",
       description = "The writes are committed.",
-      content = @Content(schema = @Schema(implementation = BatchAnswer.class)))
+      content = @Content(schema = @Schema(implementation = BatchResponse.class)))
   @PostMapping(
       path = "/v1/batch",
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -82,8 +82,8 @@ final class BatchController {
         options.labelled(FieldValidation.label(body.label())),
         view -> apply(operations, view),
         (keys, revision, durable) ->
-            WriteExecutor.Answer.ok(
-                new BatchAnswer(
+            WriteExecutor.WriteResponse.ok(
+                new BatchResponse(
                     revision,
                     durable,
                     operations.size(),
@@ -148,11 +148,11 @@ final class BatchController {
       @Schema(
               description = "A label for the commit, which conflicts show to other clients.",
               example = "billing",
-              maxLength = FieldValidation.MAX_LABEL)
+              maxLength = FieldValidation.MAX_LABEL_LENGTH)
           @Nullable String label) {}
 
   @Schema(description = "The result of a batch.")
-  record BatchAnswer(
+  record BatchResponse(
       @Schema(
               description =
                   "The revision of the commit, or the revision that was read if the batch was"

@@ -27,7 +27,7 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Deletes ranges of keys. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
 final class DeleteRangeController {
 
@@ -58,7 +58,7 @@ final class DeleteRangeController {
   @ApiResponse(
       responseCode = "200",
       description = "The range was deleted.",
-      content = @Content(schema = @Schema(implementation = DeleteRangeAnswer.class)))
+      content = @Content(schema = @Schema(implementation = DeleteRangeResponse.class)))
   @DeleteMapping(path = "/v1/entries", produces = MediaType.APPLICATION_JSON_VALUE)
   void deleteEntries(HttpServletRequest request, HttpServletResponse response) throws IOException {
     QueryParameters query = QueryParameters.of(request);
@@ -72,12 +72,12 @@ final class DeleteRangeController {
         options,
         view -> (OperationResult.RangeDeleted) work.run(view).outcomes().getFirst(),
         (deleted, revision, durable) ->
-            WriteExecutor.Answer.ok(DeleteRangeAnswer.of(deleted, revision, durable)),
+            WriteExecutor.WriteResponse.ok(DeleteRangeResponse.of(deleted, revision, durable)),
         WorkPools.isLarge(request, delete));
   }
 
   @Schema(description = "The result of a range delete.")
-  record DeleteRangeAnswer(
+  record DeleteRangeResponse(
       @Schema(
               description =
                   "The revision of the commit, or the revision that was read if the range was"
@@ -96,8 +96,10 @@ final class DeleteRangeController {
               description = "True if more keys were deleted than counted; otherwise omitted.",
               example = "true")
           @Nullable Boolean more) {
-    static DeleteRangeAnswer of(OperationResult.RangeDeleted deleted, long revision, long durable) {
-      return new DeleteRangeAnswer(revision, durable, deleted.keys(), deleted.more() ? true : null);
+    static DeleteRangeResponse of(
+        OperationResult.RangeDeleted deleted, long revision, long durable) {
+      return new DeleteRangeResponse(
+          revision, durable, deleted.keys(), deleted.more() ? true : null);
     }
   }
 }

@@ -40,19 +40,19 @@ record DeleteRangeJson(
 
   /** Returns the range of an operation that removes keys; errors name {@code field}. */
   KeyRange toRange(String field) {
-    requireGiven(field + ".prefix", prefix != null && prefix.isEmpty());
-    requireGiven(field + ".start", start != null && start.isEmpty());
-    requireGiven(field + ".end", end != null && end.isEmpty());
+    requireNotEmpty(field + ".prefix", prefix != null && prefix.isEmpty());
+    requireNotEmpty(field + ".start", start != null && start.isEmpty());
+    requireNotEmpty(field + ".end", end != null && end.isEmpty());
     KeyRange range = new RangeJson(prefix, start, end).toRange(field);
-    return meant(field, range, Boolean.TRUE.equals(all));
+    return requireExplicit(field, range, Boolean.TRUE.equals(all));
   }
 
   /** Reads the operation from the query of a request. */
   static Operation.DeleteRange toOperation(QueryParameters query) {
     for (String bound : List.of("prefix", "start", "end")) {
-      requireGiven(bound, "".equals(query.text(bound)));
+      requireNotEmpty(bound, "".equals(query.text(bound)));
     }
-    KeyRange range = meant("prefix", query.range(), query.flag("all"));
+    KeyRange range = requireExplicit("prefix", query.range(), query.flag("all"));
     return new Operation.DeleteRange(range, query.flag("countAll"));
   }
 
@@ -60,7 +60,7 @@ record DeleteRangeJson(
    * Elsewhere an empty bound means no bound. Here it may be a variable that a client forgot to set,
    * and more would be deleted than was meant.
    */
-  private static void requireGiven(String field, boolean isEmpty) {
+  private static void requireNotEmpty(String field, boolean isEmpty) {
     if (isEmpty) {
       throw StoreErrors.malformed(
           field, "This is empty. Leave it out for a range without this bound.");
@@ -87,7 +87,7 @@ record DeleteRangeJson(
     }
   }
 
-  private static KeyRange meant(String field, KeyRange range, boolean all) {
+  private static KeyRange requireExplicit(String field, KeyRange range, boolean all) {
     if (all != range.equals(KeyRange.ALL)) {
       throw StoreErrors.malformed(
           field,

@@ -30,17 +30,17 @@ import org.springframework.web.bind.annotation.RestController;
  * each, with one type of result.
  */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
 // A key has a first part: else "/v1/entries", the list, would be matched here too, with an Accept
 // that the list does not take.
 @RequestMapping(path = {"/v1/entries/{part}/**", "/v1/entries-b64/**", "/v1/entries-b64"})
 final class EntryController {
 
-  private final EntryResponseWriter answers;
+  private final EntryResponseWriter responses;
 
-  EntryController(EntryResponseWriter answers) {
-    this.answers = answers;
+  EntryController(EntryResponseWriter responses) {
+    this.responses = responses;
   }
 
   @Operation(
@@ -66,7 +66,7 @@ final class EntryController {
     Key key = KeyConverter.fromPath(request);
     Caller.of(request).require(Action.READ, key);
     QueryParameters query = QueryParameters.of(request);
-    Entry entry = answers.read(response, key, query);
-    answers.write(request, response, entry, Representation.ENTRY.wish(request));
+    Entry entry = responses.read(response, key, query);
+    responses.write(request, response, entry, Representation.ENTRY.negotiate(request));
   }
 }

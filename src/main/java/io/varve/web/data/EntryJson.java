@@ -46,7 +46,7 @@ public record EntryJson(
         Bytes.of(entry.key()),
         keysOnly ? null : Bytes.of(entry.value()),
         keysOnly ? null : entry.value().contentType(),
-        keysOnly ? null : ExpiryConverter.shown(entry.value()),
+        keysOnly ? null : ExpiryConverter.expiresAt(entry.value()),
         written == 0 ? commit : written,
         null);
   }

@@ -36,20 +36,20 @@ import tools.jackson.databind.json.JsonMapper;
 public final class EntryResponseWriter {
   private static final int NOT_MODIFIED = 304;
 
-  private final StoreManager sessions;
-  private final Bulkheads admission;
+  private final StoreManager stores;
+  private final Bulkheads bulkheads;
   private final RevisionHeaders headers;
   private final WorkPools pools;
   private final ObjectWriter writer;
 
   EntryResponseWriter(
-      StoreManager sessions,
-      Bulkheads admission,
+      StoreManager stores,
+      Bulkheads bulkheads,
       RevisionHeaders headers,
       WorkPools pools,
       JsonMapper json) {
-    this.sessions = sessions;
-    this.admission = admission;
+    this.stores = stores;
+    this.bulkheads = bulkheads;
     this.headers = headers;
     this.pools = pools;
     this.writer = NdjsonOutput.writer(json);
@@ -67,11 +67,11 @@ public final class EntryResponseWriter {
           query.requireAtLeast(view.readRevision());
           if (whole) {
             KeyRange range = KeyRange.single(key);
-            sessions.transactions().mirrors().requireWhole(range, view.readRevision());
+            stores.transactions().mirrors().requireWhole(range, view.readRevision());
           }
           return read(response, view, key);
         };
-    return admission.read(() -> sessions.transactions().read(point, read));
+    return bulkheads.read(() -> stores.transactions().read(point, read));
   }
 
   /** Reads the entry of {@code key} in {@code view}. Throws KEY_NOT_FOUND. */
@@ -85,27 +85,27 @@ public final class EntryResponseWriter {
   }
 
   /**
-   * Writes an entry in the form that {@code wish} chooses. For a path that has only one form, the
-   * wish is {@code Representation.ENTRY.wish(request)}.
+   * Writes an entry in the form that {@code negotiation} chooses. For a path that has only one
+   * form, the wish is {@code Representation.ENTRY.wish(request)}.
    */
   public void write(
       HttpServletRequest request,
       HttpServletResponse response,
       Entry entry,
-      Representation.Negotiation wish)
+      Representation.Negotiation negotiation)
       throws IOException {
-    StoreId storeId = sessions.storeId();
-    Representation form = wish.choose(entry.value().contentType());
+    StoreId storeId = stores.storeId();
+    Representation form = negotiation.choose(entry.value().contentType());
     boolean notModified = Preconditions.of(request).isNotModified(storeId, entry, form);
     if (!notModified) {
       ByteBudget.of(request).add(entry.value().length());
     }
     if (!entry.revision().equals(Revision.ZERO)) { // a write that is not committed has no tag
       response.setHeader(HttpHeaders.ETAG, EntityTags.of(storeId, entry.revision(), form));
-      response.setHeader(HttpHeaders.CACHE_CONTROL, SecurityHeaders.KEPT_IF_IT_HOLDS);
+      response.setHeader(HttpHeaders.CACHE_CONTROL, SecurityHeaders.CACHE_REVALIDATE);
     }
     response.addHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
-    Instant expiresAt = ExpiryConverter.shown(entry.value());
+    Instant expiresAt = ExpiryConverter.expiresAt(entry.value());
     if (expiresAt != null) {
       response.setHeader(ExpiryConverter.HEADER, expiresAt.toString());
     }
@@ -119,11 +119,12 @@ public final class EntryResponseWriter {
           pools.workIf(
               entry.value().length() > WorkPools.LARGE_BYTES,
               () -> JsonOutput.of(share, out -> writer.writeValue(out, EntryJson.of(entry))));
-      response.setContentType(wish.entryType());
+      response.setContentType(negotiation.entryType());
       body.sendAsBody(response);
     } else {
       // Stored values are untrusted: a browser must not run them as content of this service.
-      response.setHeader(SecurityHeaders.CONTENT_SECURITY_POLICY, SecurityHeaders.STORED_VALUE);
+      response.setHeader(
+          SecurityHeaders.CONTENT_SECURITY_POLICY, SecurityHeaders.STORED_VALUE_POLICY);
       String stored = entry.value().contentType();
       response.setContentType(stored == null ? MediaType.APPLICATION_OCTET_STREAM_VALUE : stored);
       response.setContentLength(entry.value().length());

@@ -38,7 +38,7 @@ public record GeneratedKeyJson(Key pending) {
       json.writeRawValue(
           '"'
               + new String(JsonStringEncoder.getInstance().quoteAsCharArray(text.substring(0, at)))
-              + RevisionPlaceholder.KEY_PLACE
+              + RevisionPlaceholder.KEY_MARKER
               + text.substring(at + PENDING.length())
               + '"');
     }

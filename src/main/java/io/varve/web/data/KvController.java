@@ -32,28 +32,28 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Reads, writes and deletes single keys. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
 @RequestMapping(path = {"/v1/kv/**", "/v1/kv-b64/**", "/v1/kv", "/v1/kv-b64"})
 final class KvController {
   private static final int OK = 200;
   private static final int CREATED = 201;
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final TransactionOptions options;
-  private final EntryResponseWriter answers;
+  private final EntryResponseWriter responses;
   private final ValueBodyReader values;
   private final WriteExecutor writes;
 
   KvController(
-      StoreManager sessions,
+      StoreManager stores,
       TransactionOptions options,
-      EntryResponseWriter answers,
+      EntryResponseWriter responses,
       ValueBodyReader values,
       WriteExecutor writes) {
-    this.sessions = sessions;
+    this.stores = stores;
     this.options = options;
-    this.answers = answers;
+    this.responses = responses;
     this.values = values;
     this.writes = writes;
   }
@@ -67,8 +67,8 @@ final class KvController {
     Key key = KeyConverter.fromPath(request);
     Caller.of(request).require(Action.READ, key);
     QueryParameters query = QueryParameters.of(request);
-    Representation.Negotiation wish = Representation.of(request, query);
-    answers.write(request, response, answers.read(response, key, query), wish);
+    Representation.Negotiation negotiation = Representation.of(request, query);
+    responses.write(request, response, responses.read(response, key, query), negotiation);
   }
 
   @Operation(summary = "Write a key")
@@ -78,11 +78,11 @@ final class KvController {
   @ApiResponse(
       responseCode = "200",
       description = "The value was replaced.",
-      content = @Content(schema = @Schema(implementation = PutAnswer.class)))
+      content = @Content(schema = @Schema(implementation = PutResponse.class)))
   @ApiResponse(
       responseCode = "201",
       description = "The key was created.",
-      content = @Content(schema = @Schema(implementation = PutAnswer.class)))
+      content = @Content(schema = @Schema(implementation = PutResponse.class)))
   @ApiResponseHeaders("ETag")
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   void putKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -96,13 +96,13 @@ final class KvController {
         options,
         view -> {
           Entry current = view.get(key);
-          preconditions.check(sessions.storeId(), key, current);
+          preconditions.check(stores.storeId(), key, current);
           view.put(key, value);
           return current == null;
         },
         (created, revision, _) ->
-            new WriteExecutor.Answer(
-                created ? CREATED : OK, true, new PutAnswer(revision, created)));
+            new WriteExecutor.WriteResponse(
+                created ? CREATED : OK, true, new PutResponse(revision, created)));
   }
 
   @Operation(
@@ -113,7 +113,7 @@ final class KvController {
   @ApiResponse(
       responseCode = "200",
       description = "The key was deleted, or did not exist.",
-      content = @Content(schema = @Schema(implementation = DeleteAnswer.class)))
+      content = @Content(schema = @Schema(implementation = DeleteResponse.class)))
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   void deleteKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
@@ -125,24 +125,25 @@ final class KvController {
         options,
         view -> {
           Entry current = view.get(key);
-          preconditions.check(sessions.storeId(), key, current);
+          preconditions.check(stores.storeId(), key, current);
           if (current != null) {
             view.delete(key);
           }
           return current != null;
         },
-        (deleted, revision, _) -> WriteExecutor.Answer.ok(new DeleteAnswer(revision, deleted)));
+        (deleted, revision, _) ->
+            WriteExecutor.WriteResponse.ok(new DeleteResponse(revision, deleted)));
   }
 
   @Schema(description = "The result of a PUT.")
-  record PutAnswer(
+  record PutResponse(
       @Schema(description = "The revision of the commit.", example = "913")
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
       @Schema(description = "Whether the key was created.", example = "true") boolean created) {}
 
   @Schema(description = "The result of a DELETE.")
-  record DeleteAnswer(
+  record DeleteResponse(
       @Schema(
               description =
                   "The revision of the commit, or the revision that was read if the key did not"

@@ -16,7 +16,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
     name = "PutKey",
     description =
         "A key, or the prefix of a key that is generated from the revision of its commit.",
-    oneOf = {String.class, Bytes.Encoded.class, PutKeyJson.OfRevision.class},
+    oneOf = {String.class, Bytes.Encoded.class, PutKeyJson.RevisionKeyJson.class},
     example = "users/42")
 @JsonDeserialize(using = PutKeyJson.Reader.class)
 final class PutKeyJson {
@@ -44,7 +44,7 @@ final class PutKeyJson {
       description =
           "A key that is generated from its prefix, 16 digits of the revision, and 6 digits that"
               + " number the generated keys of the commit.")
-  record OfRevision(
+  record RevisionKeyJson(
       @Schema(description = "The prefix of the key.", example = "log/") String prefix,
       @Schema(description = "Always true.", example = "true") boolean revision) {}
 

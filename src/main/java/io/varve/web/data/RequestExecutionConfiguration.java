@@ -20,7 +20,7 @@ final class RequestExecutionConfiguration {
   }
 
   @Bean
-  Bulkheads admission(WebLimits limits) {
+  Bulkheads bulkheads(WebLimits limits) {
     return new Bulkheads(limits.concurrency(), System::nanoTime);
   }
 

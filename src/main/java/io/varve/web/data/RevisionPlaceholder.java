@@ -26,13 +26,13 @@ public final class RevisionPlaceholder {
   public static final long VALUE = -1;
 
   /** Stands for the revision in a key, see {@link RevisionKey#digits}. */
-  static final char KEY_PLACE = 1;
+  static final char KEY_MARKER = 1;
 
-  /** What follows {@link #KEY_PLACE}: the number of the key in its commit. */
+  /** What follows {@link #KEY_MARKER}: the number of the key in its commit. */
   private static final int NUMBER_BYTES = "-000000".length();
 
-  private static final byte PLACE = 0;
-  private static final String PLACE_TEXT = "\0";
+  private static final byte MARKER = 0;
+  private static final String MARKER_TEXT = "\0";
 
   private RevisionPlaceholder() {}
 
@@ -53,17 +53,17 @@ public final class RevisionPlaceholder {
 
   /** Returns a stream that does what {@link #fill} does, for a response of any length. */
   static OutputStream filling(OutputStream out, long revision, List<Key> keys) {
-    return new Filling(out, revision, keys);
+    return new FillingStream(out, revision, keys);
   }
 
-  private static final class Filling extends FilterOutputStream {
+  private static final class FillingStream extends FilterOutputStream {
     private final long revision;
     private final List<Key> keys;
 
     /** What has been written of the number of a generated key; null outside of one. */
     private @Nullable StringBuilder number;
 
-    Filling(OutputStream out, long revision, List<Key> keys) {
+    FillingStream(OutputStream out, long revision, List<Key> keys) {
       super(out);
       this.revision = revision;
       this.keys = keys;
@@ -73,7 +73,7 @@ public final class RevisionPlaceholder {
     public void write(byte[] bytes, int offset, int count) throws IOException {
       int plainFrom = offset;
       for (int at = offset; at < offset + count; at++) {
-        if (number != null || bytes[at] == PLACE || bytes[at] == KEY_PLACE) {
+        if (number != null || bytes[at] == MARKER || bytes[at] == KEY_MARKER) {
           out.write(bytes, plainFrom, at - plainFrom);
           write(bytes[at]);
           plainFrom = at + 1;
@@ -90,9 +90,9 @@ public final class RevisionPlaceholder {
           out.write(key, key.length - RevisionKey.SUFFIX_BYTES, RevisionKey.SUFFIX_BYTES);
           number = null;
         }
-      } else if (one == PLACE) {
+      } else if (one == MARKER) {
         out.write(Long.toString(revision).getBytes(StandardCharsets.US_ASCII));
-      } else if (one != KEY_PLACE) {
+      } else if (one != KEY_MARKER) {
         out.write(one);
       } else if (keys.isEmpty()) {
         out.write(RevisionKey.digits(revision).getBytes(StandardCharsets.US_ASCII));
@@ -107,7 +107,7 @@ public final class RevisionPlaceholder {
     @Override
     public void serialize(Long revision, JsonGenerator json, SerializationContext context) {
       if (revision == VALUE) {
-        json.writeRawValue(PLACE_TEXT);
+        json.writeRawValue(MARKER_TEXT);
       } else {
         json.writeNumber(revision);
       }

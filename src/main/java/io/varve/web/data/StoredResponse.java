@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param status the HTTP status
- * @param tagged whether the answer names the revision as the ETag of an entry
+ * @param hasEtag whether the answer names the revision as the ETag of an entry
  * @param readRevision the revision that was read, where nothing was written; 0 for that of the
  *     commit
  * @param fingerprint the fingerprint of the request, {@link RequestFingerprint#BYTES} long
@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record StoredResponse(
-    int status, boolean tagged, long readRevision, byte[] fingerprint, byte[] template) {
+    int status, boolean hasEtag, long readRevision, byte[] fingerprint, byte[] template) {
   /** Bytes of a body that is kept for as long as its idempotency key. */
   public static final int MAX_BODY_BYTES = 64 << 10;
 
   /** How long a larger body is kept: long enough for retries, too short to fill the table. */
-  static final Duration LARGE_KEEP = Duration.ofMinutes(10);
+  static final Duration LARGE_TTL = Duration.ofMinutes(10);
 
   /** A body is in the heap as a template, as a record, and twice while it is filled. */
   static final int COPIES = 4;
@@ -53,7 +53,8 @@ public record StoredResponse(
   private static final int GONE = 410;
 
   private static final byte FORMAT = 1;
-  private static final int HEAD_BYTES = 1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
+  private static final int HEADER_BYTES =
+      1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
 
   /**
    * Returns the bytes of {@code body}, or null if it is too long to be kept. For a large one,
@@ -100,13 +101,13 @@ public record StoredResponse(
    * Returns the records that keep this response under {@code id}. A large one is in a second
    * record, which ends sooner; the first still keeps the request from running again.
    */
-  List<IdempotencyRecord> toRecords(IdempotencyId id, Duration keep) {
+  List<IdempotencyRecord> toRecords(IdempotencyId id, Duration ttl) {
     if (!isLarge()) {
-      return List.of(IdempotencyRecord.of(id, keep, encode()));
+      return List.of(IdempotencyRecord.of(id, ttl, encode()));
     }
-    Duration shorter = keep.compareTo(LARGE_KEEP) < 0 ? keep : LARGE_KEEP;
+    Duration shorter = ttl.compareTo(LARGE_TTL) < 0 ? ttl : LARGE_TTL;
     return List.of(
-        IdempotencyRecord.of(id, keep, gone(readRevision, fingerprint).encode()),
+        IdempotencyRecord.of(id, ttl, gone(readRevision, fingerprint).encode()),
         IdempotencyRecord.of(largeId(id), shorter, encode()));
   }
 
@@ -128,32 +129,32 @@ public record StoredResponse(
   }
 
   /**
-   * Returns the response that {@code kept} holds or stands for. Throws {@code
+   * Returns the response that {@code committed} holds or stands for. Throws {@code
    * IDEMPOTENCY_KEY_REUSED} if it is that of another request, and {@code RESPONSE_EXPIRED}.
    */
   static StoredResponse replay(
-      CommittedIdempotencyRecord kept,
+      CommittedIdempotencyRecord committed,
       RequestFingerprint request,
-      Function<IdempotencyId, @Nullable CommittedIdempotencyRecord> outcomes) {
-    StoredResponse stored = decode(kept);
-    if (!stored.isOf(request)) {
+      Function<IdempotencyId, @Nullable CommittedIdempotencyRecord> records) {
+    StoredResponse stored = decode(committed);
+    if (!stored.matches(request)) {
       throw TransactionErrors.idempotencyKeyReused();
     }
     if (!stored.isGone()) {
       return stored;
     }
-    CommittedIdempotencyRecord large = outcomes.apply(largeId(kept.record().id()));
+    CommittedIdempotencyRecord large = records.apply(largeId(committed.record().id()));
     if (large == null) {
-      throw TransactionErrors.responseExpired(stored.revision(kept.revision()));
+      throw TransactionErrors.responseExpired(stored.revision(committed.revision()));
     }
     return decode(large);
   }
 
   byte[] encode() {
-    return ByteBuffer.allocate(HEAD_BYTES + template.length)
+    return ByteBuffer.allocate(HEADER_BYTES + template.length)
         .put(FORMAT)
         .putShort((short) status)
-        .put((byte) (tagged ? 1 : 0))
+        .put((byte) (hasEtag ? 1 : 0))
         .putLong(readRevision)
         .put(fingerprint)
         .put(template)
@@ -161,9 +162,9 @@ public record StoredResponse(
   }
 
   /** The answer in an outcome. Throws {@code STORAGE_CORRUPTED} if there is none. */
-  static StoredResponse decode(CommittedIdempotencyRecord outcome) {
-    ByteBuffer content = ByteBuffer.wrap(outcome.record().content());
-    if (content.remaining() < HEAD_BYTES || content.get() != FORMAT) {
+  static StoredResponse decode(CommittedIdempotencyRecord committed) {
+    ByteBuffer content = ByteBuffer.wrap(committed.record().content());
+    if (content.remaining() < HEADER_BYTES || content.get() != FORMAT) {
       throw StoreErrors.corrupted("the answer to a request cannot be read.", null);
     }
     int status = content.getShort();
@@ -176,7 +177,7 @@ public record StoredResponse(
     return new StoredResponse(status, tagged, readRevision, fingerprint, template);
   }
 
-  boolean isOf(RequestFingerprint request) {
+  boolean matches(RequestFingerprint request) {
     return request.matches(fingerprint);
   }
 

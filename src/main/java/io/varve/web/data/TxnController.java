@@ -35,7 +35,7 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Runs whole transactions in one request: lists of operations, or a pop. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
 final class TxnController {
   private final TransactionOptions options;
@@ -70,7 +70,7 @@ final class TxnController {
   @ApiResponse(
       responseCode = "200",
       description = "One of the lists has run; `succeeded` tells which one.",
-      content = @Content(schema = @Schema(implementation = TxnAnswer.class)))
+      content = @Content(schema = @Schema(implementation = TxnResponse.class)))
   @PostMapping(
       path = TxnFastPathHandler.PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -93,7 +93,7 @@ final class TxnController {
         success,
         failure,
         (result, revision, durable) ->
-            WriteExecutor.Answer.ok(answer(body, result, revision, durable)));
+            WriteExecutor.WriteResponse.ok(toResponse(body, result, revision, durable)));
   }
 
   /**
@@ -107,7 +107,7 @@ final class TxnController {
       List<Condition> conditions,
       List<Operation> success,
       List<Operation> failure,
-      WriteExecutor.Answering<ConditionalTxn.Result> answering)
+      WriteExecutor.ResponseFactory<ConditionalTxn.Result> responseFactory)
       throws IOException {
     ByteBudget.Share share = ByteBudget.of(request);
     long bodyBytes = share.bytes();
@@ -122,16 +122,16 @@ final class TxnController {
           share.resize(bodyBytes); // it may run more than once
           return work.run(view);
         },
-        answering,
+        responseFactory,
         WorkPools.isLarge(conditions)
             || WorkPools.isLarge(request, success)
             || WorkPools.isLarge(request, failure));
   }
 
-  private static TxnAnswer answer(
+  private static TxnResponse toResponse(
       TxnRequest body, ConditionalTxn.Result result, long revision, long durable) {
     List<@Nullable OperationJson> done = result.succeeded() ? body.success() : body.failure();
-    return new TxnAnswer(
+    return new TxnResponse(
         result.succeeded(),
         revision,
         durable,
@@ -150,7 +150,7 @@ final class TxnController {
   }
 
   @Schema(description = "The result of a transaction.")
-  record TxnAnswer(
+  record TxnResponse(
       @Schema(
               description = "Whether all conditions held, so that `success` has run.",
               example = "true")
@@ -177,7 +177,7 @@ final class TxnController {
   @ApiResponse(
       responseCode = "200",
       description = "The removed entries.",
-      content = @Content(schema = @Schema(implementation = PopAnswer.class)))
+      content = @Content(schema = @Schema(implementation = PopResponse.class)))
   @PostMapping(
       path = "/v1/pop",
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -197,13 +197,13 @@ final class TxnController {
         pop,
         List.of(),
         (result, revision, durable) ->
-            WriteExecutor.Answer.ok(
-                PopAnswer.of(
+            WriteExecutor.WriteResponse.ok(
+                PopResponse.of(
                     (OperationResult.Popped) result.outcomes().getFirst(), revision, durable)));
   }
 
   @Schema(description = "The entries that a pop has removed.")
-  record PopAnswer(
+  record PopResponse(
       @Schema(
               description =
                   "The revision of the commit, or the revision that was read if the range was"
@@ -219,9 +219,9 @@ final class TxnController {
               description = "True if the range contains more entries; otherwise omitted.",
               example = "true")
           @Nullable Boolean more) {
-    static PopAnswer of(OperationResult.Popped popped, long revision, long durable) {
+    static PopResponse of(OperationResult.Popped popped, long revision, long durable) {
       ResultJson.PopResult result = ResultJson.PopResult.of(popped, revision);
-      return new PopAnswer(revision, durable, result.entries(), result.more());
+      return new PopResponse(revision, durable, result.entries(), result.more());
     }
   }
 }

@@ -63,7 +63,7 @@ final class TxnFastPathHandler implements HttpRequestHandler {
   @Override
   public void handleRequest(HttpServletRequest request, HttpServletResponse response)
       throws ServletException, IOException {
-    if (!isOrdinary(request)) {
+    if (!isFastPath(request)) {
       request.getServletContext().getNamedDispatcher(DISPATCHER).forward(request, response);
       return;
     }
@@ -75,20 +75,20 @@ final class TxnFastPathHandler implements HttpRequestHandler {
     }
   }
 
-  private static boolean isOrdinary(HttpServletRequest request) {
+  private static boolean isFastPath(HttpServletRequest request) {
     String accept = request.getHeader(HttpHeaders.ACCEPT);
     return request.getMethod().equals("POST")
         && JSON.equals(request.getContentType())
         && request.getContentLengthLong() > 0
-        && UndeclaredInputInterceptor.isPlain(request)
+        && UndeclaredInputInterceptor.hasNothingToCheck(request)
         && (accept == null || accept.equals(MediaType.ALL_VALUE) || accept.equals(JSON));
   }
 
   private TxnRequest read(HttpServletRequest request) throws IOException {
-    BodySizeLimit.Opened body = limit.open(request, request.getInputStream());
+    BodySizeLimit.OpenedBody body = limit.open(request, request.getInputStream());
     ByteBudget.Share share = ByteBudget.of(request);
     return pools.<TxnRequest, IOException>workIf(
-        body.isReceived(), () -> parse(body.stream(), share));
+        body.isBuffered(), () -> parse(body.stream(), share));
   }
 
   private TxnRequest parse(InputStream json, ByteBudget.Share share) throws IOException {

@@ -24,20 +24,18 @@ public final class ValueBodyReader {
   private final WorkPools pools;
   private final InstantSource clock;
 
-  ValueBodyReader(StoreManager sessions, WorkPools pools, InstantSource clock) {
+  ValueBodyReader(StoreManager stores, WorkPools pools, InstantSource clock) {
     this.pools = pools;
     this.clock = clock;
     this.limit =
         new BodySizeLimit(
-            ErrorCode.VALUE_TOO_LARGE,
-            "The value",
-            sessions.transactions().limits().maxValueBytes());
+            ErrorCode.VALUE_TOO_LARGE, "The value", stores.transactions().limits().maxValueBytes());
   }
 
   /** Reads all of the body, with its content type and expiry. Throws {@code VALUE_TOO_LARGE}. */
   public Value read(HttpServletRequest request) throws IOException {
     String contentType = contentType(request);
-    RequestFingerprint.noteStoredType(request, contentType);
+    RequestFingerprint.setStoredType(request, contentType);
     byte[] bytes =
         limit.readAll(
             request.getInputStream(), request.getContentLengthLong(), ByteBudget.of(request));

@@ -49,9 +49,9 @@ import tools.jackson.databind.json.JsonMapper;
 public final class WriteExecutor {
   private static final Logger log = LoggerFactory.getLogger(WriteExecutor.class);
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final WebLimits limits;
-  private final Bulkheads admission;
+  private final Bulkheads bulkheads;
   private final WorkPools pools;
   private final TransactionTracer spans;
   private final RevisionHeaders headers;
@@ -59,16 +59,16 @@ public final class WriteExecutor {
   private final ObjectWriter writer;
 
   WriteExecutor(
-      StoreManager sessions,
+      StoreManager stores,
       WebLimits limits,
-      Bulkheads admission,
+      Bulkheads bulkheads,
       WorkPools pools,
       TransactionTracer spans,
       RevisionHeaders headers,
       JsonMapper json) {
-    this.sessions = sessions;
+    this.stores = stores;
     this.limits = limits;
-    this.admission = admission;
+    this.bulkheads = bulkheads;
     this.pools = pools;
     this.spans = spans;
     this.headers = headers;
@@ -77,12 +77,12 @@ public final class WriteExecutor {
   }
 
   /**
-   * Runs a write in a session, and keeps the records from {@code outcomes} with the commit.
+   * Runs a write in a session, and keeps the records from {@code records} with the commit.
    *
    * @param <T> the result of the write
    */
   public interface Execution<T> {
-    Executed<T> run(StoreSession session, Function<Executed<T>, List<IdempotencyRecord>> outcomes);
+    Executed<T> run(StoreSession session, Function<Executed<T>, List<IdempotencyRecord>> records);
   }
 
   /**
@@ -90,22 +90,22 @@ public final class WriteExecutor {
    *
    * @param <T> the result of the write
    */
-  public interface Answering<T> {
+  public interface ResponseFactory<T> {
     /** Returns the answer. Both revisions may be {@link RevisionPlaceholder#VALUE}. */
-    Answer answer(T result, long revision, long durableRevision);
+    WriteResponse create(T result, long revision, long durableRevision);
   }
 
   /**
    * An answer to a write.
    *
    * @param status the HTTP status
-   * @param tagged whether its revision is the ETag of an entry
+   * @param hasEtag whether its revision is the ETag of an entry
    * @param body the body, which is written as JSON
    */
-  public record Answer(int status, boolean tagged, Object body) {
+  public record WriteResponse(int status, boolean hasEtag, Object body) {
     /** Returns an answer with status 200 and without an ETag. */
-    public static Answer ok(Object body) {
-      return new Answer(200, false, body);
+    public static WriteResponse ok(Object body) {
+      return new WriteResponse(200, false, body);
     }
   }
 
@@ -115,9 +115,9 @@ public final class WriteExecutor {
       HttpServletResponse response,
       TransactionOptions options,
       Function<WriteView, T> work,
-      Answering<T> answering)
+      ResponseFactory<T> responseFactory)
       throws IOException {
-    run(request, response, options, work, answering, false);
+    run(request, response, options, work, responseFactory, false);
   }
 
   /** Runs {@code work} in a new transaction, on a pool if {@code isLarge}, and answers. */
@@ -126,10 +126,10 @@ public final class WriteExecutor {
       HttpServletResponse response,
       TransactionOptions options,
       Function<WriteView, T> work,
-      Answering<T> answering,
+      ResponseFactory<T> responseFactory,
       boolean isLarge)
       throws IOException {
-    Function<WriteView, T> judged =
+    Function<WriteView, T> withRevisionHeader =
         view -> {
           headers.set(response, view.readRevision());
           return work.apply(view);
@@ -137,11 +137,12 @@ public final class WriteExecutor {
     run(
         request,
         response,
-        (session, kept) ->
+        (session, recorded) ->
             isLarge
-                ? pools.write(() -> session.transactions().execute(options, judged, kept))
-                : session.transactions().execute(options, judged, kept),
-        answering);
+                ? pools.write(
+                    () -> session.transactions().execute(options, withRevisionHeader, recorded))
+                : session.transactions().execute(options, withRevisionHeader, recorded),
+        responseFactory);
   }
 
   /**
@@ -152,31 +153,31 @@ public final class WriteExecutor {
       HttpServletRequest request,
       HttpServletResponse response,
       Execution<T> execution,
-      Answering<T> answering)
+      ResponseFactory<T> responseFactory)
       throws IOException {
     // One session throughout: a key that is claimed in one store must not run a write in another.
-    StoreSession session = sessions.current();
+    StoreSession session = stores.current();
     IdempotencyId id = IdempotencyKey.of(request, Caller.of(request).principal().id());
     if (id == null) {
-      respond(request, response, answering, write(session, execution, _ -> List.of()));
+      respond(request, response, responseFactory, write(session, execution, _ -> List.of()));
       return;
     }
-    Keeper<T> keeper = new Keeper<>(session, id, request, answering);
-    CommittedIdempotencyRecord kept;
+    ResponseRecorder<T> recorder = new ResponseRecorder<>(session, id, request, responseFactory);
+    CommittedIdempotencyRecord recorded;
     Executed<T> done = null;
     try (IdempotentRequests.Claim claim = session.outcomes().claim(id)) {
-      kept = claim.kept();
-      if (kept == null) {
-        done = write(session, execution, keeper::keep);
-        if (keeper.made == null) { // done before, without this key
-          keepDecided(keeper, done);
+      recorded = claim.kept();
+      if (recorded == null) {
+        done = write(session, execution, recorder::toRecords);
+        if (recorder.last == null) { // done before, without this key
+          recordEarlierCommit(recorder, done);
         }
       }
     } // the answer may take as long as the client does
-    if (kept != null) {
-      replay(response, kept, keeper);
+    if (recorded != null) {
+      replay(response, recorded, recorder);
     } else if (done != null) {
-      respond(request, response, keeper, done);
+      respond(request, response, recorder, done);
     }
   }
 
@@ -184,8 +185,8 @@ public final class WriteExecutor {
   private <T> Executed<T> write(
       StoreSession session,
       Execution<T> execution,
-      Function<Executed<T>, List<IdempotencyRecord>> outcomes) {
-    return admission.write(() -> spans.observe(() -> execution.run(session, outcomes)));
+      Function<Executed<T>, List<IdempotencyRecord>> records) {
+    return bulkheads.write(() -> spans.observe(() -> execution.run(session, records)));
   }
 
   /**
@@ -193,71 +194,74 @@ public final class WriteExecutor {
    * cannot be used for another request. If the store takes no writes, the answer is still right,
    * and a retry finds it again by the transaction.
    */
-  private <T> void keepDecided(Keeper<T> keeper, Executed<T> done) {
-    StoreTransactionManager transactions = keeper.session.transactions();
+  private <T> void recordEarlierCommit(ResponseRecorder<T> recorder, Executed<T> done) {
+    StoreTransactionManager transactions = recorder.session.transactions();
     try {
       var _ =
-          admission.write(
+          bulkheads.write(
               () ->
                   transactions.execute(
-                      TransactionOptions.DEFAULTS, _ -> done, _ -> keeper.keepDone(done)));
+                      TransactionOptions.DEFAULTS,
+                      _ -> done,
+                      _ -> recorder.toRecordsAfterCommit(done)));
     } catch (StoreException e) {
       log.warn("The answer to a decided commit is not kept under its key. {}", e.getMessage());
     }
   }
 
   /** Makes the answer that is kept with a commit, and remembers the last one it made. */
-  private final class Keeper<T> {
+  private final class ResponseRecorder<T> {
     private final StoreSession session;
     private final IdempotencyId id;
     private final RequestFingerprint fingerprint;
     private final ByteBudget.Share share;
-    private final Answering<T> answering;
-    private @Nullable StoredResponse made;
+    private final ResponseFactory<T> responseFactory;
+    private @Nullable StoredResponse last;
 
-    Keeper(
+    ResponseRecorder(
         StoreSession session,
         IdempotencyId id,
         HttpServletRequest request,
-        Answering<T> answering) {
+        ResponseFactory<T> responseFactory) {
       this.session = session;
       this.id = id;
       this.fingerprint = RequestFingerprint.of(request);
       this.share = ByteBudget.of(request);
-      this.answering = answering;
+      this.responseFactory = responseFactory;
     }
 
-    List<IdempotencyRecord> keep(Executed<T> ahead) {
-      long read = ahead.wrote() ? 0 : ahead.revision().value();
-      long revision = ahead.wrote() ? RevisionPlaceholder.VALUE : read;
+    List<IdempotencyRecord> toRecords(Executed<T> pending) {
+      long read = pending.wrote() ? 0 : pending.revision().value();
+      long revision = pending.wrote() ? RevisionPlaceholder.VALUE : read;
       long durable =
           session.store().durability() == Durability.SYNC_ON_COMMIT
               ? revision
               : session.store().durable().value();
-      Answer answer = answering.answer(ahead.result(), revision, durable);
-      return keep(answer, out -> writer.writeValue(out, answer.body()), read);
+      WriteResponse response = responseFactory.create(pending.result(), revision, durable);
+      return toRecords(response, out -> writer.writeValue(out, response.body()), read);
     }
 
     /** Makes the answer to what an earlier commit did: all its revisions are known. */
-    List<IdempotencyRecord> keepDone(Executed<T> done) {
+    List<IdempotencyRecord> toRecordsAfterCommit(Executed<T> done) {
       long revision = done.revision().value();
       long durable = session.store().durable().value();
-      Answer answer = answering.answer(done.result(), revision, durable);
-      return keep(answer, body(answer, done), revision);
+      WriteResponse response = responseFactory.create(done.result(), revision, durable);
+      return toRecords(response, body(response, done), revision);
     }
 
-    private List<IdempotencyRecord> keep(Answer answer, JsonOutput.Content body, long read) {
+    private List<IdempotencyRecord> toRecords(
+        WriteResponse response, JsonOutput.Content body, long read) {
       byte[] template = StoredResponse.template(body, this::reserve);
       StoredResponse stored =
           template == null
               ? StoredResponse.gone(read, fingerprint.bytes())
               : new StoredResponse(
-                  answer.status(), answer.tagged(), read, fingerprint.bytes(), template);
+                  response.status(), response.hasEtag(), read, fingerprint.bytes(), template);
       if (stored.isLarge()) {
         session.store().outcomes().requireRoomForLarge();
       }
-      made = stored;
-      return stored.toRecords(id, limits.idempotencyKeep());
+      last = stored;
+      return stored.toRecords(id, limits.idempotencyTtl());
     }
 
     private void reserve(long templateBytes) {
@@ -266,34 +270,40 @@ public final class WriteExecutor {
   }
 
   private void replay(
-      HttpServletResponse response, CommittedIdempotencyRecord kept, Keeper<?> keeper)
+      HttpServletResponse response,
+      CommittedIdempotencyRecord recorded,
+      ResponseRecorder<?> recorder)
       throws IOException {
     StoredResponse stored =
-        StoredResponse.replay(kept, keeper.fingerprint, keeper.session.store().outcomes()::find);
+        StoredResponse.replay(
+            recorded, recorder.fingerprint, recorder.session.store().outcomes()::find);
     if (stored.isLarge()) {
-      keeper.reserve(stored.template().length);
+      recorder.reserve(stored.template().length);
     }
     response.setHeader(IdempotencyKey.REPLAYED, "true");
-    List<Key> generated = GeneratedKeys.keptAt(keeper.session.store(), kept.revision());
-    send(response, stored, stored.revision(kept.revision()), generated);
+    List<Key> generated = GeneratedKeys.keptAt(recorder.session.store(), recorded.revision());
+    send(response, stored, stored.revision(recorded.revision()), generated);
   }
 
   private void send(
       HttpServletResponse response, StoredResponse stored, long revision, List<Key> generated)
       throws IOException {
     byte[] body = RevisionPlaceholder.fill(stored.template(), revision, generated);
-    setHead(response, stored.status(), stored.tagged(), new Revision(revision));
+    setHeaders(response, stored.status(), stored.hasEtag(), new Revision(revision));
     response.setContentLength(body.length);
     response.getOutputStream().write(body);
   }
 
   private <T> void respond(
-      HttpServletRequest request, HttpServletResponse response, Keeper<T> keeper, Executed<T> done)
+      HttpServletRequest request,
+      HttpServletResponse response,
+      ResponseRecorder<T> recorder,
+      Executed<T> done)
       throws IOException {
-    if (keeper.made == null || keeper.made.isGone()) { // done before, or too long to be kept
-      respond(request, response, keeper.answering, done);
+    if (recorder.last == null || recorder.last.isGone()) { // done before, or too long to be kept
+      respond(request, response, recorder.responseFactory, done);
     } else {
-      send(response, keeper.made, done.revision().value(), done.generatedKeys());
+      send(response, recorder.last, done.revision().value(), done.generatedKeys());
     }
   }
 
@@ -304,39 +314,39 @@ public final class WriteExecutor {
   private <T> void respond(
       HttpServletRequest request,
       HttpServletResponse response,
-      Answering<T> answering,
+      ResponseFactory<T> responseFactory,
       Executed<T> done)
       throws IOException {
     ByteBudget.Share share = ByteBudget.of(request);
-    long durable = sessions.durable().value();
-    Answer answer = answering.answer(done.result(), done.revision().value(), durable);
+    long durable = stores.durable().value();
+    WriteResponse result = responseFactory.create(done.result(), done.revision().value(), durable);
     JsonOutput body =
         share.bytes() > WorkPools.LARGE_BYTES
-            ? pools.next(() -> JsonOutput.of(share, body(answer, done)))
+            ? pools.next(() -> JsonOutput.of(share, body(result, done)))
             : null;
-    setHead(response, answer.status(), answer.tagged(), done.revision());
+    setHeaders(response, result.status(), result.hasEtag(), done.revision());
     if (body == null) {
-      json.writeValue(filling(response.getOutputStream(), done), answer.body());
+      json.writeValue(withGeneratedKeys(response.getOutputStream(), done), result.body());
     } else {
       body.sendAsBody(response);
     }
   }
 
-  private JsonOutput.Content body(Answer answer, Executed<?> done) {
-    return out -> writer.writeValue(filling(out, done), answer.body());
+  private JsonOutput.Content body(WriteResponse response, Executed<?> done) {
+    return out -> writer.writeValue(withGeneratedKeys(out, done), response.body());
   }
 
-  private static OutputStream filling(OutputStream out, Executed<?> done) {
+  private static OutputStream withGeneratedKeys(OutputStream out, Executed<?> done) {
     List<Key> keys = done.generatedKeys();
     return keys.isEmpty() ? out : RevisionPlaceholder.filling(out, done.revision().value(), keys);
   }
 
-  private void setHead(
+  private void setHeaders(
       HttpServletResponse response, int status, boolean tagged, Revision revision) {
     response.setStatus(status);
     headers.set(response, revision);
     if (tagged) {
-      response.setHeader(HttpHeaders.ETAG, EntityTags.of(sessions.storeId(), revision));
+      response.setHeader(HttpHeaders.ETAG, EntityTags.of(stores.storeId(), revision));
     }
     response.setContentType(MediaType.APPLICATION_JSON_VALUE);
   }

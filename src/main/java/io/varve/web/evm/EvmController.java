@@ -45,14 +45,14 @@ final class EvmController {
   private final BodySizeLimit limit;
   private final EvmPools pools;
   private final RevisionHeaders headers;
-  private final StoreManager sessions;
+  private final StoreManager stores;
 
   EvmController(
       ChainSettings settings,
       JsonRpc rpc,
       EvmPools pools,
       RevisionHeaders headers,
-      StoreManager sessions) {
+      StoreManager stores) {
     this.settings = settings;
     this.keys = KeyRange.prefix(settings.prefix());
     this.rpc = rpc;
@@ -60,17 +60,17 @@ final class EvmController {
         new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", rpc.limits().maxRequestBytes());
     this.pools = pools;
     this.headers = headers;
-    this.sessions = sessions;
+    this.stores = stores;
   }
 
-  @Requires(Requires.By.CALLER)
+  @Requires(Requires.Permission.AUTHENTICATED)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   Chains listChains(HttpServletRequest request) {
     boolean mayRead = Caller.of(request).principal().allows(Action.READ, keys);
     return new Chains(mayRead ? List.of(ChainJson.of(settings)) : List.of());
   }
 
-  @Requires(Requires.By.OPERATION)
+  @Requires(Requires.Permission.PER_OPERATION)
   @RequestBody(description = "A call of JSON-RPC, or a batch of them.")
   @PostMapping(
       path = PATTERN,
@@ -86,20 +86,20 @@ final class EvmController {
     caller.require(Action.READ, keys);
     ByteBudget.Share share = ByteBudget.of(request);
     byte[] body = limit.readAll(request.getInputStream(), request.getContentLengthLong(), share);
-    List<byte[]> answer = rpc.answer(body, new Host(caller, share));
-    headers.set(response, sessions.visible());
-    send(response, answer);
+    List<byte[]> parts = rpc.answer(body, new Host(caller, share));
+    headers.set(response, stores.visible());
+    send(response, parts);
   }
 
-  private static void send(HttpServletResponse response, List<byte[]> answer) throws IOException {
-    if (answer.isEmpty()) {
+  private static void send(HttpServletResponse response, List<byte[]> parts) throws IOException {
+    if (parts.isEmpty()) {
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
       return;
     }
     response.setContentType(MediaType.APPLICATION_JSON_VALUE);
-    response.setContentLengthLong(answer.stream().mapToLong(part -> part.length).sum());
+    response.setContentLengthLong(parts.stream().mapToLong(part -> part.length).sum());
     OutputStream output = response.getOutputStream();
-    for (byte[] part : answer) {
+    for (byte[] part : parts) {
       output.write(part);
     }
   }

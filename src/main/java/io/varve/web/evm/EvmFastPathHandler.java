@@ -35,7 +35,7 @@ final class EvmFastPathHandler implements HttpRequestHandler {
   @Override
   public void handleRequest(HttpServletRequest request, HttpServletResponse response)
       throws ServletException, IOException {
-    if (!isOrdinary(request)) {
+    if (!isFastPath(request)) {
       request
           .getServletContext()
           .getNamedDispatcher("dispatcherServlet")
@@ -50,13 +50,13 @@ final class EvmFastPathHandler implements HttpRequestHandler {
     }
   }
 
-  private static boolean isOrdinary(HttpServletRequest request) {
+  private static boolean isFastPath(HttpServletRequest request) {
     String accept = request.getHeader(HttpHeaders.ACCEPT);
     return request.getMethod().equals("POST")
         && RawRequestPath.of(request)
             .equals(request.getServletPath()) // the spelling that the gate saw
         && JSON.equals(request.getContentType())
-        && UndeclaredInputInterceptor.isPlain(request)
+        && UndeclaredInputInterceptor.hasNothingToCheck(request)
         && request.getHeader("Idempotency-Key") == null
         && (accept == null || accept.equals(MediaType.ALL_VALUE) || accept.equals(JSON));
   }

@@ -16,15 +16,15 @@ import java.util.function.Supplier;
  * calls that only read cannot hold up transactions either. See docs/adr/0010.
  */
 public final class EvmPools implements AutoCloseable {
-  private final Bulkheads admission;
+  private final Bulkheads bulkheads;
   private final WorkPools shared;
   private final WorkPool calls;
   private final WorkPool sends;
 
   /** Creates the pools; that for calls has {@code callThreads} threads. */
-  public EvmPools(int callThreads, WebLimits limits, Bulkheads admission, WorkPools shared) {
+  public EvmPools(int callThreads, WebLimits limits, Bulkheads bulkheads, WorkPools shared) {
     PoolSettings sizes = limits.pools();
-    this.admission = admission;
+    this.bulkheads = bulkheads;
     this.shared = shared;
     this.calls = new WorkPool("contract calls", callThreads, sizes.waiting());
     // Waiting transactions hold permits for writes. The other half stays with the store's writers.
@@ -34,10 +34,10 @@ public final class EvmPools implements AutoCloseable {
 
   <T> T run(MethodKind work, Supplier<T> step) {
     return switch (work) {
-      case LOOKUP -> admission.read(step::get);
-      case SCAN -> admission.scan(() -> shared.work(step::get));
+      case LOOKUP -> bulkheads.read(step::get);
+      case SCAN -> bulkheads.scan(() -> shared.work(step::get));
       case CALL -> calls.run(step::get);
-      case SEND, DEV -> admission.write(() -> sends.run(step::get));
+      case SEND, DEV -> bulkheads.write(() -> sends.run(step::get));
     };
   }
 

@@ -32,21 +32,21 @@ final class BandwidthThrottle {
     this.caller = caller;
   }
 
-  HttpServletRequest counted(HttpServletRequest request) {
+  HttpServletRequest wrap(HttpServletRequest request) {
     boolean isStream = request.getServletPath().equals("/v1/bulk"); // in any spelling
     return new HttpServletRequestWrapper(request) {
       @Override
       public ServletInputStream getInputStream() throws IOException {
-        return new Body(super.getInputStream(), isStream);
+        return new ThrottledInput(super.getInputStream(), isStream);
       }
     };
   }
 
-  HttpServletResponse counted(HttpServletResponse response) {
+  HttpServletResponse wrap(HttpServletResponse response) {
     return new HttpServletResponseWrapper(response) {
       @Override
       public ServletOutputStream getOutputStream() throws IOException {
-        return new Answer(super.getOutputStream(), response);
+        return new ThrottledOutput(super.getOutputStream(), response);
       }
     };
   }
@@ -61,11 +61,11 @@ final class BandwidthThrottle {
     }
   }
 
-  private final class Body extends ServletInputStream {
+  private final class ThrottledInput extends ServletInputStream {
     private final ServletInputStream body;
     private final boolean isStream;
 
-    Body(ServletInputStream body, boolean isStream) {
+    ThrottledInput(ServletInputStream body, boolean isStream) {
       this.body = body;
       this.isStream = isStream;
     }
@@ -105,19 +105,19 @@ final class BandwidthThrottle {
     }
   }
 
-  private final class Answer extends ServletOutputStream {
-    private final ServletOutputStream answer;
+  private final class ThrottledOutput extends ServletOutputStream {
+    private final ServletOutputStream out;
     private final HttpServletResponse response;
 
-    Answer(ServletOutputStream answer, HttpServletResponse response) {
-      this.answer = answer;
+    ThrottledOutput(ServletOutputStream out, HttpServletResponse response) {
+      this.out = out;
       this.response = response;
     }
 
     @Override
     public void write(int one) throws IOException {
       charge(1, isStream());
-      answer.write(one);
+      out.write(one);
     }
 
     @Override
@@ -127,7 +127,7 @@ final class BandwidthThrottle {
       for (int sent = 0; sent < length; sent += step) {
         int some = Math.min(step, length - sent);
         charge(some, isStream);
-        answer.write(bytes, offset + sent, some);
+        out.write(bytes, offset + sent, some);
       }
     }
 
@@ -139,22 +139,22 @@ final class BandwidthThrottle {
 
     @Override
     public void flush() throws IOException {
-      answer.flush();
+      out.flush();
     }
 
     @Override
     public void close() throws IOException {
-      answer.close();
+      out.close();
     }
 
     @Override
     public boolean isReady() {
-      return answer.isReady();
+      return out.isReady();
     }
 
     @Override
     public void setWriteListener(WriteListener listener) {
-      answer.setWriteListener(listener);
+      out.setWriteListener(listener);
     }
   }
 }

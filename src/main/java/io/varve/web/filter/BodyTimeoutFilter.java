@@ -19,7 +19,7 @@ import java.time.Duration;
  */
 final class BodyTimeoutFilter implements Filter {
   /** A bulk load has no deadline; it holds no more than a line and its last chunks. */
-  private static final String UNBOUNDED = "/v1/bulk";
+  private static final String BULK_PATH = "/v1/bulk";
 
   private final Duration timeout;
 
@@ -30,9 +30,9 @@ final class BodyTimeoutFilter implements Filter {
   @Override
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    HttpServletRequest asked = (HttpServletRequest) request;
-    boolean isBounded = hasBody(asked) && !isLoad(asked);
-    chain.doFilter(isBounded ? new TimedRequest(asked) : asked, response);
+    HttpServletRequest httpRequest = (HttpServletRequest) request;
+    boolean isBounded = hasBody(httpRequest) && !isBulkLoad(httpRequest);
+    chain.doFilter(isBounded ? new TimedRequest(httpRequest) : httpRequest, response);
   }
 
   /** Whether there may be a body. The length is -1 both for a chunked body and for none. */
@@ -43,8 +43,8 @@ final class BodyTimeoutFilter implements Filter {
   /**
    * Compares the path as it was sent. A load whose path is encoded differently has the deadline.
    */
-  private static boolean isLoad(HttpServletRequest request) {
-    return request.getRequestURI().equals(request.getServletContext().getContextPath() + UNBOUNDED);
+  private static boolean isBulkLoad(HttpServletRequest request) {
+    return request.getRequestURI().equals(request.getServletContext().getContextPath() + BULK_PATH);
   }
 
   private final class TimedRequest extends HttpServletRequestWrapper {
@@ -63,9 +63,9 @@ final class BodyTimeoutFilter implements Filter {
     private final ServletInputStream body;
 
     /** When the body was first read. A client may wait until then before it sends. */
-    private long begun;
+    private long startedNanos;
 
-    private boolean isBegun;
+    private boolean isStarted;
 
     TimedStream(ServletInputStream body) {
       this.body = body;
@@ -73,7 +73,7 @@ final class BodyTimeoutFilter implements Filter {
 
     @Override
     public int read() throws IOException {
-      begin();
+      startTimer();
       int one = body.read();
       checkTime();
       return one;
@@ -81,21 +81,21 @@ final class BodyTimeoutFilter implements Filter {
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-      begin();
+      startTimer();
       int some = body.read(target, offset, length);
       checkTime();
       return some;
     }
 
-    private void begin() {
-      if (!isBegun) {
-        isBegun = true;
-        begun = System.nanoTime();
+    private void startTimer() {
+      if (!isStarted) {
+        isStarted = true;
+        startedNanos = System.nanoTime();
       }
     }
 
     private void checkTime() {
-      if (System.nanoTime() - begun > timeout.toNanos()) {
+      if (System.nanoTime() - startedNanos > timeout.toNanos()) {
         throw LimitErrors.requestTimeout(timeout.toMillis());
       }
     }

@@ -28,7 +28,7 @@ final class CorsPolicy {
           "Varve-Origins",
           "Idempotency-Replayed");
 
-  private static final Duration KEPT = Duration.ofMinutes(10);
+  private static final Duration PREFLIGHT_MAX_AGE = Duration.ofMinutes(10);
 
   private final CorsProcessor processor = new DefaultCorsProcessor();
   private final CorsConfiguration rules = new CorsConfiguration();
@@ -41,17 +41,17 @@ final class CorsPolicy {
     rules.setAllowedMethods(List.of("GET", "HEAD", "PUT", "POST", "DELETE"));
     rules.setAllowedHeaders(List.of(CorsConfiguration.ALL));
     rules.setExposedHeaders(EXPOSED);
-    rules.setMaxAge(KEPT);
+    rules.setMaxAge(PREFLIGHT_MAX_AGE);
   }
 
   /** Whether a page of an allowed origin sends this request. */
-  boolean contains(HttpServletRequest request) {
+  boolean allows(HttpServletRequest request) {
     String origin = request.getHeader(HttpHeaders.ORIGIN);
     return origin != null && rules.checkOrigin(origin) != null && !origins.isEmpty();
   }
 
   /** Tells caches that the answer depends on the origin. */
-  void vary(HttpServletResponse response) {
+  void addVary(HttpServletResponse response) {
     if (!origins.isEmpty()) {
       response.addHeader(HttpHeaders.VARY, HttpHeaders.ORIGIN);
     }
@@ -60,7 +60,7 @@ final class CorsPolicy {
   /**
    * Writes the CORS headers. Returns true if the request is answered with that, as a preflight is.
    */
-  boolean answer(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  boolean handle(HttpServletRequest request, HttpServletResponse response) throws IOException {
     return !processor.processRequest(rules, request, response)
         || CorsUtils.isPreFlightRequest(request);
   }

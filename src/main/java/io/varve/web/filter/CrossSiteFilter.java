@@ -39,30 +39,30 @@ final class CrossSiteFilter implements Filter {
   private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
 
   private final boolean loopbackOnly;
-  private final CorsPolicy allowed;
+  private final CorsPolicy cors;
   private final ProblemWriter problems;
 
-  CrossSiteFilter(boolean loopbackOnly, CorsPolicy allowed, ProblemWriter problems) {
+  CrossSiteFilter(boolean loopbackOnly, CorsPolicy cors, ProblemWriter problems) {
     this.loopbackOnly = loopbackOnly;
-    this.allowed = allowed;
+    this.cors = cors;
     this.problems = problems;
   }
 
   @Override
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    HttpServletRequest asked = (HttpServletRequest) request;
-    HttpServletResponse answer = (HttpServletResponse) response;
-    allowed.vary(answer);
-    boolean isAllowed = allowed.contains(asked);
-    String why = reasonToRefuse(asked, isAllowed);
-    if (why == null) {
-      if (!isAllowed || !allowed.answer(asked, answer)) {
+    HttpServletRequest httpRequest = (HttpServletRequest) request;
+    HttpServletResponse httpResponse = (HttpServletResponse) response;
+    cors.addVary(httpResponse);
+    boolean isAllowed = cors.allows(httpRequest);
+    String reason = reasonToRefuse(httpRequest, isAllowed);
+    if (reason == null) {
+      if (!isAllowed || !cors.handle(httpRequest, httpResponse)) {
         chain.doFilter(request, response);
       }
       return;
     }
-    problems.refuse(asked, answer, AccessErrors.foreignOrigin(why));
+    problems.reject(httpRequest, httpResponse, AccessErrors.foreignOrigin(reason));
   }
 
   private @Nullable String reasonToRefuse(HttpServletRequest request, boolean isAllowed) {

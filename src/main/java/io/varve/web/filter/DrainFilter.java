@@ -23,8 +23,8 @@ import org.springframework.web.filter.OncePerRequestFilter;
 @Order(Ordered.HIGHEST_PRECEDENCE + 10) // after RevisionHeaders
 final class DrainFilter extends OncePerRequestFilter
     implements ApplicationListener<ContextClosedEvent> {
-  private static final String WORK = "/v1/";
-  private static final String BEGUN_WORK = "/v1/transactions/";
+  private static final String API_PREFIX = "/v1/";
+  private static final String OPEN_TRANSACTION_PREFIX = "/v1/transactions/";
 
   private final ProblemWriter problems;
   private volatile boolean draining;
@@ -50,6 +50,6 @@ final class DrainFilter extends OncePerRequestFilter
   }
 
   private static boolean isNewWork(String path) {
-    return path.startsWith(WORK) && !path.startsWith(BEGUN_WORK);
+    return path.startsWith(API_PREFIX) && !path.startsWith(OPEN_TRANSACTION_PREFIX);
   }
 }

@@ -43,48 +43,49 @@ import org.springframework.security.web.util.matcher.AnyRequestMatcher;
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 final class FilterConfiguration {
   @Bean
-  FilterRegistrationBean<FilterChainProxy> accessGate(
-      AuthenticationMode identification,
+  FilterRegistrationBean<FilterChainProxy> securityFilterChain(
+      AuthenticationMode authentication,
       AuditLog audit,
       ProblemWriter problems,
-      SecurityHeaders safety,
-      FilterSettings edge,
+      SecurityHeaders securityHeaders,
+      FilterSettings settings,
       ByteBudget budget,
       WorkPools pools,
       RateLimitFilter throttle,
       ObjectProvider<LeaderRoutingFilter> leader) {
     List<Filter> filters = new ArrayList<>();
-    filters.add(safety(safety));
+    filters.add(securityHeadersFilter(securityHeaders));
     filters.add(audit::doFilter);
-    CorsPolicy allowed = new CorsPolicy(edge.allowedOrigins());
-    filters.add(new CrossSiteFilter(edge.loopbackOnly(), allowed, problems));
-    AuthenticationManager manager = identification.manager();
+    CorsPolicy cors = new CorsPolicy(settings.allowedOrigins());
+    filters.add(new CrossSiteFilter(settings.loopbackOnly(), cors, problems));
+    AuthenticationManager manager = authentication.manager();
     if (manager != null) {
-      filters.add(authentication(manager, problems));
+      filters.add(bearerTokenFilter(manager, problems));
     }
-    filters.add(new AuthenticationFilter(identification, problems::refuse));
+    filters.add(new AuthenticationFilter(authentication, problems::reject));
     filters.add(budget::doFilter);
-    filters.add(new BodyTimeoutFilter(edge.bodyTimeout()));
+    filters.add(new BodyTimeoutFilter(settings.bodyTimeout()));
     leader.ifAvailable(filters::add); // it reads bodies
     filters.add(new DecompressionFilter(pools));
-    if (throttle.isOn()) {
+    if (throttle.isEnabled()) {
       filters.add(throttle::doFilter); // last: it counts plain bytes, on the node that answers
     }
-    var gate =
+    var proxy =
         new FilterChainProxy(new DefaultSecurityFilterChain(AnyRequestMatcher.INSTANCE, filters));
-    gate.setFirewall(new NoOpHttpFirewall());
-    var registration = new FilterRegistrationBean<>(gate);
+    proxy.setFirewall(new NoOpHttpFirewall());
+    var registration = new FilterRegistrationBean<>(proxy);
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
     return registration;
   }
 
   /** Sets safety headers on errors that the server finds and one of our handlers answers. */
   @Bean
-  FilterRegistrationBean<Filter> safetyOfErrors(SecurityHeaders safety) {
+  FilterRegistrationBean<Filter> errorSecurityHeaders(SecurityHeaders securityHeaders) {
     var registration =
         new FilterRegistrationBean<Filter>(
             (request, response, chain) -> {
-              safety.writeStrict((HttpServletRequest) request, (HttpServletResponse) response);
+              securityHeaders.writeStrict(
+                  (HttpServletRequest) request, (HttpServletResponse) response);
               chain.doFilter(request, response);
             });
     registration.setName("safetyOfErrors");
@@ -95,20 +96,20 @@ final class FilterConfiguration {
 
   /** Configures the Tomcat of the context that this class is in. */
   @Bean
-  TomcatConfiguration tomcatSetup(
-      ProblemWriter problems, SecurityHeaders safety, FilterSettings edge) {
-    return new TomcatConfiguration(problems, safety, edge.bodyTimeout());
+  TomcatConfiguration tomcatCustomizer(
+      ProblemWriter problems, SecurityHeaders securityHeaders, FilterSettings settings) {
+    return new TomcatConfiguration(problems, securityHeaders, settings.bodyTimeout());
   }
 
   /** Writes the safety headers before the rest of the chain, which may override them. */
-  private static Filter safety(SecurityHeaders safety) {
-    var filter = new HeaderWriterFilter(List.of(safety));
+  private static Filter securityHeadersFilter(SecurityHeaders securityHeaders) {
+    var filter = new HeaderWriterFilter(List.of(securityHeaders));
     filter.setShouldWriteHeadersEagerly(true);
     return filter;
   }
 
   /** Lets requests without a token through to the gate, which knows what is open. */
-  private static Filter authentication(AuthenticationManager manager, ProblemWriter problems) {
+  private static Filter bearerTokenFilter(AuthenticationManager manager, ProblemWriter problems) {
     var converter = new BearerTokenAuthenticationConverter();
     converter.setBearerTokenResolver(new BearerTokenParser());
     converter.setAuthenticationDetailsSource(_ -> ""); // unused
@@ -121,7 +122,7 @@ final class FilterConfiguration {
                       "The issuer of the token does not answer, so the token cannot be verified."
                           + " Try again later.")
                   : AccessErrors.unauthenticated();
-          problems.refuse(request, response, problem);
+          problems.reject(request, response, problem);
         });
     return filter;
   }

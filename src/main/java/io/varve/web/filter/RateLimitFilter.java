@@ -54,31 +54,31 @@ final class RateLimitFilter {
   }
 
   /** Whether there is a limit. */
-  boolean isOn() {
+  boolean isEnabled() {
     return requests != null || bytes != null;
   }
 
   void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    var asked = (HttpServletRequest) request;
-    var answer = (HttpServletResponse) response;
-    if (RawRequestPath.area(asked) != RawRequestPath.Area.API) {
+    var httpRequest = (HttpServletRequest) request;
+    var httpResponse = (HttpServletResponse) response;
+    if (RawRequestPath.area(httpRequest) != RawRequestPath.Area.API) {
       chain.doFilter(request, response);
       return;
     }
-    String caller = Caller.of(asked).principal().id();
+    String caller = Caller.of(httpRequest).principal().id();
     try {
       require(bytes, caller, 0, overBytes);
       require(requests, caller, 1, overRequests);
     } catch (StoreException e) {
-      problems.refuse(asked, answer, e);
+      problems.reject(httpRequest, httpResponse, e);
       return;
     }
     if (bytes == null) {
       chain.doFilter(request, response);
     } else {
       var traffic = new BandwidthThrottle(bytes, caller);
-      chain.doFilter(traffic.counted(asked), traffic.counted(answer));
+      chain.doFilter(traffic.wrap(httpRequest), traffic.wrap(httpResponse));
     }
   }
 

@@ -34,11 +34,11 @@ final class RequestMeters implements Filter {
   private static final int INTERNAL_ERROR = 500;
 
   private final MeterRegistry registry;
-  private final Map<Kind, Timer> timers = new ConcurrentHashMap<>();
+  private final Map<MeterKey, Timer> timers = new ConcurrentHashMap<>();
   private final AtomicInteger active = new AtomicInteger();
 
   /** The tags of a meter. There are few combinations, since clients cannot choose their values. */
-  private record Kind(String method, String uri, int status) {}
+  private record MeterKey(String method, String uri, int status) {}
 
   RequestMeters(MeterRegistry registry) {
     this.registry = registry;
@@ -59,7 +59,7 @@ final class RequestMeters implements Filter {
     } finally {
       active.decrementAndGet();
       timers
-          .computeIfAbsent(kind((HttpServletRequest) request, status), this::timer)
+          .computeIfAbsent(meterKey((HttpServletRequest) request, status), this::timer)
           .record(System.nanoTime() - started, TimeUnit.NANOSECONDS);
     }
   }
@@ -68,10 +68,10 @@ final class RequestMeters implements Filter {
    * Returns the tags of a request. Unknown methods and paths share one value: clients could send
    * any number of them.
    */
-  private static Kind kind(HttpServletRequest request, int status) {
+  private static MeterKey meterKey(HttpServletRequest request, int status) {
     String method = request.getMethod();
     Object pattern = request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE);
-    return new Kind(
+    return new MeterKey(
         isKnown(method) ? method : UNKNOWN, pattern == null ? UNKNOWN : pattern.toString(), status);
   }
 
@@ -79,7 +79,7 @@ final class RequestMeters implements Filter {
     return Arrays.asList(HttpMethod.values()).contains(HttpMethod.valueOf(method));
   }
 
-  private Timer timer(Kind kind) {
+  private Timer timer(MeterKey kind) {
     return Timer.builder(NAME)
         .description("Requests, by method, path and status")
         .tag("method", kind.method())

@@ -96,7 +96,7 @@ final class ForwardedResponse implements BodySubscriber<ForwardedResponse>, Auto
     List<ByteBuffer> next = null;
     while (next == null) {
       try {
-        next = received.poll(RequestForwarder.LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
+        next = received.poll(RequestForwarder.POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("The service is shutting down.");

@@ -14,17 +14,14 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnBooleanProperty("varve.cluster.enabled")
 final class LeaderRoutingConfiguration {
   @Bean
-  RequestForwarder forwarder(ClusterNode member, ClusterHttpSettings http) {
-    return new RequestForwarder(member.nodeId(), http, RequestForwarder.TIMEOUT);
+  RequestForwarder forwarder(ClusterNode node, ClusterHttpSettings http) {
+    return new RequestForwarder(node.nodeId(), http, RequestForwarder.TIMEOUT);
   }
 
   @Bean
-  LeaderRoutingFilter leaderGate(
-      ClusterNode member,
-      RequestForwarder forwarder,
-      StoreManager sessions,
-      ProblemWriter problems) {
-    return new LeaderRoutingFilter(member, sessions, forwarder, problems);
+  LeaderRoutingFilter leaderRoutingFilter(
+      ClusterNode node, RequestForwarder forwarder, StoreManager stores, ProblemWriter problems) {
+    return new LeaderRoutingFilter(node, stores, forwarder, problems);
   }
 
   @Bean

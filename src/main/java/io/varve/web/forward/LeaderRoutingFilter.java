@@ -34,12 +34,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderRoutingFilter implements Filter {
   /** Calls about this node, or that work on its own files. Any node runs a comparison. */
-  private static final Pattern OF_THIS_NODE =
+  private static final Pattern LOCAL_PATHS =
       Pattern.compile(
           "/v1/(?:status|limits|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|flush|prune))");
 
   /** Reads that need nothing but the versions of keys, which all nodes have alike. */
-  private static final Pattern OF_ANY_NODE =
+  private static final Pattern FOLLOWER_READ_PATHS =
       Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count)");
 
   /** The header that tells how old the state may be that was read. */
@@ -50,28 +50,25 @@ public final class LeaderRoutingFilter implements Filter {
   private static final Pattern REVISION = Pattern.compile("[0-9]{1,15}");
 
   /** How long to wait for a revision; then the leader is asked. */
-  private static final Duration PATIENCE_FOR_REVISION = Duration.ofSeconds(1);
+  private static final Duration REVISION_TIMEOUT = Duration.ofSeconds(1);
 
   /** How long to wait for a leader: longer than it takes to elect one. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
 
   /** How long to wait if this node has failed: it is back at once, or not before its disk is. */
-  private static final Duration PATIENCE_WITH_ITSELF = Duration.ofSeconds(1);
+  private static final Duration OUT_OF_SERVICE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final long LOOK_AGAIN_MS = 20;
+  private static final long POLL_INTERVAL_MS = 20;
 
-  private final ClusterNode member;
-  private final StoreManager sessions;
+  private final ClusterNode node;
+  private final StoreManager stores;
   private final RequestForwarder forwarder;
   private final ProblemWriter problems;
 
   LeaderRoutingFilter(
-      ClusterNode member,
-      StoreManager sessions,
-      RequestForwarder forwarder,
-      ProblemWriter problems) {
-    this.member = member;
-    this.sessions = sessions;
+      ClusterNode node, StoreManager stores, RequestForwarder forwarder, ProblemWriter problems) {
+    this.node = node;
+    this.stores = stores;
     this.forwarder = forwarder;
     this.problems = problems;
   }
@@ -79,17 +76,17 @@ public final class LeaderRoutingFilter implements Filter {
   @Override
   public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    var asked = (HttpServletRequest) request;
-    var answer = (HttpServletResponse) response;
+    var httpRequest = (HttpServletRequest) request;
+    var httpResponse = (HttpServletResponse) response;
     HttpServletRequest here;
     try {
-      here = route(asked, answer);
+      here = route(httpRequest, httpResponse);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      problems.refuse(asked, answer, StoreErrors.shuttingDown());
+      problems.reject(httpRequest, httpResponse, StoreErrors.shuttingDown());
       return;
     } catch (StoreException e) {
-      problems.refuse(asked, answer, e);
+      problems.reject(httpRequest, httpResponse, e);
       return;
     } catch (ClientAbortException _) {
       return; // the client is gone, or so slow that the server itself answers
@@ -103,45 +100,46 @@ public final class LeaderRoutingFilter implements Filter {
   private @Nullable HttpServletRequest route(
       HttpServletRequest request, HttpServletResponse response)
       throws IOException, InterruptedException {
-    long beganNanos = System.nanoTime();
+    long startedNanos = System.nanoTime();
     if (RawRequestPath.area(request) != RawRequestPath.Area.API) {
       // Spring MVC decodes a path and drops its parameters, and may then find a call of the API.
       boolean isPlain = request.getRequestURI().chars().noneMatch(c -> c == '%' || c == ';');
       return isPlain || RawRequestPath.area(request) != RawRequestPath.Area.OTHER
           ? request
-          : sendOn(request, response, false, beganNanos);
+          : forwardIfNeeded(request, response, false, startedNanos);
     }
     String path = RawRequestPath.of(request);
     boolean isRead = HttpMethods.isRead(request);
     if (isRead && path.equals(WATCH)) {
-      if (member.isLeaderOlder()) {
-        return sendOn(request, response, false, beganNanos);
+      if (node.isLeaderOlder()) {
+        return forwardIfNeeded(request, response, false, startedNanos);
       }
-      awaitCurrent(beganNanos); // a forwarded watch could fall silent without a word
+      awaitCurrent(startedNanos); // a forwarded watch could fall silent without a word
       return request;
     }
-    if (OF_THIS_NODE.matcher(path).matches() || (isRead && isContentWithLess(request, response))) {
+    if (LOCAL_PATHS.matcher(path).matches() || (isRead && allowsLocalRead(request, response))) {
       return request;
     }
-    return sendOn(request, response, isRead && OF_ANY_NODE.matcher(path).matches(), beganNanos);
+    return forwardIfNeeded(
+        request, response, isRead && FOLLOWER_READ_PATHS.matcher(path).matches(), startedNanos);
   }
 
-  private void awaitCurrent(long beganNanos) throws InterruptedException {
-    while (!member.awaitCurrent()) {
-      pause(beganNanos);
+  private void awaitCurrent(long startedNanos) throws InterruptedException {
+    while (!node.awaitCurrent()) {
+      pause(startedNanos);
     }
   }
 
   /** Whether a read asks for a state that this node has. Invalid queries are refused later. */
-  private boolean isContentWithLess(HttpServletRequest request, HttpServletResponse response)
+  private boolean allowsLocalRead(HttpServletRequest request, HttpServletResponse response)
       throws InterruptedException {
-    if (member.state() == MemberState.REPAIRING) {
+    if (node.state() == MemberState.REPAIRING) {
       return false;
     }
     String consistency = value(request, QueryParameters.CONSISTENCY);
     String atLeast = value(request, QueryParameters.AT_LEAST);
     if (QueryParameters.LOCAL.equals(consistency) && (atLeast == null || hasReached(atLeast))) {
-      response.setHeader(LAG, Duration.ofMillis(member.status().lagMs()).toString());
+      response.setHeader(LAG, Duration.ofMillis(node.status().lagMs()).toString());
       return true;
     }
     // Every node that has a revision has all of it.
@@ -153,9 +151,7 @@ public final class LeaderRoutingFilter implements Filter {
   private boolean hasReached(String revision) throws InterruptedException {
     try {
       return REVISION.matcher(revision).matches()
-          && sessions
-              .store()
-              .awaitVisible(new Revision(Long.parseLong(revision)), PATIENCE_FOR_REVISION);
+          && stores.store().awaitVisible(new Revision(Long.parseLong(revision)), REVISION_TIMEOUT);
     } catch (StoreException _) {
       return false; // the store here is being opened again, and the leader can answer
     }
@@ -179,15 +175,15 @@ public final class LeaderRoutingFilter implements Filter {
    * Sends a request to the leader, unless this node can answer it. Returns the request in that
    * case, or null once it is answered.
    */
-  private @Nullable HttpServletRequest sendOn(
+  private @Nullable HttpServletRequest forwardIfNeeded(
       HttpServletRequest request,
       HttpServletResponse response,
-      boolean isOfAnyNode,
-      long beganNanos)
+      boolean isFollowerRead,
+      long startedNanos)
       throws IOException, InterruptedException {
-    RequestForwarder.Forwarded forwarded = null;
+    RequestForwarder.ForwardedRequest forwarded = null;
     while (true) {
-      if (isAnsweredHere(isOfAnyNode)) {
+      if (isServedLocally(isFollowerRead)) {
         return forwarded == null ? request : forwarded.request();
       }
       if (request.getHeader(ForwardingHeaders.FORWARDED_BY) != null) {
@@ -195,44 +191,42 @@ public final class LeaderRoutingFilter implements Filter {
             ForwardingHeaders.NOT_LEADING, "true"); // the other one knows better by now
         throw unavailable();
       }
-      Member leader = member.leader();
-      if (leader != null && !leader.id().equals(member.nodeId())) {
-        Caller.of(request).needsNothing(); // the leader asks what the caller may do
-        forwarded = forwarded == null ? forwarder.accept(request, beganNanos) : forwarded;
-        if (forwarded.sendTo(leader, response, () -> leader.equals(member.leader()))) {
+      Member leader = node.leader();
+      if (leader != null && !leader.id().equals(node.nodeId())) {
+        Caller.of(request).markAuthorized(); // the leader asks what the caller may do
+        forwarded = forwarded == null ? forwarder.accept(request, startedNanos) : forwarded;
+        if (forwarded.sendTo(leader, response, () -> leader.equals(node.leader()))) {
           return null;
         }
       }
-      pause(beganNanos);
+      pause(startedNanos);
     }
   }
 
-  private boolean isAnsweredHere(boolean isOfAnyNode) throws InterruptedException {
-    return isOfAnyNode
-        ? member.awaitCurrent()
-        : member.isLeader()
-            && member.awaitCurrent()
-            && member.isLeader(); // the wait may outlast it
+  private boolean isServedLocally(boolean isFollowerRead) throws InterruptedException {
+    return isFollowerRead
+        ? node.awaitCurrent()
+        : node.isLeader() && node.awaitCurrent() && node.isLeader(); // the wait may outlast it
   }
 
   /**
    * Waits before the next attempt. Throws {@code STORE_UNAVAILABLE} if there is no time for one.
    */
-  private void pause(long beganNanos) throws InterruptedException {
-    Duration patience = member.state().isOutOfService() ? PATIENCE_WITH_ITSELF : PATIENCE;
-    if (System.nanoTime() - beganNanos >= patience.toNanos()) {
+  private void pause(long startedNanos) throws InterruptedException {
+    Duration timeout = node.state().isOutOfService() ? OUT_OF_SERVICE_TIMEOUT : LEADER_TIMEOUT;
+    if (System.nanoTime() - startedNanos >= timeout.toNanos()) {
       throw unavailable();
     }
-    Thread.sleep(LOOK_AGAIN_MS);
+    Thread.sleep(POLL_INTERVAL_MS);
   }
 
   private StoreException unavailable() {
-    MemberState state = member.state();
+    MemberState state = node.state();
     if (state.isOutOfService() || state == MemberState.LAGGING) {
       return StoreErrors.unavailable("This node is " + state + ". Try another node.");
     }
     return StoreErrors.unavailable(
-        member.leader() == null
+        node.leader() == null
             ? "The group has no leader at the moment. Try again."
             : "This node gets no confirmation from its cluster. Try again, or try another node.");
   }

@@ -46,11 +46,11 @@ import org.jspecify.annotations.Nullable;
 /** Forwards requests unchanged to another node, and returns its answers. Thread-safe. */
 final class RequestForwarder {
   /** The longest body that is kept, so that the request can be sent to another node. */
-  private static final BodySizeLimit KEPT =
+  private static final BodySizeLimit REPLAYABLE_BODY =
       new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", 64 << 10);
 
   /** Headers that belong to one connection, or are made anew for the next one. */
-  private static final Set<String> OF_THE_CONNECTION =
+  private static final Set<String> HOP_BY_HOP_HEADERS =
       Set.of(
           "origin", // judged here already; the other node has another name
           "sec-fetch-site", // without its origin, an allowed site would count as foreign
@@ -83,7 +83,7 @@ final class RequestForwarder {
   private static final Pattern LONG_CALLS =
       Pattern.compile("GET /v1/(?:count|watch)|POST /v1/(?:bulk|admin/cluster/members)");
 
-  static final long LOOK_AGAIN_MS = 500;
+  static final long POLL_INTERVAL_MS = 500;
 
   private final String scheme;
   private final String nodeId;
@@ -115,39 +115,41 @@ final class RequestForwarder {
   }
 
   /** A request that can be sent more than once. Used by the thread of the request. */
-  final class Forwarded {
+  final class ForwardedRequest {
     private final HttpServletRequest request;
     private final BodyPublisher body;
 
     /** The body if it is read while it is sent, or null. */
-    private final @Nullable ForwardedRequestBody passed;
+    private final @Nullable ForwardedRequestBody streamedBody;
 
     /** Whether the body can be sent again. */
-    private final boolean isRepeatable;
+    private final boolean isReplayable;
 
     private final long timeoutNanos;
 
     /** When the request arrived, not counting the time that its client took for a short body. */
-    private final long beganNanos;
+    private final long startedNanos;
 
-    private Forwarded(HttpServletRequest request, long arrivedNanos) throws IOException {
+    private ForwardedRequest(HttpServletRequest request, long arrivedNanos) throws IOException {
       long acceptedNanos = System.nanoTime();
       long length = request.getContentLengthLong();
-      this.isRepeatable = length <= KEPT.bytes() && request.getHeader("Transfer-Encoding") == null;
-      if (!isRepeatable) {
+      this.isReplayable =
+          length <= REPLAYABLE_BODY.bytes() && request.getHeader("Transfer-Encoding") == null;
+      if (!isReplayable) {
         var stream = new ForwardedRequestBody(request.getInputStream());
         BodyPublisher chunks = BodyPublishers.ofInputStream(() -> stream);
         this.request = request;
-        this.passed = stream;
+        this.streamedBody = stream;
         this.body = length > 0 ? BodyPublishers.fromPublisher(chunks, length) : chunks;
       } else if (length > 0) {
-        byte[] kept = KEPT.readAll(request.getInputStream(), length, ByteBudget.of(request));
-        this.request = new KeptRequest(request, kept);
-        this.passed = null;
-        this.body = BodyPublishers.ofByteArray(kept);
+        byte[] buffered =
+            REPLAYABLE_BODY.readAll(request.getInputStream(), length, ByteBudget.of(request));
+        this.request = new BufferedRequest(request, buffered);
+        this.streamedBody = null;
+        this.body = BodyPublishers.ofByteArray(buffered);
       } else {
         this.request = request;
-        this.passed = null;
+        this.streamedBody = null;
         this.body = BodyPublishers.noBody();
       }
       this.timeoutNanos =
@@ -156,13 +158,14 @@ final class RequestForwarder {
                   : timeout.plusSeconds(
                       Math.clamp(length, 0, Integer.MAX_VALUE) / BYTES_PER_SECOND))
               .toNanos();
-      this.beganNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
+      this.startedNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
     }
 
     /** Whether the deadline has passed. It moves on while a long body is sent. */
     private boolean isOverdue() {
-      long idleNanos = System.nanoTime() - beganNanos;
-      return (passed == null ? idleNanos : Math.min(idleNanos, passed.idleNanos())) > timeoutNanos;
+      long idleNanos = System.nanoTime() - startedNanos;
+      return (streamedBody == null ? idleNanos : Math.min(idleNanos, streamedBody.idleNanos()))
+          > timeoutNanos;
     }
 
     /** The request with its whole body, for this node, if no other node has taken it. */
@@ -174,27 +177,27 @@ final class RequestForwarder {
      * Sends the request, and the answer back. False if the other node has changed nothing, since it
      * cannot be reached, does not lead, or has not answered a read: the request may be sent again.
      *
-     * @param leads whether the node may still lead; if not, its answer is no longer waited for
+     * @param isLeader whether the node may still lead; if not, its answer is no longer waited for
      */
-    boolean sendTo(Member node, HttpServletResponse response, BooleanSupplier leads)
+    boolean sendTo(Member node, HttpServletResponse response, BooleanSupplier isLeader)
         throws IOException {
-      boolean isOver = true; // also after an exception
+      boolean isDone = true; // also after an exception
       try {
-        isOver = forward(this, response, node, leads);
-        return isOver;
+        isDone = forward(this, response, node, isLeader);
+        return isDone;
       } finally {
-        if (isOver && passed != null) {
-          passed.close();
+        if (isDone && streamedBody != null) {
+          streamedBody.close();
         }
       }
     }
   }
 
   /** A request whose body was read already. */
-  private static final class KeptRequest extends HttpServletRequestWrapper {
+  private static final class BufferedRequest extends HttpServletRequestWrapper {
     private final ServletInputStream body;
 
-    KeptRequest(HttpServletRequest request, byte[] body) {
+    BufferedRequest(HttpServletRequest request, byte[] body) {
       super(request);
       this.body = new DelegatingServletInputStream(new ByteArrayInputStream(body));
     }
@@ -210,8 +213,8 @@ final class RequestForwarder {
    *
    * @param arrivedNanos when it arrived, by {@link System#nanoTime}; its deadline counts from then
    */
-  Forwarded accept(HttpServletRequest request, long arrivedNanos) throws IOException {
-    return new Forwarded(request, arrivedNanos);
+  ForwardedRequest accept(HttpServletRequest request, long arrivedNanos) throws IOException {
+    return new ForwardedRequest(request, arrivedNanos);
   }
 
   private static boolean isLong(HttpServletRequest request) {
@@ -221,19 +224,19 @@ final class RequestForwarder {
   }
 
   private boolean forward(
-      Forwarded forwarded, HttpServletResponse response, Member to, BooleanSupplier leads)
+      ForwardedRequest forwarded, HttpServletResponse response, Member to, BooleanSupplier isLeader)
       throws IOException {
     HttpServletRequest request = forwarded.request;
-    HttpResponse<ForwardedResponse> answer;
+    HttpResponse<ForwardedResponse> upstream;
     try {
-      answer =
+      upstream =
           await(
               client.sendAsync(copy(forwarded, to), _ -> new ForwardedResponse()),
-              () -> leads.getAsBoolean() && !forwarded.isOverdue());
+              () -> isLeader.getAsBoolean() && !forwarded.isOverdue());
     } catch (ConnectException | HttpConnectTimeoutException _) {
       return false;
     } catch (IOException e) {
-      if (HttpMethods.isRead(request) && forwarded.isRepeatable) {
+      if (HttpMethods.isRead(request) && forwarded.isReplayable) {
         return false;
       }
       throw TransactionErrors.unknownOutcome(e); // it may have arrived: only an answer could tell
@@ -241,16 +244,16 @@ final class RequestForwarder {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
     }
-    try (ForwardedResponse body = answer.body()) {
-      if (forwarded.isRepeatable
-          && answer.headers().firstValue(ForwardingHeaders.NOT_LEADING).isPresent()) {
+    try (ForwardedResponse body = upstream.body()) {
+      if (forwarded.isReplayable
+          && upstream.headers().firstValue(ForwardingHeaders.NOT_LEADING).isPresent()) {
         return false;
       }
-      copy(answer, response);
+      copy(upstream, response);
       // A quiet watch would keep its place on both nodes long after its client has left.
       BooleanSupplier isWanted =
           () ->
-              leads.getAsBoolean()
+              isLeader.getAsBoolean()
                   && !(HttpMethods.isRead(request)
                       && ClientDisconnectValve.isClosedByClient(request));
       body.copyTo(response.getOutputStream(), isWanted, Duration.ofNanos(forwarded.timeoutNanos));
@@ -259,26 +262,26 @@ final class RequestForwarder {
   }
 
   /** A node that has lost its power never says so. */
-  private static <T> T await(CompletableFuture<T> answer, BooleanSupplier mayCome)
+  private static <T> T await(CompletableFuture<T> response, BooleanSupplier keepWaiting)
       throws IOException, InterruptedException {
     while (true) {
       try {
-        return answer.get(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
+        return response.get(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
       } catch (ExecutionException e) {
         if (e.getCause() instanceof StoreException ours) {
           throw ours; // the body has not come in time, so the other node has done nothing
         }
         throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
       } catch (TimeoutException _) {
-        if (!mayCome.getAsBoolean()) {
-          answer.cancel(true);
+        if (!keepWaiting.getAsBoolean()) {
+          response.cancel(true);
           throw new IOException("The node has not answered in time, or does not lead any more.");
         }
       }
     }
   }
 
-  private HttpRequest copy(Forwarded forwarded, Member to) {
+  private HttpRequest copy(ForwardedRequest forwarded, Member to) {
     HttpServletRequest request = forwarded.request;
     String query = request.getQueryString();
     String target = request.getRequestURI() + (query == null ? "" : "?" + query);
@@ -298,9 +301,9 @@ final class RequestForwarder {
       copy.header(ForwardingHeaders.CERTIFICATE, ClientCertificateResolver.encode(certificate));
     }
     for (String name : Collections.list(request.getHeaderNames())) {
-      if (!OF_THE_CONNECTION.contains(name.toLowerCase(Locale.ROOT))) {
+      if (!HOP_BY_HOP_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
         for (String value : Collections.list(request.getHeaders(name))) {
-          requireIntact(name, value);
+          requireAscii(name, value);
           copy.header(name, value);
         }
       }
@@ -309,7 +312,7 @@ final class RequestForwarder {
   }
 
   /** The HTTP client sends {@code ?} for other bytes than ASCII, which would be another request. */
-  private static void requireIntact(String header, String value) {
+  private static void requireAscii(String header, String value) {
     if (value.chars().anyMatch(c -> c > '~')
         && (EndpointInputSpec.needsDeclaration(header)
             || header.equalsIgnoreCase("Content-Type"))) {
@@ -317,18 +320,18 @@ final class RequestForwarder {
     }
   }
 
-  private static void copy(HttpResponse<?> answer, HttpServletResponse response) {
-    response.setStatus(answer.statusCode());
-    answer
+  private static void copy(HttpResponse<?> upstream, HttpServletResponse response) {
+    response.setStatus(upstream.statusCode());
+    upstream
         .headers()
         .map()
         .forEach(
             (name, values) -> {
-              if (!OF_THE_CONNECTION.contains(name.toLowerCase(Locale.ROOT))) {
+              if (!HOP_BY_HOP_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
                 response.setHeader(name, values.getFirst());
                 values.stream().skip(1).forEach(value -> response.addHeader(name, value));
               }
             });
-    answer.headers().firstValueAsLong("Content-Length").ifPresent(response::setContentLengthLong);
+    upstream.headers().firstValueAsLong("Content-Length").ifPresent(response::setContentLengthLong);
   }
 }

@@ -88,7 +88,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
 
   /** Whether one of the tags is {@code opaque} and not weak; {@code *} does not count. */
   public boolean hasStrong(String opaque) {
-    return tags.stream().anyMatch(tag -> !tag.weak() && uncoded(tag).equals(opaque));
+    return tags.stream().anyMatch(tag -> !tag.weak() && withoutCodingSuffix(tag).equals(opaque));
   }
 
   /** Whether one of the tags is the one within the quotes of {@code tag}, weak or not. */
@@ -99,17 +99,18 @@ public record EntityTags(boolean any, List<Tag> tags) {
   /** For If-Match: whether one of the tags names a form of this entry, and is not weak. */
   public boolean matchStrongly(StoreId storeId, @Nullable Revision current) {
     return current != null
-        && (any || tags.stream().anyMatch(tag -> !tag.weak() && isOf(tag, storeId, current)));
+        && (any || tags.stream().anyMatch(tag -> !tag.weak() && matches(tag, storeId, current)));
   }
 
   /** For If-None-Match of a write: whether one of the tags names a form of it, weak or not. */
   public boolean matchWeakly(StoreId storeId, @Nullable Revision current) {
-    return current != null && (any || tags.stream().anyMatch(tag -> isOf(tag, storeId, current)));
+    return current != null
+        && (any || tags.stream().anyMatch(tag -> matches(tag, storeId, current)));
   }
 
   /** For If-None-Match of a read: whether one of the tags names this form of it, weak or not. */
   public boolean matchWeakly(StoreId storeId, Revision current, Representation form) {
-    return any || tags.stream().anyMatch(tag -> isOf(tag, storeId, current, form));
+    return any || tags.stream().anyMatch(tag -> matches(tag, storeId, current, form));
   }
 
   /** Whether one of the tags is weak. */
@@ -117,16 +118,16 @@ public record EntityTags(boolean any, List<Tag> tags) {
     return tags.stream().anyMatch(Tag::weak);
   }
 
-  private static boolean isOf(Tag tag, StoreId storeId, Revision revision) {
-    return isOf(tag, storeId, revision, Representation.RAW)
-        || isOf(tag, storeId, revision, Representation.ENTRY);
+  private static boolean matches(Tag tag, StoreId storeId, Revision revision) {
+    return matches(tag, storeId, revision, Representation.RAW)
+        || matches(tag, storeId, revision, Representation.ENTRY);
   }
 
-  private static boolean isOf(Tag tag, StoreId storeId, Revision revision, Representation form) {
-    return uncoded(tag).equals(opaque(storeId, revision) + form.tagSuffix());
+  private static boolean matches(Tag tag, StoreId storeId, Revision revision, Representation form) {
+    return withoutCodingSuffix(tag).equals(opaque(storeId, revision) + form.tagSuffix());
   }
 
-  private static String uncoded(Tag tag) {
+  private static String withoutCodingSuffix(Tag tag) {
     return CODING.matcher(tag.opaque()).replaceFirst("");
   }
 }

@@ -44,7 +44,7 @@ public final class ExpiryConverter {
   }
 
   /** Returns the expiry of a value as clients see it, or null for {@link Value#NEVER}. */
-  public static @Nullable Instant shown(Value value) {
+  public static @Nullable Instant expiresAt(Value value) {
     return value.expiresAtMs() == Value.NEVER ? null : Instant.ofEpochMilli(value.expiresAtMs());
   }
 
@@ -59,7 +59,7 @@ public final class ExpiryConverter {
   /** Accepts a time in the past: what is loaded from elsewhere may have expired on the way. */
   private static long at(String field, String text, InstantSource clock) {
     Instant time = FieldValidation.time(field, text);
-    Instant latest = clock.instant().plus(FieldValidation.LONGEST);
+    Instant latest = clock.instant().plus(FieldValidation.MAX_DURATION);
     if (time.isAfter(latest) || time.toEpochMilli() < 1) {
       throw StoreErrors.malformed(field, "This must lie after 1970 and within 100 years.");
     }

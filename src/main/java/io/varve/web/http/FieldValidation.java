@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 /** Checks fields that several bodies and queries have. Errors are MALFORMED_REQUEST. */
 public final class FieldValidation {
   /** The maximum length of a label, in characters. */
-  public static final int MAX_LABEL = 128;
+  public static final int MAX_LABEL_LENGTH = 128;
 
   /** The prefix of the store's own labels. */
   private static final String RESERVED = "varve.";
 
   /** The longest duration. Its nanoseconds, and its sum with a clock, are far from overflow. */
-  public static final Duration LONGEST = Duration.ofDays(100 * 365);
+  public static final Duration MAX_DURATION = Duration.ofDays(100 * 365);
 
   private static final Instant YEAR_10000 = Instant.parse("+10000-01-01T00:00:00Z");
 
@@ -25,9 +25,9 @@ public final class FieldValidation {
 
   /** Returns the label, which may be null. Refuses one that is too long or reserved. */
   public static @Nullable String label(@Nullable String label) {
-    if (label != null && label.length() > MAX_LABEL) {
+    if (label != null && label.length() > MAX_LABEL_LENGTH) {
       throw StoreErrors.malformed(
-          "label", "This must not be longer than " + MAX_LABEL + " characters.");
+          "label", "This must not be longer than " + MAX_LABEL_LENGTH + " characters.");
     }
     if (label != null && label.startsWith(RESERVED)) {
       throw StoreErrors.malformed(
@@ -44,7 +44,7 @@ public final class FieldValidation {
     return new Revision(number);
   }
 
-  /** Parses a duration from 0 to {@link #LONGEST}, in ISO 8601; errors name {@code field}. */
+  /** Parses a duration from 0 to {@link #MAX_DURATION}, in ISO 8601; errors name {@code field}. */
   public static Duration duration(String field, String text, String example) {
     Duration duration;
     try {
@@ -55,7 +55,7 @@ public final class FieldValidation {
     if (duration == null || duration.isNegative()) {
       throw StoreErrors.malformed(field, "This must be a duration such as " + example + ".");
     }
-    if (duration.compareTo(LONGEST) > 0) {
+    if (duration.compareTo(MAX_DURATION) > 0) {
       throw StoreErrors.malformed(field, "This must be at most 100 years.");
     }
     return duration;

@@ -40,19 +40,19 @@ public final class PercentEncoding {
    * Returns {@code path} with all characters encoded that are not allowed in a path. A client can
    * send an invalid URI, and an answer that names it must be valid.
    */
-  public static String soundPath(String path) {
-    StringBuilder sound = new StringBuilder(path.length());
+  public static String toValidPath(String path) {
+    StringBuilder valid = new StringBuilder(path.length());
     for (int i = 0; i < path.length(); i++) {
       char c = path.charAt(i);
       if (c == '%' ? isEncoded(path, i) : isPathCharacter(c)) {
-        sound.append(c);
+        valid.append(c);
       } else {
         for (byte one : Character.toString(c).getBytes(StandardCharsets.UTF_8)) {
-          sound.append('%').append(HEX.toHexDigits(one));
+          valid.append('%').append(HEX.toHexDigits(one));
         }
       }
     }
-    return sound.toString();
+    return valid.toString();
   }
 
   private static boolean isEncoded(String path, int percent) {

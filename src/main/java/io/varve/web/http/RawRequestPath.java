@@ -17,7 +17,7 @@ public final class RawRequestPath {
   private static final Pattern METRICS =
       Pattern.compile("/actuator(?:/info|/prometheus|/metrics(?:/[A-Za-z0-9_.-]+)?)?");
 
-  private static final Pattern DOCUMENT =
+  private static final Pattern OPENAPI =
       Pattern.compile(
           "/v3/api-docs(?:\\.yaml|/swagger-config)?|/swagger-ui\\.html"
               + "|/swagger-ui/[A-Za-z0-9-]+(?:\\.[A-Za-z0-9-]+)*");
@@ -36,14 +36,14 @@ public final class RawRequestPath {
     /** Metrics of the Actuator. */
     METRICS,
     /** The OpenAPI document and the Swagger UI. */
-    DOCUMENT,
+    OPENAPI,
     /** The API, whose methods check access themselves. */
     API,
     /** Everything else, including the rest of the Actuator. */
     OTHER;
 
     /** Whether it is open to requests without a token. */
-    public boolean isOpen() {
+    public boolean isPublic() {
       return this == HEALTH || this == CONSOLE;
     }
   }
@@ -73,6 +73,6 @@ public final class RawRequestPath {
     if (METRICS.matcher(path).matches()) {
       return Area.METRICS;
     }
-    return DOCUMENT.matcher(path).matches() ? Area.DOCUMENT : Area.OTHER;
+    return OPENAPI.matcher(path).matches() ? Area.OPENAPI : Area.OTHER;
   }
 }

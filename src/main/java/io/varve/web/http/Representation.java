@@ -130,7 +130,7 @@ public enum Representation {
   }
 
   /** Asks for this form, whatever Accept says of others. Throws MALFORMED_REQUEST. */
-  public Negotiation wish(HttpServletRequest request) {
+  public Negotiation negotiate(HttpServletRequest request) {
     return new Negotiation(this, accepted(request));
   }
 

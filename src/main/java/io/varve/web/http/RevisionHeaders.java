@@ -23,10 +23,10 @@ public final class RevisionHeaders extends OncePerRequestFilter {
   public static final String DURABLE_REVISION = "Varve-Durable-Revision";
   public static final String STORE_ID = "Varve-Store-Id";
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
 
-  RevisionHeaders(StoreManager sessions) {
-    this.sessions = sessions;
+  RevisionHeaders(StoreManager stores) {
+    this.stores = stores;
   }
 
   @Override
@@ -39,13 +39,13 @@ public final class RevisionHeaders extends OncePerRequestFilter {
 
   /** Sets all headers to the current state, for an answer that no controller makes. */
   public void setAll(HttpServletResponse response) {
-    response.setHeader(STORE_ID, sessions.storeId().text());
-    set(response, sessions.visible());
+    response.setHeader(STORE_ID, stores.storeId().text());
+    set(response, stores.visible());
   }
 
   /** Sets the revision that an answer has read or made, or that its conditions were checked at. */
   public void set(HttpServletResponse response, Revision revision) {
     response.setHeader(REVISION, revision.toString());
-    response.setHeader(DURABLE_REVISION, sessions.durable().toString());
+    response.setHeader(DURABLE_REVISION, stores.durable().toString());
   }
 }

@@ -20,28 +20,29 @@ public final class SecurityHeaders implements HeaderWriter {
   public static final String CONTENT_SECURITY_POLICY = "Content-Security-Policy";
 
   /** The Cache-Control of an entry: a client may cache it if it revalidates the tag each time. */
-  public static final String KEPT_IF_IT_HOLDS = "private, no-cache";
+  public static final String CACHE_REVALIDATE = "private, no-cache";
 
   /** The policy for a value as it was stored, which is untrusted. */
-  public static final String STORED_VALUE = "sandbox; default-src 'none'; frame-ancestors 'none'";
+  public static final String STORED_VALUE_POLICY =
+      "sandbox; default-src 'none'; frame-ancestors 'none'";
 
-  private static final String NOTHING = "default-src 'none'; frame-ancestors 'none'";
+  private static final String DENY_ALL_POLICY = "default-src 'none'; frame-ancestors 'none'";
 
   /**
    * The policy for the Swagger UI, which has inline styles, and small images in its style sheet.
    */
-  private static final String PAGE =
+  private static final String SWAGGER_UI_POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
           + " img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none';"
           + " frame-ancestors 'none'";
 
-  private static final String CONSOLE =
+  private static final String CONSOLE_POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
           + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-  private static final String PAGES = "/swagger-ui/";
+  private static final String SWAGGER_UI_PATH = "/swagger-ui/";
 
-  private final HeaderWriter everywhere =
+  private final HeaderWriter common =
       new StaticHeadersWriter(
           List.of(
               new Header("X-Content-Type-Options", "nosniff"),
@@ -49,18 +50,17 @@ public final class SecurityHeaders implements HeaderWriter {
               new Header("Referrer-Policy", "no-referrer"),
               new Header("Cross-Origin-Resource-Policy", "same-origin"),
               new Header(HttpHeaders.CACHE_CONTROL, "no-store"),
-              new Header(CONTENT_SECURITY_POLICY, NOTHING)));
+              new Header(CONTENT_SECURITY_POLICY, DENY_ALL_POLICY)));
 
   /** HSTS, over TLS only. It excludes subdomains, since they are not ours. */
-  private final HeaderWriter transport =
-      new HstsHeaderWriter(Duration.ofDays(365).toSeconds(), false);
+  private final HeaderWriter hsts = new HstsHeaderWriter(Duration.ofDays(365).toSeconds(), false);
 
   @Override
   public void writeHeaders(HttpServletRequest request, HttpServletResponse response) {
     if (RawRequestPath.area(request) == RawRequestPath.Area.CONSOLE) {
-      response.setHeader(CONTENT_SECURITY_POLICY, CONSOLE);
-    } else if (isPage(request)) {
-      response.setHeader(CONTENT_SECURITY_POLICY, PAGE);
+      response.setHeader(CONTENT_SECURITY_POLICY, CONSOLE_POLICY);
+    } else if (isSwaggerUi(request)) {
+      response.setHeader(CONTENT_SECURITY_POLICY, SWAGGER_UI_POLICY);
     }
     writeStrict(request, response);
   }
@@ -70,14 +70,14 @@ public final class SecurityHeaders implements HeaderWriter {
    * the path.
    */
   public void writeStrict(HttpServletRequest request, HttpServletResponse response) {
-    everywhere.writeHeaders(request, response);
-    transport.writeHeaders(request, response);
+    common.writeHeaders(request, response);
+    hsts.writeHeaders(request, response);
   }
 
-  private static boolean isPage(HttpServletRequest request) {
-    return RawRequestPath.area(request) == RawRequestPath.Area.DOCUMENT
+  private static boolean isSwaggerUi(HttpServletRequest request) {
+    return RawRequestPath.area(request) == RawRequestPath.Area.OPENAPI
         && request
             .getRequestURI()
-            .startsWith(PAGES, request.getServletContext().getContextPath().length());
+            .startsWith(SWAGGER_UI_PATH, request.getServletContext().getContextPath().length());
   }
 }

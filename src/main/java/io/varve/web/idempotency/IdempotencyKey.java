@@ -27,7 +27,7 @@ public final class IdempotencyKey {
 
   private IdempotencyKey() {}
 
-  static boolean isGiven(HttpServletRequest request) {
+  static boolean isPresent(HttpServletRequest request) {
     return request.getHeader(HEADER) != null;
   }
 
@@ -50,8 +50,8 @@ public final class IdempotencyKey {
   }
 
   /** Refuses a key on a call that keeps no response, unless the call is safe to repeat. */
-  public static void refuseUnlessRead(HttpServletRequest request) {
-    if (isGiven(request) && !READS.contains(request.getMethod())) {
+  public static void rejectUnlessRead(HttpServletRequest request) {
+    if (isPresent(request) && !READS.contains(request.getMethod())) {
       throw StoreErrors.malformed(
           HEADER,
           "This call does not support the header, so a retry would run again. Send it without the"

@@ -30,13 +30,13 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
   private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match");
 
   /** Notes the type that is stored with the body, null for none: it is a part of the request. */
-  public static void noteStoredType(HttpServletRequest request, @Nullable String contentType) {
+  public static void setStoredType(HttpServletRequest request, @Nullable String contentType) {
     request.setAttribute(STORED_TYPE, contentType == null ? "" : contentType);
   }
 
   /** The body, digested while it is read, if the request has an idempotency key. */
   public static InputStream digesting(HttpServletRequest request, InputStream body) {
-    if (!IdempotencyKey.isGiven(request)) {
+    if (!IdempotencyKey.isPresent(request)) {
       return body;
     }
     MessageDigest digest = sha256();
@@ -46,7 +46,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
 
   /** Digests a body that was read, if the request has an idempotency key. */
   public static void digest(HttpServletRequest request, byte[] body) {
-    if (IdempotencyKey.isGiven(request)) {
+    if (IdempotencyKey.isPresent(request)) {
       MessageDigest digest = sha256();
       digest.update(body);
       request.setAttribute(BODY_DIGEST, digest);
@@ -76,9 +76,9 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     return new RequestFingerprint(digest.digest(untyped), untyped);
   }
 
-  /** Whether {@code kept} is of this request, made now or by an earlier version. */
-  public boolean matches(byte[] kept) {
-    return Arrays.equals(kept, bytes) || Arrays.equals(kept, untyped);
+  /** Whether {@code stored} is of this request, made now or by an earlier version. */
+  public boolean matches(byte[] stored) {
+    return Arrays.equals(stored, bytes) || Arrays.equals(stored, untyped);
   }
 
   /**

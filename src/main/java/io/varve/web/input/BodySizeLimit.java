@@ -19,17 +19,17 @@ import java.io.InputStream;
  * read, so that a body over it is never held as a whole.
  *
  * @param code the error for a body over the limit
- * @param what how messages name the body
+ * @param subject how messages name the body
  * @param bytes the maximum length
  */
-public record BodySizeLimit(ErrorCode code, String what, long bytes) {
+public record BodySizeLimit(ErrorCode code, String subject, long bytes) {
   /** The bound on every JSON body. */
   public static BodySizeLimit ofJson(WebLimits limits) {
     return new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", limits.requestBytes());
   }
 
   /** Refuses a body whose announced length is too long; -1 means that none was announced. */
-  void checkAnnounced(long contentLength) {
+  void checkContentLength(long contentLength) {
     if (contentLength > bytes) {
       throw tooLarge(contentLength);
     }
@@ -40,7 +40,7 @@ public record BodySizeLimit(ErrorCode code, String what, long bytes) {
    */
   public byte[] readAll(InputStream body, long contentLength, ByteBudget.Share share)
       throws IOException {
-    checkAnnounced(contentLength);
+    checkContentLength(contentLength);
     if (contentLength >= 0) {
       share.add(contentLength);
       byte[] read = new byte[Math.toIntExact(contentLength)];
@@ -56,38 +56,38 @@ public record BodySizeLimit(ErrorCode code, String what, long bytes) {
    * Wraps {@code body} to enforce the limit, and adds the bytes to {@code share} as they are read.
    */
   InputStream limit(InputStream body, ByteBudget.Share share) {
-    return new Limited(body, share);
+    return new LimitedStream(body, share);
   }
 
   /**
    * An open body.
    *
    * @param stream its bytes, digested if the request has an idempotency key
-   * @param isReceived whether the heap holds all of it, for a pool to parse
+   * @param isBuffered whether the heap holds all of it, for a pool to parse
    */
-  public record Opened(InputStream stream, boolean isReceived) {}
+  public record OpenedBody(InputStream stream, boolean isBuffered) {}
 
   /** Opens the body of {@code request}. Receives all of one that is large or of unknown length. */
-  public Opened open(HttpServletRequest request, InputStream body) throws IOException {
+  public OpenedBody open(HttpServletRequest request, InputStream body) throws IOException {
     long announced = request.getContentLengthLong();
     ByteBudget.Share share = ByteBudget.of(request);
     if (announced < 0 || announced > WorkPools.LARGE_BYTES) {
       InputStream received = new ByteArrayInputStream(readAll(body, announced, share));
-      return new Opened(RequestFingerprint.digesting(request, received), true);
+      return new OpenedBody(RequestFingerprint.digesting(request, received), true);
     }
-    checkAnnounced(announced);
-    return new Opened(limit(RequestFingerprint.digesting(request, body), share), false);
+    checkContentLength(announced);
+    return new OpenedBody(limit(RequestFingerprint.digesting(request, body), share), false);
   }
 
   private StoreException tooLarge(long actual) {
-    return LimitErrors.tooLarge(code, what, "bytes", bytes, actual);
+    return LimitErrors.tooLarge(code, subject, "bytes", bytes, actual);
   }
 
-  private final class Limited extends FilterInputStream {
+  private final class LimitedStream extends FilterInputStream {
     private final ByteBudget.Share share;
     private long read;
 
-    Limited(InputStream body, ByteBudget.Share share) {
+    LimitedStream(InputStream body, ByteBudget.Share share) {
       super(body);
       this.share = share;
     }

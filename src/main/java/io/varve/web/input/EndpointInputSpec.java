@@ -38,7 +38,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 public record EndpointInputSpec(
     Set<String> parameters, Set<String> headers, boolean takesBody, boolean takesKey) {
   /** Headers that change the meaning of a request, beside {@code If-*} and {@code Varve-*}. */
-  private static final Set<String> MEANINGFUL =
+  private static final Set<String> SEMANTIC_HEADERS =
       Set.of(
           "content-range",
           "idempotency-key",
@@ -50,11 +50,11 @@ public record EndpointInputSpec(
           "x-method-override");
 
   /** Headers that a node adds to any request that it forwards. */
-  private static final Set<String> OF_NODES =
+  private static final Set<String> FORWARDING_HEADERS =
       Set.of(lower(ForwardingHeaders.FORWARDED_BY), lower(ForwardingHeaders.CERTIFICATE));
 
   /** Declared headers that may be repeated, since their value is a list. */
-  private static final Set<String> LISTS = Set.of("if-match", "if-none-match");
+  private static final Set<String> LIST_HEADERS = Set.of("if-match", "if-none-match");
 
   /** Many clients send an empty object with every POST. It has no meaning, and is accepted. */
   private static final Pattern EMPTY_BODY = Pattern.compile("\\s*(\\{\\s*})?\\s*");
@@ -105,8 +105,8 @@ public record EndpointInputSpec(
   public static boolean needsDeclaration(String header) {
     String name = lower(header).replace('_', '-');
     return name.startsWith("if-")
-        || (name.startsWith("varve-") && !OF_NODES.contains(name))
-        || MEANINGFUL.contains(name);
+        || (name.startsWith("varve-") && !FORWARDING_HEADERS.contains(name))
+        || SEMANTIC_HEADERS.contains(name);
   }
 
   /** Throws {@code MALFORMED_REQUEST} for a part of the request that is not declared. */
@@ -129,12 +129,13 @@ public record EndpointInputSpec(
     String name = lower(sent);
     if (name.equals(lower(IdempotencyKey.HEADER))) {
       if (!headers.contains(name)) {
-        IdempotencyKey.refuseUnlessRead(request);
+        IdempotencyKey.rejectUnlessRead(request);
       }
-    } else if (!headers.contains(name) && !isWithoutEffect(request, name)) {
+    } else if (!headers.contains(name) && !isIgnorable(request, name)) {
       throw StoreErrors.malformed(
           capitalized(name), "This call does not take this header." + hint(name));
-    } else if (!LISTS.contains(name) && Collections.list(request.getHeaders(name)).size() > 1) {
+    } else if (!LIST_HEADERS.contains(name)
+        && Collections.list(request.getHeaders(name)).size() > 1) {
       throw StoreErrors.malformed(capitalized(name), "This header is given twice.");
     }
   }
@@ -143,7 +144,7 @@ public record EndpointInputSpec(
    * Returns whether RFC 9110 lets a read ignore a header: status 200 tells that the response is
    * whole (section 14.2), and a tag takes precedence over a date (section 13.1.3).
    */
-  private static boolean isWithoutEffect(HttpServletRequest request, String name) {
+  private static boolean isIgnorable(HttpServletRequest request, String name) {
     return HttpMethods.isRead(request)
         && (name.equals("range")
             || (name.equals("if-modified-since")

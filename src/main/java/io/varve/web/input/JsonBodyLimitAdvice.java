@@ -37,7 +37,7 @@ final class JsonBodyLimitAdvice extends RequestBodyAdviceAdapter {
       throws IOException {
     HttpServletRequest request =
         ((ServletRequestAttributes) RequestContextHolder.currentRequestAttributes()).getRequest();
-    BodySizeLimit.Opened body = limit.open(request, message.getBody());
-    return new LimitedInputMessage(body.stream(), message.getHeaders(), body.isReceived());
+    BodySizeLimit.OpenedBody body = limit.open(request, message.getBody());
+    return new LimitedInputMessage(body.stream(), message.getHeaders(), body.isBuffered());
   }
 }

@@ -41,7 +41,7 @@ public final class UndeclaredInputInterceptor implements HandlerInterceptor, Web
   @Override
   public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
       throws IOException {
-    if (handler instanceof HandlerMethod method && AuthorizationInterceptor.isOfTheApi(method)) {
+    if (handler instanceof HandlerMethod method && AuthorizationInterceptor.isApiHandler(method)) {
       inputs.computeIfAbsent(method.getMethod(), EndpointInputSpec::of).check(request);
     }
     return true;
@@ -51,7 +51,7 @@ public final class UndeclaredInputInterceptor implements HandlerInterceptor, Web
    * Returns whether a request has no parameter and no header to check, apart from an {@code
    * Idempotency-Key}. A servlet that bypasses Spring MVC must forward all other requests to it.
    */
-  public static boolean isPlain(HttpServletRequest request) {
+  public static boolean hasNothingToCheck(HttpServletRequest request) {
     if (request.getQueryString() != null || request.getRequestURI().indexOf(';') >= 0) {
       return false;
     }

@@ -37,7 +37,7 @@ public final class JsonErrorTranslator {
   }
 
   private static StoreException of(@Nullable Throwable failure, boolean isLine) {
-    StoreException ours = ours(failure);
+    StoreException ours = findStoreException(failure);
     if (ours != null && ours.code() != ErrorCode.MALFORMED_REQUEST) {
       return ours;
     }
@@ -66,7 +66,7 @@ public final class JsonErrorTranslator {
    * Returns what our own code threw while the body was read, or null. The parser may have wrapped
    * it.
    */
-  private static @Nullable StoreException ours(@Nullable Throwable failure) {
+  private static @Nullable StoreException findStoreException(@Nullable Throwable failure) {
     Throwable cause = failure;
     while (cause != null && !(cause instanceof StoreException)) {
       cause = cause.getCause();

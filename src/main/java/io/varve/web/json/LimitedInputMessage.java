@@ -9,9 +9,9 @@ import org.springframework.http.HttpInputMessage;
  *
  * @param body its bytes
  * @param headers the headers of the request
- * @param isReceived whether the heap holds all of it, since it is large: a pool parses it then
+ * @param isBuffered whether the heap holds all of it, since it is large: a pool parses it then
  */
-public record LimitedInputMessage(InputStream body, HttpHeaders headers, boolean isReceived)
+public record LimitedInputMessage(InputStream body, HttpHeaders headers, boolean isBuffered)
     implements HttpInputMessage {
   @Override
   public InputStream getBody() {

@@ -41,10 +41,10 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
 
   /** Leaves bytes and text to their own converters, which come after this one. */
   @Override
-  public boolean canWrite(ResolvableType type, Class<?> answer, @Nullable MediaType wanted) {
-    return answer != byte[].class
-        && !CharSequence.class.isAssignableFrom(answer)
-        && super.canWrite(type, answer, wanted);
+  public boolean canWrite(ResolvableType type, Class<?> response, @Nullable MediaType wanted) {
+    return response != byte[].class
+        && !CharSequence.class.isAssignableFrom(response)
+        && super.canWrite(type, response, wanted);
   }
 
   @Override
@@ -62,7 +62,7 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
     ByteBudget.Share share = ByteBudget.of(currentRequest());
     try {
       return pools.<Object, IOException>workIf(
-          body.isReceived(),
+          body.isBuffered(),
           () -> JsonInput.parse(reader, body.body(), charset, share, limits.requestBytes()));
     } catch (JacksonException e) {
       throw JsonErrorTranslator.of(e);
@@ -71,15 +71,15 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
 
   @Override
   protected void writeInternal(
-      Object answer,
+      Object response,
       ResolvableType type,
       HttpOutputMessage message,
       @Nullable Map<String, Object> hints)
       throws IOException {
-    if (answer instanceof OffloadableResponse pooled) {
+    if (response instanceof OffloadableResponse pooled) {
       ServletRequest request = currentRequest();
       ConcurrencyLimit.Call<JsonOutput, RuntimeException> write =
-          () -> JsonOutput.of(ByteBudget.of(request), out -> writer.writeValue(out, answer));
+          () -> JsonOutput.of(ByteBudget.of(request), out -> writer.writeValue(out, response));
       JsonOutput body =
           WorkPools.isLarge(request, pooled.itemCount()) ? pools.next(write) : write.run();
       if (body.length() >= 0) {
@@ -87,7 +87,7 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
       }
       var _ = body.sendTo(message.getBody());
     } else {
-      super.writeInternal(answer, type, message, hints);
+      super.writeInternal(response, type, message, hints);
     }
   }
 

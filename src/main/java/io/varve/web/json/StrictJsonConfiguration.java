@@ -29,7 +29,7 @@ final class StrictJsonConfiguration {
    */
   private static final class Constraints extends StreamReadConstraints {
     private static final long serialVersionUID = 1;
-    private static final int MAX_KEPT_CHARS = 1 << 20;
+    private static final int MAX_STRING_CHARS = 1 << 20;
 
     Constraints() {
       super(
@@ -43,12 +43,12 @@ final class StrictJsonConfiguration {
 
     @Override
     public void validateStringLength(int length) {
-      if (length > MAX_KEPT_CHARS) {
+      if (length > MAX_STRING_CHARS) {
         throw LimitErrors.tooLarge(
             ErrorCode.REQUEST_TOO_LARGE,
             "A string that is no value",
             "characters long or more",
-            MAX_KEPT_CHARS,
+            MAX_STRING_CHARS,
             length);
       }
     }

@@ -12,19 +12,19 @@ import org.springframework.stereotype.Component;
  */
 @Component
 final class BulkheadMeters implements MeterBinder {
-  private final Bulkheads admission;
+  private final Bulkheads bulkheads;
   private final ByteBudget bytes;
   private final WorkPools pools;
 
-  BulkheadMeters(Bulkheads admission, ByteBudget bytes, WorkPools pools) {
-    this.admission = admission;
+  BulkheadMeters(Bulkheads bulkheads, ByteBudget bytes, WorkPools pools) {
+    this.bulkheads = bulkheads;
     this.bytes = bytes;
     this.pools = pools;
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    admission
+    bulkheads
         .limits()
         .forEach(
             (kind, limit) -> {

@@ -58,7 +58,7 @@ public final class Bulkheads {
   /** Runs a step of an admitted bulk load, on lines that have been received. */
   public <T extends @Nullable Object, E extends Exception> T bulkStep(
       ConcurrencyLimit.Call<T, E> call) throws E {
-    return bulkLoads.runLetIn(call);
+    return bulkLoads.runAdmitted(call);
   }
 
   /** Admits a bulk load. */

@@ -22,7 +22,7 @@ public final class ByteBudget {
   private static final int NEARLY_ALONE = 16;
 
   private final long maxBytes;
-  private final Ewma meanHold = new Ewma();
+  private final Ewma meanHoldTime = new Ewma();
   private final AtomicLong held = new AtomicLong();
 
   /** Bounds all shares together by {@code maxBytes}. */
@@ -82,22 +82,22 @@ public final class ByteBudget {
                 + maxBytes
                 + ". Try again later.",
             maxBytes,
-            meanHold.retryMs(1, 1));
+            meanHoldTime.retryMs(1, 1));
       }
     }
 
     /** As {@link #add}, but returns false instead of throwing. */
     public boolean tryAdd(long more) {
       long all = held.addAndGet(more);
-      return keepIf(all <= maxBytes || all - more - bytes <= maxBytes / NEARLY_ALONE, more);
+      return addIf(all <= maxBytes || all - more - bytes <= maxBytes / NEARLY_ALONE, more);
     }
 
     /** Adds bytes that the request can do without, if half of the budget stays free. */
     public boolean addIfSpare(long more) {
-      return keepIf(held.addAndGet(more) <= maxBytes / 2, more);
+      return addIf(held.addAndGet(more) <= maxBytes / 2, more);
     }
 
-    private boolean keepIf(boolean fits, long more) {
+    private boolean addIf(boolean fits, long more) {
       if (fits) {
         bytes += more;
       } else {
@@ -125,7 +125,7 @@ public final class ByteBudget {
       if (bytes > 0) {
         held.addAndGet(-bytes);
         bytes = 0;
-        meanHold.note(System.nanoTime() - startedNanos);
+        meanHoldTime.record(System.nanoTime() - startedNanos);
       }
     }
   }

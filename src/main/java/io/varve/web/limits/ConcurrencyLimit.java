@@ -50,13 +50,13 @@ public final class ConcurrencyLimit {
   /** Runs {@code call} when it is its turn. Throws {@code TOO_MANY_REQUESTS}. */
   <T extends @Nullable Object, E extends Exception> T run(Call<T, E> call) throws E {
     if (!permits.tryAcquire()) {
-      awaitTurn();
+      awaitPermit();
     }
     return runWithPermit(call);
   }
 
   /** Runs {@code call} for work that was admitted before, however long it waits for its turn. */
-  <T extends @Nullable Object, E extends Exception> T runLetIn(Call<T, E> call) throws E {
+  <T extends @Nullable Object, E extends Exception> T runAdmitted(Call<T, E> call) throws E {
     try {
       permits.acquire();
     } catch (InterruptedException e) {
@@ -73,15 +73,15 @@ public final class ConcurrencyLimit {
       return call.run();
     } finally {
       permits.release();
-      mean.note(nanoTime.getAsLong() - started);
+      mean.record(nanoTime.getAsLong() - started);
     }
   }
 
-  private void awaitTurn() {
+  private void awaitPermit() {
     int queued = waiting.incrementAndGet();
     try {
       if (queued > maxWaiting || !permits.tryAcquire(maxWaitNanos, TimeUnit.NANOSECONDS)) {
-        throw refusal(queued);
+        throw rejection(queued);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -91,7 +91,7 @@ public final class ConcurrencyLimit {
     }
   }
 
-  private StoreException refusal(int queued) {
+  private StoreException rejection(int queued) {
     return LimitErrors.tooManyRequests(
         "The service runs " + maxRunning + " " + kind + " at a time. Try again later.",
         maxRunning,

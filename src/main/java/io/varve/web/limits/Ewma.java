@@ -7,12 +7,12 @@ final class Ewma {
   /** A new duration counts for one part in this many of the mean. */
   private static final int SMOOTHING = 16;
 
-  private static final long LONGEST_RETRY_MS = 60_000;
+  private static final long MAX_RETRY_MS = 60_000;
 
   /** Written without a lock: a lost update changes the mean by next to nothing. */
   private volatile long nanos;
 
-  void note(long latestNanos) {
+  void record(long latestNanos) {
     long mean = nanos;
     nanos = mean + (latestNanos - mean) / SMOOTHING;
   }
@@ -22,6 +22,6 @@ final class Ewma {
    * running} of them run at a time.
    */
   long retryMs(int queued, int running) {
-    return Math.clamp(TimeUnit.NANOSECONDS.toMillis(nanos / running * queued), 1, LONGEST_RETRY_MS);
+    return Math.clamp(TimeUnit.NANOSECONDS.toMillis(nanos / running * queued), 1, MAX_RETRY_MS);
   }
 }

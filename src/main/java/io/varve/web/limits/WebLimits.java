@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param pageLease how long the revision of a page stays readable for the next page
  * @param attempts how often the server runs a request that conflicts
  * @param bytesInFlight bytes of bodies and answers that all requests together may hold
- * @param idempotencyKeep how long the answer to a request with an idempotency key is kept
+ * @param idempotencyTtl how long the answer to a request with an idempotency key is kept
  * @param concurrency how many calls of each kind run at a time
  * @param pools how many threads long work has
  */
@@ -26,6 +26,6 @@ public record WebLimits(
     Duration pageLease,
     int attempts,
     long bytesInFlight,
-    Duration idempotencyKeep,
+    Duration idempotencyTtl,
     ConcurrencySettings concurrency,
     PoolSettings pools) {}

@@ -64,7 +64,7 @@ public final class WorkPool implements AutoCloseable {
   public <T extends @Nullable Object, E extends Exception> T run(ConcurrencyLimit.Call<T, E> call)
       throws E {
     if (!isInPool() && maxWaiting <= waiting() && running() >= threads) {
-      throw refusal();
+      throw rejection();
     }
     return runNext(call);
   }
@@ -87,7 +87,7 @@ public final class WorkPool implements AutoCloseable {
     return task.await();
   }
 
-  private StoreException refusal() {
+  private StoreException rejection() {
     return LimitErrors.tooManyRequests(
         "The service runs "
             + threads
@@ -107,7 +107,7 @@ public final class WorkPool implements AutoCloseable {
     private final CountDownLatch done = new CountDownLatch(1);
 
     /** Written before the latch opens and read after it. */
-    private ConcurrencyLimit.@Nullable Call<T, E> outcome;
+    private ConcurrencyLimit.@Nullable Call<T, E> completion;
 
     Task(ConcurrencyLimit.Call<T, E> call, Ewma mean) {
       this.call = call;
@@ -122,19 +122,19 @@ public final class WorkPool implements AutoCloseable {
       long started = System.nanoTime();
       try {
         T result = call.run();
-        outcome = () -> result;
+        completion = () -> result;
       } catch (Exception e) {
-        outcome =
+        completion =
             () -> {
               throw Task.<E>as(e);
             };
       } catch (Error e) {
-        outcome =
+        completion =
             () -> {
               throw e;
             };
       } finally {
-        mean.note(System.nanoTime() - started);
+        mean.record(System.nanoTime() - started);
         done.countDown();
       }
     }
@@ -166,7 +166,7 @@ public final class WorkPool implements AutoCloseable {
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
-      ConcurrencyLimit.Call<T, E> ended = outcome;
+      ConcurrencyLimit.Call<T, E> ended = completion;
       if (ended == null) {
         throw new IllegalStateException("a task that is done has an outcome");
       }

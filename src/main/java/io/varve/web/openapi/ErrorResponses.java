@@ -46,7 +46,7 @@ final class ErrorResponses implements OperationCustomizer {
               ErrorCode.STORE_UNAVAILABLE,
               ErrorCode.SHUTTING_DOWN));
 
-  private static final Set<ErrorCode> OF_JSON_BODY =
+  private static final Set<ErrorCode> JSON_BODY_ERRORS =
       Set.of(
           ErrorCode.REQUEST_TIMEOUT, ErrorCode.REQUEST_TOO_LARGE, ErrorCode.UNSUPPORTED_MEDIA_TYPE);
 
@@ -61,7 +61,9 @@ final class ErrorResponses implements OperationCustomizer {
     byStatus(codes(handler.getMethod()))
         .forEach(
             (status, codes) ->
-                operation.getResponses().addApiResponse(Integer.toString(status), answer(codes)));
+                operation
+                    .getResponses()
+                    .addApiResponse(Integer.toString(status), toResponse(codes)));
     MergedAnnotations.from(handler.getMethod()).stream(ApiResponseHeaders.class)
         .flatMap(headers -> Stream.of(headers.getStringArray("value")))
         .forEach(name -> addHeader(operation, name));
@@ -69,16 +71,16 @@ final class ErrorResponses implements OperationCustomizer {
   }
 
   /** Returns the answers to requests whose path or method belongs to no operation. */
-  Map<String, ApiResponse> ofNoOperation() {
+  Map<String, ApiResponse> forUnknownOperations() {
     return Map.of(
-        "NotFound", answer(List.of(ErrorCode.NOT_FOUND)),
-        "MethodNotAllowed", answer(List.of(ErrorCode.METHOD_NOT_ALLOWED)));
+        "NotFound", toResponse(List.of(ErrorCode.NOT_FOUND)),
+        "MethodNotAllowed", toResponse(List.of(ErrorCode.METHOD_NOT_ALLOWED)));
   }
 
   private static Set<ErrorCode> codes(Method method) {
     Set<ErrorCode> codes = EnumSet.copyOf(COMMON);
     if (Stream.of(method.getParameters()).anyMatch(ErrorResponses::isJsonBody)) {
-      codes.addAll(OF_JSON_BODY);
+      codes.addAll(JSON_BODY_ERRORS);
     }
     MergedAnnotations.from(method).stream(ApiErrors.class)
         .forEach(errors -> codes.addAll(List.of(errors.getEnumArray("value", ErrorCode.class))));
@@ -94,28 +96,28 @@ final class ErrorResponses implements OperationCustomizer {
         .collect(Collectors.groupingBy(problems::status, TreeMap::new, Collectors.toList()));
   }
 
-  private ApiResponse answer(List<ErrorCode> codes) {
+  private ApiResponse toResponse(List<ErrorCode> codes) {
     MediaType body = new MediaType().schema(new Schema<>().$ref(PROBLEM));
     codes.forEach(
         code ->
             body.addExamples(
                 code.name(), new Example().$ref("#/components/examples/" + code.name())));
-    ApiResponse answer =
+    ApiResponse response =
         new ApiResponse()
             .description(describe(codes))
             .content(new Content().addMediaType(PROBLEM_JSON, body));
-    if (codes.stream().anyMatch(ErrorResponses::isWorthAWait)) {
-      answer.addHeaderObject(
+    if (codes.stream().anyMatch(ErrorResponses::hasRetryAfter)) {
+      response.addHeaderObject(
           CommonHeaders.RETRY_AFTER, CommonHeaders.reference(CommonHeaders.RETRY_AFTER));
     }
     if (codes.contains(ErrorCode.UNAUTHENTICATED)) {
-      answer.addHeaderObject(
+      response.addHeaderObject(
           CommonHeaders.WWW_AUTHENTICATE, CommonHeaders.reference(CommonHeaders.WWW_AUTHENTICATE));
     }
     if (codes.contains(ErrorCode.PRECONDITION_FAILED)) {
-      answer.addHeaderObject(CommonHeaders.ETAG, CommonHeaders.reference(CommonHeaders.ETAG));
+      response.addHeaderObject(CommonHeaders.ETAG, CommonHeaders.reference(CommonHeaders.ETAG));
     }
-    return answer;
+    return response;
   }
 
   /** Describes the codes of an answer, for people. */
@@ -125,7 +127,7 @@ final class ErrorResponses implements OperationCustomizer {
         .collect(Collectors.joining("; ", "", "."));
   }
 
-  private static boolean isWorthAWait(ErrorCode code) {
+  private static boolean hasRetryAfter(ErrorCode code) {
     return switch (code) {
       case JOB_RUNNING,
           IDEMPOTENCY_IN_PROGRESS,
@@ -144,9 +146,9 @@ final class ErrorResponses implements OperationCustomizer {
     operation
         .getResponses()
         .forEach(
-            (status, answer) -> {
+            (status, response) -> {
               if (status.compareTo(FIRST_ERROR) < 0) {
-                answer.addHeaderObject(name, CommonHeaders.reference(name));
+                response.addHeaderObject(name, CommonHeaders.reference(name));
               }
             });
   }

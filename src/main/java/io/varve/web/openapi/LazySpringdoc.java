@@ -30,7 +30,7 @@ final class LazySpringdoc {
     return beans -> {
       List<String> springdoc =
           Arrays.stream(beans.getBeanDefinitionNames())
-              .filter(name -> isOfSpringdoc(beans, name))
+              .filter(name -> isSpringdocBean(beans, name))
               .toList();
       springdoc.forEach(name -> beans.getBeanDefinition(name).setLazyInit(true));
       for (String name : beans.getBeanNamesForType(OpenApiResource.class, false, false)) {
@@ -39,7 +39,7 @@ final class LazySpringdoc {
     };
   }
 
-  private static boolean isOfSpringdoc(ConfigurableListableBeanFactory beans, String name) {
+  private static boolean isSpringdocBean(ConfigurableListableBeanFactory beans, String name) {
     BeanDefinition definition = beans.getBeanDefinition(name);
     String factory = definition.getFactoryBeanName();
     String type = factory == null ? definition.getBeanClassName() : factory;

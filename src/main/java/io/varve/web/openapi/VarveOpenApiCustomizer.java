@@ -70,13 +70,14 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
   private static final Pattern COUNTER = Pattern.compile("_[0-9]+$");
 
   private final ProblemCatalog problems;
-  private final ErrorResponses answers;
+  private final ErrorResponses responses;
   private final String basePath;
 
-  VarveOpenApiCustomizer(ProblemCatalog problems, ErrorResponses answers, ServletContext servlets) {
+  VarveOpenApiCustomizer(
+      ProblemCatalog problems, ErrorResponses responses, ServletContext servlets) {
     this.basePath = servlets.getContextPath().isEmpty() ? "/" : servlets.getContextPath();
     this.problems = problems;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   @Override
@@ -92,7 +93,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     Map<String, PathItem> sorted = new TreeMap<>();
     patterns.forEach(
         (pattern, item) -> {
-          if (!isOfNoKey(item, patterns.get(pattern + REST))) {
+          if (!isEmptyKeyPattern(item, patterns.get(pattern + REST))) {
             sorted.put(
                 pattern.endsWith(REST)
                     ? pattern.replace(PART_AND_REST, REST).replace(REST, "/{" + KEY_NAME + "}")
@@ -108,7 +109,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
   /**
    * Whether a pattern is for an empty key, which is refused. The path of a key has two patterns.
    */
-  private static boolean isOfNoKey(PathItem item, @Nullable PathItem withKey) {
+  private static boolean isEmptyKeyPattern(PathItem item, @Nullable PathItem withKey) {
     return withKey != null && id(item.getGet()).equals(id(withKey.getGet()));
   }
 
@@ -190,10 +191,10 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     operation.setOperationId(operation.getOperationId() + "Base64");
     operation.setSummary(operation.getSummary() + ", with the key in base64url");
     // These paths can carry every key.
-    for (ApiResponse answer : operation.getResponses().values()) {
-      MediaType body = problem(answer);
+    for (ApiResponse response : operation.getResponses().values()) {
+      MediaType body = problem(response);
       if (body != null && body.getExamples().remove(ErrorCode.KEY_NOT_PATH_SAFE.name()) != null) {
-        answer.setDescription(ErrorResponses.describe(codes(body)));
+        response.setDescription(ErrorResponses.describe(codes(body)));
       }
     }
   }
@@ -202,7 +203,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
   private static void toHead(Operation operation) {
     operation.setOperationId(operation.getOperationId().replaceFirst("^get", "head"));
     operation.setSummary(operation.getSummary() + ", headers only");
-    operation.getResponses().values().forEach(answer -> answer.setContent(null));
+    operation.getResponses().values().forEach(response -> response.setContent(null));
   }
 
   private static Parameter key(String description, String example) {
@@ -213,16 +214,16 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
         .example(example);
   }
 
-  private static ApiResponses sorted(ApiResponses answers) {
+  private static ApiResponses sorted(ApiResponses responses) {
     ApiResponses sorted = new ApiResponses();
-    sorted.putAll(new TreeMap<>(answers));
+    sorted.putAll(new TreeMap<>(responses));
     return sorted;
   }
 
-  private static void addCommonHeaders(ApiResponse answer) {
+  private static void addCommonHeaders(ApiResponse response) {
     CommonHeaders.ALWAYS.forEach(
-        name -> answer.addHeaderObject(name, CommonHeaders.reference(name)));
-    answer.setHeaders(new TreeMap<>(answer.getHeaders()));
+        name -> response.addHeaderObject(name, CommonHeaders.reference(name)));
+    response.setHeaders(new TreeMap<>(response.getHeaders()));
   }
 
   private void addComponents(OpenAPI document) {
@@ -234,7 +235,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     components.setSchemas(new TreeMap<>(components.getSchemas()));
     components.setHeaders(CommonHeaders.components());
     // Answers to requests that are no operation.
-    components.setResponses(new TreeMap<>(answers.ofNoOperation()));
+    components.setResponses(new TreeMap<>(responses.forUnknownOperations()));
     components.getResponses().values().forEach(VarveOpenApiCustomizer::addCommonHeaders);
     components.setExamples(new TreeMap<>());
     errors(document)
@@ -258,10 +259,10 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
         .collect(Collectors.toCollection(() -> EnumSet.noneOf(ErrorCode.class)));
   }
 
-  private static @Nullable MediaType problem(ApiResponse answer) {
-    return answer.getContent() == null
+  private static @Nullable MediaType problem(ApiResponse response) {
+    return response.getContent() == null
         ? null
-        : answer.getContent().get(ErrorResponses.PROBLEM_JSON);
+        : response.getContent().get(ErrorResponses.PROBLEM_JSON);
   }
 
   private static List<ErrorCode> codes(MediaType problem) {

@@ -55,10 +55,10 @@ public final class ProblemAdvice {
       return; // the client is gone
     }
     if (response.isCommitted()) {
-      if (response.getStatus() >= BAD_REQUEST && isOfTheConnection(e)) {
+      if (response.getStatus() >= BAD_REQUEST && isConnectionFailure(e)) {
         return; // the server itself refuses a body that it cannot read, and closes the connection
       }
-      cutShort(e);
+      abortResponse(e);
     }
     if (e instanceof ErrorResponse framework) {
       // For instance Allow and Accept.
@@ -70,7 +70,7 @@ public final class ProblemAdvice {
   }
 
   /** Whether the connection to the client has failed: the store throws errors of its own. */
-  private static boolean isOfTheConnection(Exception e) {
+  private static boolean isConnectionFailure(Exception e) {
     Throwable cause = e;
     while (cause != null && !(cause instanceof IOException) && !(cause instanceof StoreException)) {
       cause = cause.getCause();
@@ -82,7 +82,7 @@ public final class ProblemAdvice {
    * Rethrows the failure. The server then closes the connection, so that the client cannot mistake
    * a part of the answer for the whole.
    */
-  private static void cutShort(Exception e) throws IOException, ServletException {
+  private static void abortResponse(Exception e) throws IOException, ServletException {
     switch (e) {
       case RuntimeException ours -> throw ours;
       case IOException ours -> throw ours;
@@ -103,19 +103,19 @@ public final class ProblemAdvice {
       case HttpMediaTypeNotSupportedException other ->
           StoreErrors.of(
               ErrorCode.UNSUPPORTED_MEDIA_TYPE,
-              "The body must be " + either(other) + "; set Content-Type to it.");
+              "The body must be " + supportedTypes(other) + "; set Content-Type to it.");
       case HttpMediaTypeNotAcceptableException other ->
           StoreErrors.of(
               ErrorCode.NOT_ACCEPTABLE,
-              "The answer is " + either(other) + ", which Accept does not allow.");
+              "The answer is " + supportedTypes(other) + ", which Accept does not allow.");
       case MethodArgumentTypeMismatchException mismatch ->
           StoreErrors.malformed(mismatch.getName(), "This has the wrong type.");
       case InvalidMimeTypeException _ ->
           StoreErrors.malformed(HttpHeaders.ACCEPT, "This header must be a list of media types.");
-      case IllegalArgumentException _ when isOfAnyType(request.getContentType()) ->
+      case IllegalArgumentException _ when isWildcardType(request.getContentType()) ->
           StoreErrors.of(
               ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type must name exactly one type.");
-      case IllegalArgumentException _ when isOfActuator(request) ->
+      case IllegalArgumentException _ when isActuatorRequest(request) ->
           StoreErrors.malformed(
               "request",
               "The Actuator refuses these values. The logger ROOT, for instance, must have a"
@@ -131,14 +131,14 @@ public final class ProblemAdvice {
   /**
    * Whether a request is for the Actuator, whose operations check their arguments as they use them.
    */
-  private static boolean isOfActuator(HttpServletRequest request) {
+  private static boolean isActuatorRequest(HttpServletRequest request) {
     return request.getAttribute(HandlerMapping.BEST_MATCHING_HANDLER_ATTRIBUTE)
             instanceof HandlerMethod method
         && method.getBeanType().getName().startsWith(ACTUATOR);
   }
 
   /** The media types that the resource accepts or produces. */
-  private static String either(HttpMediaTypeException refused) {
+  private static String supportedTypes(HttpMediaTypeException refused) {
     List<MediaType> types = refused.getSupportedMediaTypes();
     return types.isEmpty()
         ? MediaType.APPLICATION_JSON_VALUE
@@ -146,7 +146,7 @@ public final class ProblemAdvice {
   }
 
   /** Whether a type has a wildcard: it can be parsed, but then the framework fails on it. */
-  private static boolean isOfAnyType(@Nullable String contentType) {
+  private static boolean isWildcardType(@Nullable String contentType) {
     try {
       return contentType != null && !MediaType.parseMediaType(contentType).isConcrete();
     } catch (InvalidMediaTypeException _) {

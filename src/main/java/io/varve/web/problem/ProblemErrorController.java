@@ -32,6 +32,6 @@ final class ProblemErrorController implements ErrorController {
             : HttpStatuses.errorOf(
                 status instanceof Integer found ? found : NOT_FOUND,
                 thrown instanceof Throwable cause ? cause : null);
-    problems.refuse(request, response, problem);
+    problems.reject(request, response, problem);
   }
 }

@@ -42,7 +42,7 @@ final class ProblemExamples implements ProblemCatalog {
   @Override
   public Map<String, Object> example(ErrorCode code) {
     Map<String, Object> body = ProblemWriter.body(instance(code), problem(code));
-    if (ProblemWriter.isOurFault(code)) {
+    if (ProblemWriter.isServerFault(code)) {
       body.put("traceId", "9b1c5e7f20a4d386");
     }
     return body;

@@ -39,26 +39,26 @@ public final class ProblemWriter {
   private static final long MS_PER_SECOND = 1000;
 
   private final JsonMapper json;
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final RejectionMeters rejections;
   private final AuditLog audit;
   private final RevisionHeaders headers;
 
   ProblemWriter(
       JsonMapper json,
-      StoreManager sessions,
+      StoreManager stores,
       RejectionMeters rejections,
       AuditLog audit,
       RevisionHeaders headers) {
     this.json = json;
-    this.sessions = sessions;
+    this.stores = stores;
     this.rejections = rejections;
     this.audit = audit;
     this.headers = headers;
   }
 
   /** Answers a request that has not reached a controller, with the headers of every answer. */
-  public void refuse(
+  public void reject(
       HttpServletRequest request, HttpServletResponse response, StoreException problem)
       throws IOException {
     headers.setAll(response);
@@ -68,8 +68,8 @@ public final class ProblemWriter {
   public void write(
       HttpServletRequest request, HttpServletResponse response, StoreException problem)
       throws IOException {
-    rejections.note(problem.code());
-    audit.failed(request, response, problem.code());
+    rejections.record(problem.code());
+    audit.logFailure(request, response, problem.code());
     if (response.isCommitted()) {
       log.debug("The answer has begun already: {}", problem.toString());
       return;
@@ -87,8 +87,8 @@ public final class ProblemWriter {
   /** Returns the members of a problem, in order, for an answer of which it is only a part. */
   public static Map<String, Object> body(HttpServletRequest request, StoreException problem) {
     Map<String, Object> body = body(instance(request), problem);
-    if (isOurFault(problem.code())) {
-      body.put("traceId", logged(request, problem));
+    if (isServerFault(problem.code())) {
+      body.put("traceId", logWithTraceId(request, problem));
     }
     return body;
   }
@@ -112,10 +112,10 @@ public final class ProblemWriter {
   /** Returns the path that the client asked for, even if the server has forwarded the request. */
   private static String instance(HttpServletRequest request) {
     if (request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI) instanceof String original) {
-      return PercentEncoding.soundPath(original);
+      return PercentEncoding.toValidPath(original);
     }
     // There is none where the request line could not be read.
-    return PercentEncoding.soundPath(Objects.requireNonNullElse(request.getRequestURI(), "/"));
+    return PercentEncoding.toValidPath(Objects.requireNonNullElse(request.getRequestURI(), "/"));
   }
 
   /**
@@ -138,13 +138,13 @@ public final class ProblemWriter {
         : fact;
   }
 
-  static boolean isOurFault(ErrorCode code) {
+  static boolean isServerFault(ErrorCode code) {
     HttpStatus status = HttpStatuses.of(code);
     return status == HttpStatus.INTERNAL_SERVER_ERROR || code == ErrorCode.STORAGE_IO;
   }
 
   /** Logs a problem and returns its trace id: that of the trace it happened in, or a new one. */
-  private static String logged(HttpServletRequest request, StoreException problem) {
+  private static String logWithTraceId(HttpServletRequest request, StoreException problem) {
     String traced = RequestTraceId.idOf(request);
     String traceId =
         traced == null
@@ -176,8 +176,7 @@ public final class ProblemWriter {
       response.setHeader(HttpHeaders.ETAG, '"' + current + '"');
     }
     if (facts.get("currentRevision") instanceof Long current) {
-      response.setHeader(
-          HttpHeaders.ETAG, EntityTags.of(sessions.storeId(), new Revision(current)));
+      response.setHeader(HttpHeaders.ETAG, EntityTags.of(stores.storeId(), new Revision(current)));
     }
   }
 }

@@ -47,7 +47,7 @@ final class RejectionMeters {
   }
 
   /** Counts an error that is sent to a client, if it is a rejection. */
-  void note(ErrorCode code) {
+  void record(ErrorCode code) {
     Counter counter = counters.get(code);
     if (counter != null) {
       counter.increment();

@@ -36,7 +36,7 @@ final class DrainBodyValve extends ValveBase {
       return;
     }
     // A read that has failed once was given its time: the client is silent or gone.
-    if (received.isExceptionPresent() || !readAway(received, maxBytes(request))) {
+    if (received.isExceptionPresent() || !drain(received, maxBytes(request))) {
       received.action(ActionCode.DISABLE_SWALLOW_INPUT, null);
     }
   }
@@ -54,11 +54,11 @@ final class DrainBodyValve extends ValveBase {
    * Discards the body. Returns whether it came to its end. A client that was never told to send it
    * may never do so.
    */
-  private boolean readAway(org.apache.coyote.Request request, long maxBytes) {
+  private boolean drain(org.apache.coyote.Request request, long maxBytes) {
     if (maxBytes == 0 || (request.hasExpectation() && request.getBytesRead() == 0)) {
       return false;
     }
-    Discarded discarded = new Discarded();
+    DiscardingBuffer discarded = new DiscardingBuffer();
     long begun = System.nanoTime();
     long bytes = 0;
     try {
@@ -79,7 +79,7 @@ final class DrainBodyValve extends ValveBase {
   }
 
   /** Receives the bytes that are discarded. */
-  private static final class Discarded implements ApplicationBufferHandler {
+  private static final class DiscardingBuffer implements ApplicationBufferHandler {
     private ByteBuffer buffer = EMPTY_BUFFER;
 
     @Override

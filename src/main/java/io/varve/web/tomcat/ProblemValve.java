@@ -25,12 +25,12 @@ final class ProblemValve extends ErrorReportValve {
       Pattern.compile("/v1/transactions/[^/]*/kv(-b64)?/");
 
   private final ProblemWriter problems;
-  private final SecurityHeaders safety;
+  private final SecurityHeaders securityHeaders;
   private final String contextPath;
 
-  ProblemValve(ProblemWriter problems, SecurityHeaders safety, String contextPath) {
+  ProblemValve(ProblemWriter problems, SecurityHeaders securityHeaders, String contextPath) {
     this.problems = problems;
-    this.safety = safety;
+    this.securityHeaders = securityHeaders;
     this.contextPath = contextPath;
   }
 
@@ -41,8 +41,8 @@ final class ProblemValve extends ErrorReportValve {
       return;
     }
     try {
-      safety.writeStrict(request.getRequest(), response.getResponse());
-      problems.refuse(
+      securityHeaders.writeStrict(request.getRequest(), response.getResponse());
+      problems.reject(
           request.getRequest(), response.getResponse(), problem(request, status, thrown));
       response.finishResponse();
     } catch (IOException _) {

@@ -27,12 +27,13 @@ public final class TomcatConfiguration
   private static final String MAX_HEADERS = "100";
 
   private final ProblemWriter problems;
-  private final SecurityHeaders safety;
+  private final SecurityHeaders securityHeaders;
   private final Duration bodyTimeout;
 
-  public TomcatConfiguration(ProblemWriter problems, SecurityHeaders safety, Duration bodyTimeout) {
+  public TomcatConfiguration(
+      ProblemWriter problems, SecurityHeaders securityHeaders, Duration bodyTimeout) {
     this.problems = problems;
-    this.safety = safety;
+    this.securityHeaders = securityHeaders;
     this.bodyTimeout = bodyTimeout;
   }
 
@@ -47,7 +48,8 @@ public final class TomcatConfiguration
           context.getPipeline().addValve(new CompleteResponseValve());
           context.getPipeline().addValve(new ClientDisconnectValve());
           var host = context.getParent();
-          host.getPipeline().addValve(new ProblemValve(problems, safety, context.getPath()));
+          host.getPipeline()
+              .addValve(new ProblemValve(problems, securityHeaders, context.getPath()));
           // Outside of the valve for problems, since an error is an answer too.
           host.getParent().getPipeline().addValve(new DrainBodyValve(bodyTimeout));
           // Inside of DrainBodyValve, which needs the answer sent, and which a stop does not wait

@@ -21,7 +21,7 @@ record BeginRequest(
     @Schema(
             description = "A label for the transaction, which conflicts show to other clients.",
             example = "billing",
-            maxLength = FieldValidation.MAX_LABEL)
+            maxLength = FieldValidation.MAX_LABEL_LENGTH)
         @Nullable String label,
     @Schema(
             description =

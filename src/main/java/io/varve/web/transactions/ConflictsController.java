@@ -21,16 +21,16 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reports the keys that most transactions conflict on. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
 final class ConflictsController {
   private static final int DEFAULT_KEYS = 10;
   private static final int MAX_KEYS = 256;
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
 
-  ConflictsController(StoreManager sessions) {
-    this.sessions = sessions;
+  ConflictsController(StoreManager stores) {
+    this.stores = stores;
   }
 
   @Operation(
@@ -50,7 +50,7 @@ final class ConflictsController {
     Caller caller = Caller.of(request);
     caller.requireSome(Action.READ);
     return new TopConflicts(
-        sessions
+        stores
             .transactions()
             .frequentConflicts()
             .top(limit, key -> caller.principal().allows(Action.READ, KeyRange.single(key)))

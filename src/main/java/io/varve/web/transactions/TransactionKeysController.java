@@ -44,7 +44,7 @@ import org.springframework.web.bind.annotation.RestController;
  * writes.
  */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
 @RequestMapping(
     path = {
@@ -54,22 +54,22 @@ import org.springframework.web.bind.annotation.RestController;
       "/v1/transactions/{id}/kv-b64"
     })
 final class TransactionKeysController {
-  private final StoreManager sessions;
-  private final Bulkheads admission;
+  private final StoreManager stores;
+  private final Bulkheads bulkheads;
   private final RevisionHeaders headers;
-  private final EntryResponseWriter answers;
+  private final EntryResponseWriter responses;
   private final ValueBodyReader values;
 
   TransactionKeysController(
-      StoreManager sessions,
-      Bulkheads admission,
+      StoreManager stores,
+      Bulkheads bulkheads,
       RevisionHeaders headers,
-      EntryResponseWriter answers,
+      EntryResponseWriter responses,
       ValueBodyReader values) {
-    this.sessions = sessions;
-    this.admission = admission;
+    this.stores = stores;
+    this.bulkheads = bulkheads;
     this.headers = headers;
-    this.answers = answers;
+    this.responses = responses;
     this.values = values;
   }
 
@@ -85,10 +85,11 @@ final class TransactionKeysController {
     Key key = KeyConverter.fromTransactionPath(request);
     Caller caller = Caller.of(request);
     caller.require(Action.READ, key);
-    Representation.Negotiation wish = Representation.of(request, QueryParameters.of(request));
-    Function<WriteView, Entry> read = view -> answers.read(response, view, key);
-    Entry entry = admission.read(() -> sessions.registry().call(caller.transaction(id), read));
-    answers.write(request, response, entry, wish);
+    Representation.Negotiation negotiation =
+        Representation.of(request, QueryParameters.of(request));
+    Function<WriteView, Entry> read = view -> responses.read(response, view, key);
+    Entry entry = bulkheads.read(() -> stores.registry().call(caller.transaction(id), read));
+    responses.write(request, response, entry, negotiation);
   }
 
   @Operation(summary = "Write a key in a transaction")
@@ -100,7 +101,7 @@ final class TransactionKeysController {
   @ApiResponse(responseCode = "202", description = "The write is buffered until the commit.")
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
-  BufferedAnswer putKeyInTransaction(
+  BufferedResponse putKeyInTransaction(
       HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
     return write(request, response, id, values);
@@ -114,14 +115,14 @@ final class TransactionKeysController {
   @ApiResponse(responseCode = "202", description = "The delete is buffered until the commit.")
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
-  BufferedAnswer deleteKeyInTransaction(
+  BufferedResponse deleteKeyInTransaction(
       HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
     return write(request, response, id, null);
   }
 
   /** Buffers a put of the value that {@code body} reads, or a delete if there is no body. */
-  private BufferedAnswer write(
+  private BufferedResponse write(
       HttpServletRequest request,
       HttpServletResponse response,
       String id,
@@ -132,28 +133,28 @@ final class TransactionKeysController {
     caller.require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     Value value = body == null ? null : body.read(request);
-    Function<WriteView, BufferedAnswer> write =
+    Function<WriteView, BufferedResponse> write =
         view -> {
           headers.set(response, view.readRevision());
           if (preconditions.isAny()) {
-            preconditions.check(sessions.storeId(), key, view.get(key));
+            preconditions.check(stores.storeId(), key, view.get(key));
           }
           if (value == null) {
             view.delete(key);
           } else {
             view.put(key, value);
           }
-          return BufferedAnswer.BUFFERED;
+          return BufferedResponse.BUFFERED;
         };
-    return admission.read(() -> sessions.registry().call(caller.transaction(id), write));
+    return bulkheads.read(() -> stores.registry().call(caller.transaction(id), write));
   }
 
   @Schema(description = "The result of a write in a transaction.")
-  record BufferedAnswer(
+  record BufferedResponse(
       @Schema(
               description = "Always true: the write is buffered until the commit.",
               example = "true")
           boolean buffered) {
-    static final BufferedAnswer BUFFERED = new BufferedAnswer(true);
+    static final BufferedResponse BUFFERED = new BufferedResponse(true);
   }
 }

@@ -41,11 +41,11 @@ import org.springframework.web.bind.annotation.RestController;
  * none.
  */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
 final class TransactionOperationsController {
-  private final StoreManager sessions;
-  private final Bulkheads admission;
+  private final StoreManager stores;
+  private final Bulkheads bulkheads;
   private final RevisionHeaders headers;
   private final WebLimits limits;
   private final InstantSource clock;
@@ -53,15 +53,15 @@ final class TransactionOperationsController {
   private final WorkPools pools;
 
   TransactionOperationsController(
-      StoreManager sessions,
-      Bulkheads admission,
+      StoreManager stores,
+      Bulkheads bulkheads,
       RevisionHeaders headers,
       WebLimits limits,
       EntryPageReader pages,
       WorkPools pools,
       InstantSource clock) {
-    this.sessions = sessions;
-    this.admission = admission;
+    this.stores = stores;
+    this.bulkheads = bulkheads;
     this.headers = headers;
     this.limits = limits;
     this.clock = clock;
@@ -77,19 +77,19 @@ final class TransactionOperationsController {
   @ApiErrors.InTransaction
   @ApiResponse(responseCode = "200", description = "A page.")
   @GetMapping(path = "/v1/transactions/{id}/entries", produces = MediaType.APPLICATION_JSON_VALUE)
-  EntryPageReader.EntriesAnswer getEntriesInTransaction(
+  EntryPageReader.EntriesResponse getEntriesInTransaction(
       HttpServletRequest request, HttpServletResponse response, @PathVariable String id) {
     QueryParameters query = QueryParameters.of(request);
     int limit = pages.limit(request, query);
     ScanRequest scan = pages.scan(request, query, id);
     Caller caller = Caller.of(request);
-    Function<WriteView, EntryPageReader.EntriesAnswer> read =
+    Function<WriteView, EntryPageReader.EntriesResponse> read =
         view -> {
           headers.set(response, view.readRevision());
           return pages.page(request, view, scan, limit, id);
         };
-    return admission.scan(
-        () -> pools.work(() -> sessions.registry().call(caller.transaction(id), read)));
+    return bulkheads.scan(
+        () -> pools.work(() -> stores.registry().call(caller.transaction(id), read)));
   }
 
   @io.swagger.v3.oas.annotations.Operation(
@@ -109,7 +109,7 @@ final class TransactionOperationsController {
       path = "/v1/transactions/{id}/operations",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  OperationsAnswer runOperationsInTransaction(
+  OperationsResponse runOperationsInTransaction(
       HttpServletRequest request,
       HttpServletResponse response,
       @PathVariable String id,
@@ -132,11 +132,10 @@ final class TransactionOperationsController {
         };
     boolean isLarge = WorkPools.isLarge(request, operations);
     ConditionalTxn.Result result =
-        admission.read(
-            () ->
-                pools.workIf(isLarge, () -> sessions.registry().call(caller.transaction(id), run)));
+        bulkheads.read(
+            () -> pools.workIf(isLarge, () -> stores.registry().call(caller.transaction(id), run)));
     List<@Nullable OperationJson> done = body.operations() == null ? List.of() : body.operations();
-    return new OperationsAnswer(ResultJson.of(done, result.outcomes(), ResultJson.BUFFERED));
+    return new OperationsResponse(ResultJson.of(done, result.outcomes(), ResultJson.BUFFERED));
   }
 
   @Schema(description = "Operations to run in order.")
@@ -145,7 +144,7 @@ final class TransactionOperationsController {
           @Nullable List<@Nullable OperationJson> operations) {}
 
   @Schema(description = "The results of operations in a transaction.")
-  record OperationsAnswer(
+  record OperationsResponse(
       @Schema(description = "The results, one per operation.") List<ResultJson> results)
       implements OffloadableResponse {
     @Override

@@ -46,7 +46,7 @@ import org.springframework.web.bind.annotation.RestController;
  * controllers run operations in them.
  */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(
     name = "Transactions",
     description = "Atomic operations on many keys, in one request or in several.")
@@ -55,17 +55,17 @@ final class TransactionsController {
   private static final String SAVEPOINTS = PATH + "/{id}/savepoints";
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final TransactionOptions options;
   private final RevisionHeaders headers;
   private final WriteExecutor writes;
 
   TransactionsController(
-      StoreManager sessions,
+      StoreManager stores,
       TransactionOptions options,
       RevisionHeaders headers,
       WriteExecutor writes) {
-    this.sessions = sessions;
+    this.stores = stores;
     this.options = options;
     this.headers = headers;
     this.writes = writes;
@@ -90,11 +90,11 @@ final class TransactionsController {
       HttpServletRequest request,
       HttpServletResponse response,
       @RequestBody(required = false) @Nullable BeginRequest body) {
-    BeginRequest asked = body == null ? BeginRequest.DEFAULTS : body;
+    BeginRequest begin = body == null ? BeginRequest.DEFAULTS : body;
     Caller caller = Caller.of(request);
     caller.requireSome(Action.READ);
     TransactionStatus begun =
-        sessions.registry().begin(caller.principal().id(), asked.options(options), asked.point());
+        stores.registry().begin(caller.principal().id(), begin.options(options), begin.point());
     if (begun.lease() != null) {
       headers.set(response, begun.lease().snapshot());
     }
@@ -110,7 +110,7 @@ final class TransactionsController {
   @ApiResponse(responseCode = "200", description = "The state of the transaction.")
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson getTransaction(HttpServletRequest request, @PathVariable String id) {
-    return TransactionJson.of(sessions.registry().status(Caller.of(request).transaction(id)));
+    return TransactionJson.of(stores.registry().status(Caller.of(request).transaction(id)));
   }
 
   @Operation(
@@ -130,14 +130,14 @@ final class TransactionsController {
     Caller caller = Caller.of(request);
     TransactionRef transaction = caller.transaction(id);
     WriteExecutor.Execution<CommittedTransaction> execution =
-        (session, outcomes) -> {
+        (session, records) -> {
           CommittedTransaction done =
               session
                   .registry()
                   .commit(
                       transaction,
                       keys -> caller.require(Action.WRITE, keys),
-                      ahead -> outcomes.apply(executed(ahead)));
+                      pending -> records.apply(executed(pending)));
           return executed(done);
         };
     writes.run(
@@ -145,7 +145,7 @@ final class TransactionsController {
         response,
         execution,
         (done, revision, durable) ->
-            WriteExecutor.Answer.ok(
+            WriteExecutor.WriteResponse.ok(
                 TransactionJson.committed(
                     id, revision, durable(done, durable), done.generatedKeys())));
   }
@@ -171,7 +171,7 @@ final class TransactionsController {
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson rollbackTransaction(HttpServletRequest request, @PathVariable String id)
       throws IOException {
-    sessions.registry().rollback(Caller.of(request).transaction(id));
+    stores.registry().rollback(Caller.of(request).transaction(id));
     return TransactionJson.rolledBack(id);
   }
 
@@ -182,9 +182,9 @@ final class TransactionsController {
   @ApiResponse(responseCode = "201", description = "The savepoint was created.")
   @PostMapping(path = SAVEPOINTS, produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.CREATED)
-  SavepointAnswer makeSavepoint(HttpServletRequest request, @PathVariable String id)
+  SavepointResponse makeSavepoint(HttpServletRequest request, @PathVariable String id)
       throws IOException {
-    return new SavepointAnswer(sessions.registry().savepoint(Caller.of(request).transaction(id)));
+    return new SavepointResponse(stores.registry().savepoint(Caller.of(request).transaction(id)));
   }
 
   @Operation(
@@ -206,18 +206,18 @@ final class TransactionsController {
   @PostMapping(
       path = SAVEPOINTS + "/{savepoint}/rollback",
       produces = MediaType.APPLICATION_JSON_VALUE)
-  SavepointAnswer rollbackToSavepoint(
+  SavepointResponse rollbackToSavepoint(
       HttpServletRequest request, @PathVariable String id, @PathVariable String savepoint)
       throws IOException {
     if (!NUMBER.matcher(savepoint).matches()) {
       throw StoreErrors.malformed("savepoint", "This must be the number of a savepoint.");
     }
     int number = Integer.parseInt(savepoint);
-    sessions.registry().rollbackTo(Caller.of(request).transaction(id), number);
-    return new SavepointAnswer(number);
+    stores.registry().rollbackTo(Caller.of(request).transaction(id), number);
+    return new SavepointResponse(number);
   }
 
   @Schema(description = "A savepoint of a transaction.")
-  record SavepointAnswer(
+  record SavepointResponse(
       @Schema(description = "The number of the savepoint, from 1.", example = "1") int savepoint) {}
 }

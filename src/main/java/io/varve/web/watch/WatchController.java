@@ -36,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Streams commits as they are made. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Watch", description = "A stream of commits.")
 final class WatchController {
   private static final String PATH = "/v1/watch";
@@ -44,23 +44,23 @@ final class WatchController {
   /** The header that tells a follower which stores the range comes through, this one last. */
   private static final String ORIGINS = "Varve-Origins";
 
-  private final StoreManager sessions;
-  private final AuthenticationMode identification;
-  private final WatcherLimit places;
+  private final StoreManager stores;
+  private final AuthenticationMode authentication;
+  private final WatcherLimit watcherLimit;
   private final WatchStreamer streams;
   private final WatchMeters meters;
   private final ObjectWriter writer;
 
   WatchController(
-      StoreManager sessions,
-      AuthenticationMode identification,
-      WatcherLimit places,
+      StoreManager stores,
+      AuthenticationMode authentication,
+      WatcherLimit watcherLimit,
       WatchStreamer streams,
       WatchMeters meters,
       JsonMapper json) {
-    this.sessions = sessions;
-    this.identification = identification;
-    this.places = places;
+    this.stores = stores;
+    this.authentication = authentication;
+    this.watcherLimit = watcherLimit;
     this.streams = streams;
     this.meters = meters;
     this.writer = NdjsonOutput.writer(json);
@@ -156,7 +156,7 @@ final class WatchController {
                       WatchJson.Snapshot.class,
                       WatchJson.SnapshotEnd.class,
                       WatchJson.GoAway.class,
-                      WatchJson.Broken.class
+                      WatchJson.Failure.class
                     })),
         @Content(mediaType = MediaType.TEXT_EVENT_STREAM_VALUE, schema = @Schema(type = "string"))
       })
@@ -171,29 +171,29 @@ final class WatchController {
     watch(request, response, true);
   }
 
-  private void watch(HttpServletRequest request, HttpServletResponse response, boolean isEvents)
+  private void watch(HttpServletRequest request, HttpServletResponse response, boolean isSse)
       throws IOException {
-    WatchRequest asked = WatchRequest.of(request);
+    WatchRequest watch = WatchRequest.of(request);
     Caller caller = Caller.of(request);
-    StoreSession session = sessions.current();
-    StoreId follower = asked.follower();
-    if (follower == null) {
-      caller.requireSome(Action.READ, asked.range());
+    StoreSession session = stores.current();
+    StoreId mirror = watch.mirror();
+    if (mirror == null) {
+      caller.requireSome(Action.READ, watch.range());
     } else {
-      caller.require(Action.READ, asked.range()); // a part of the range would pass for all of it
-      List<StoreId> origins = session.transactions().mirrors().origins(asked.range(), follower);
+      caller.require(Action.READ, watch.range()); // a part of the range would pass for all of it
+      List<StoreId> origins = session.transactions().mirrors().origins(watch.range(), mirror);
       response.setHeader(
           ORIGINS, origins.stream().map(StoreId::text).collect(Collectors.joining(", ")));
     }
-    var out = new WatchOutput(response, writer, session.store().storeId(), isEvents);
+    var out = new WatchOutput(response, writer, session.store().storeId(), isSse);
     if (request.getMethod().equals("HEAD")) {
-      out.begin();
+      out.start();
       return;
     }
-    try (WatcherLimit.Place _ = places.take(caller.principal().id())) {
-      streams.send(request, asked, StreamCredentials.of(request, identification), session, out);
+    try (WatcherLimit.Permit _ = watcherLimit.acquire(caller.principal().id())) {
+      streams.send(request, watch, StreamCredentials.of(request, authentication), session, out);
     } catch (UncheckedIOException e) {
-      meters.left();
+      meters.disconnected();
       throw e.getCause();
     }
   }
@@ -204,6 +204,6 @@ final class WatchController {
    */
   @EventListener
   void stop(ContextClosedEvent event) {
-    sessions.latest().feed().end(FeedEnd.SHUTTING_DOWN);
+    stores.latest().feed().end(FeedEnd.SHUTTING_DOWN);
   }
 }

@@ -40,7 +40,7 @@ final class WatchEncoder {
   /** The watchers of a commit up to this size share its bytes, which stay as long as the commit. */
   private static final int SHARED_BYTES = 64 << 10;
 
-  private static final List<Integer> ONLY = List.of(0);
+  private static final List<Integer> SINGLE_CHANGE = List.of(0);
 
   private final WatchRequest request;
   private final Principal principal;
@@ -54,7 +54,7 @@ final class WatchEncoder {
    *
    * @param range the range that its changes were chosen by; null if it has all of them
    */
-  private record Form(boolean isEvents, boolean values, @Nullable KeyRange range) {}
+  private record EncodingKey(boolean isSse, boolean values, @Nullable KeyRange range) {}
 
   /** The changes of one line, and the heap bytes of the previous values that were read for it. */
   private record Part(List<Change> changes, List<Change> renewals, long previousBytes) {
@@ -88,13 +88,14 @@ final class WatchEncoder {
    */
   boolean write(FeedEvent event) {
     List<KeyRange> deleted = deletedRanges(event);
-    List<Integer> shown = shown(event);
+    List<Integer> shown = visibleChanges(event);
     if (shown.isEmpty() && deleted.isEmpty()) {
       return false;
     }
     if (readsAll && !request.previous() && event.bytes() <= SHARED_BYTES) {
       boolean isWhole = shown.size() == event.size() && deleted.isEmpty();
-      Form form = new Form(out.isEvents(), request.values(), isWhole ? null : request.range());
+      EncodingKey form =
+          new EncodingKey(out.isSse(), request.values(), isWhole ? null : request.range());
       Supplier<WatchJson> line =
           () -> commit(event, deleted, part(event, shown, (_, _) -> null), null, null);
       out.write(event.encoded(form, () -> out.encode(line.get())));
@@ -141,9 +142,9 @@ final class WatchEncoder {
   }
 
   /** Returns the changes for the watcher, as indexes in the order of their keys. */
-  private List<Integer> shown(FeedEvent event) {
+  private List<Integer> visibleChanges(FeedEvent event) {
     if (event.size() == 1 && event.deletedRanges().isEmpty() && readsAll) {
-      return ONLY; // the feed passes only commits that change the range
+      return SINGLE_CHANGE; // the feed passes only commits that change the range
     }
     List<Integer> shown = new ArrayList<>(event.size());
     for (int i = 0; i < event.size(); i++) {
@@ -225,14 +226,14 @@ final class WatchEncoder {
     }
     if (value.isRenewal()) {
       return new Change(
-          Bytes.of(key), null, null, ExpiryConverter.shown(value), null, null, previous);
+          Bytes.of(key), null, null, ExpiryConverter.expiresAt(value), null, null, previous);
     }
     return request.values()
         ? new Change(
             Bytes.of(key),
             Bytes.of(value),
             value.contentType(),
-            ExpiryConverter.shown(value),
+            ExpiryConverter.expiresAt(value),
             null,
             null,
             previous)

@@ -22,11 +22,11 @@ sealed interface WatchJson {
   }
 
   /** The value of {@link #resumeAt} for a line that no client resumes from. */
-  long NOWHERE = -1;
+  long NOT_RESUMABLE = -1;
 
   /** The revision after which a client resumes if this is the last line that it received. */
   default long resumeAt() {
-    return NOWHERE;
+    return NOT_RESUMABLE;
   }
 
   /** A commit, or a part of one that is too large for a line. */
@@ -75,7 +75,7 @@ sealed interface WatchJson {
       implements WatchJson {
     @Override
     public long resumeAt() {
-      return Boolean.FALSE.equals(last) ? NOWHERE : revision;
+      return Boolean.FALSE.equals(last) ? NOT_RESUMABLE : revision;
     }
   }
 
@@ -128,7 +128,7 @@ sealed interface WatchJson {
       return new Previous(
           values ? Bytes.of(entry.value()) : null,
           values ? entry.value().contentType() : null,
-          ExpiryConverter.shown(entry.value()),
+          ExpiryConverter.expiresAt(entry.value()),
           entry.revision().value(),
           null);
     }
@@ -206,7 +206,7 @@ sealed interface WatchJson {
   }
 
   @Schema(name = "BrokenWatch", description = "The last line of a stream that has failed.")
-  record Broken(
+  record Failure(
       @Schema(
               description = "The problem that ended the stream.",
               implementation = ProblemJson.class)

@@ -14,21 +14,21 @@ import org.springframework.stereotype.Component;
 @Component
 final class WatchMeters {
   /** How long numbers are kept, so that all gauges of a scrape share one reading. */
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final InstantSource clock;
   private final Counter events;
   private final Counter bytes;
-  private final Counter left;
+  private final Counter disconnected;
   private final Counter closed;
   private final Counter failed;
   private volatile Reading reading;
 
   private record Reading(FeedStats stats, long nanos) {}
 
-  WatchMeters(StoreManager sessions, InstantSource clock, MeterRegistry registry) {
-    this.sessions = sessions;
+  WatchMeters(StoreManager stores, InstantSource clock, MeterRegistry registry) {
+    this.stores = stores;
     this.clock = clock;
     this.reading = read();
     this.events =
@@ -40,7 +40,7 @@ final class WatchMeters {
             .baseUnit("bytes")
             .description("Bytes of commits that were sent to watchers")
             .register(registry);
-    this.left = ended("client", registry);
+    this.disconnected = ended("client", registry);
     this.closed = ended("goaway", registry);
     this.failed = ended("error", registry);
     gauge(
@@ -86,14 +86,14 @@ final class WatchMeters {
   }
 
   private FeedStats stats() {
-    if (System.nanoTime() - reading.nanos() > FRESH_NANOS) {
+    if (System.nanoTime() - reading.nanos() > CACHE_NANOS) {
       reading = read();
     }
     return reading.stats();
   }
 
   private Reading read() {
-    return new Reading(sessions.latest().feed().stats(), System.nanoTime());
+    return new Reading(stores.latest().feed().stats(), System.nanoTime());
   }
 
   /** Notes commits that went to a watcher. */
@@ -104,11 +104,11 @@ final class WatchMeters {
 
   /** Notes a stream that ended with this line. */
   void ended(WatchJson last) {
-    (last instanceof WatchJson.Broken ? failed : closed).increment();
+    (last instanceof WatchJson.Failure ? failed : closed).increment();
   }
 
   /** Notes a stream whose client has left. */
-  void left() {
-    left.increment();
+  void disconnected() {
+    disconnected.increment();
   }
 }

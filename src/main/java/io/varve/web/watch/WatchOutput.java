@@ -29,7 +29,7 @@ final class WatchOutput {
   private final HttpServletResponse response;
   private final ObjectWriter writer;
   private final StoreId storeId;
-  private final boolean isEvents;
+  private final boolean isSse;
   private long bytes;
   private long flushedNanos;
 
@@ -37,28 +37,27 @@ final class WatchOutput {
    * Creates an output that has sent nothing yet.
    *
    * @param storeId a part of the ids of events
-   * @param isEvents whether it has server-sent events, and not lines
+   * @param isSse whether it has server-sent events, and not lines
    */
-  WatchOutput(
-      HttpServletResponse response, ObjectWriter writer, StoreId storeId, boolean isEvents) {
+  WatchOutput(HttpServletResponse response, ObjectWriter writer, StoreId storeId, boolean isSse) {
     this.response = response;
     this.writer = writer;
     this.storeId = storeId;
-    this.isEvents = isEvents;
+    this.isSse = isSse;
   }
 
   /** Whether this sends server-sent events, whose bytes differ from those of lines. */
-  boolean isEvents() {
-    return isEvents;
+  boolean isSse() {
+    return isSse;
   }
 
   /** Sends the headers. */
-  void begin() {
+  void start() {
     response.setContentType(
-        isEvents ? MediaType.TEXT_EVENT_STREAM_VALUE : MediaType.APPLICATION_NDJSON_VALUE);
+        isSse ? MediaType.TEXT_EVENT_STREAM_VALUE : MediaType.APPLICATION_NDJSON_VALUE);
     response.setHeader(UNBUFFERED, "no");
     response.setHeader(HttpHeaders.CACHE_CONTROL, CodedResponse.AS_IT_IS);
-    if (isEvents) {
+    if (isSse) {
       write(("retry: " + RETRY_MS + "\n\n").getBytes(StandardCharsets.US_ASCII));
     }
     flush();
@@ -87,15 +86,15 @@ final class WatchOutput {
   }
 
   private void encode(WatchJson line, OutputStream target) throws IOException {
-    if (isEvents) {
+    if (isSse) {
       StringBuilder head = new StringBuilder("event: ").append(line.event()).append('\n');
-      if (line.resumeAt() != WatchJson.NOWHERE) {
+      if (line.resumeAt() != WatchJson.NOT_RESUMABLE) {
         head.append("id: ").append(storeId).append('-').append(line.resumeAt()).append('\n');
       }
       target.write(head.append("data: ").toString().getBytes(StandardCharsets.US_ASCII));
     }
     writer.writeValue(target, line);
-    target.write((isEvents ? "\n\n" : "\n").getBytes(StandardCharsets.US_ASCII));
+    target.write((isSse ? "\n\n" : "\n").getBytes(StandardCharsets.US_ASCII));
   }
 
   void write(WatchJson line) {

@@ -15,35 +15,35 @@ import org.jspecify.annotations.Nullable;
  * What a watcher asks for.
  *
  * @param range the keys that it watches
- * @param begin where it begins
+ * @param start where it begins
  * @param values whether it wants the values
  * @param previous whether each change has the previous value
- * @param follower the store that keeps a copy of the range, by the id of its lineage; or null
+ * @param mirror the store that keeps a copy of the range, by the id of its lineage; or null
  * @param progress how often a quiet stream says how far it is
  */
 record WatchRequest(
     KeyRange range,
-    Begin begin,
+    Start start,
     boolean values,
     boolean previous,
-    @Nullable StoreId follower,
+    @Nullable StoreId mirror,
     Duration progress) {
   private static final String LAST_EVENT_ID = "Last-Event-ID";
 
-  private static final Duration PROGRESS = Duration.ofSeconds(10);
-  private static final Duration SHORTEST_PROGRESS = Duration.ofSeconds(1);
-  private static final Duration LONGEST_PROGRESS = Duration.ofMinutes(5);
+  private static final Duration DEFAULT_PROGRESS = Duration.ofSeconds(10);
+  private static final Duration MIN_PROGRESS = Duration.ofSeconds(1);
+  private static final Duration MAX_PROGRESS = Duration.ofMinutes(5);
 
   /** The place where a watch begins. */
-  sealed interface Begin {
+  sealed interface Start {
     /** Begins with the next commit. */
-    record Now() implements Begin {}
+    record Now() implements Start {}
 
     /** Begins with the oldest commit in the log. */
-    record Oldest() implements Begin {}
+    record Oldest() implements Start {}
 
     /** Begins with the entries of the range, and goes on with what comes after them. */
-    record Snapshot() implements Begin {}
+    record Snapshot() implements Start {}
 
     /**
      * Begins with the first commit after a revision.
@@ -51,7 +51,7 @@ record WatchRequest(
      * @param revision the revision
      * @param storeId the store that the revision is of, or null where the client does not say
      */
-    record After(Revision revision, @Nullable StoreId storeId) implements Begin {}
+    record After(Revision revision, @Nullable StoreId storeId) implements Start {}
   }
 
   /** Reads the query and {@code Last-Event-ID}. Throws MALFORMED_REQUEST. */
@@ -59,10 +59,10 @@ record WatchRequest(
     QueryParameters query = QueryParameters.of(request);
     return new WatchRequest(
         range(query),
-        begin(query, request.getHeader(LAST_EVENT_ID)),
+        start(query, request.getHeader(LAST_EVENT_ID)),
         !query.has("values") || query.flag("values"),
         query.flag("previous"),
-        follower(query.text("follower")),
+        mirror(query.text("follower")),
         progress(query));
   }
 
@@ -84,38 +84,38 @@ record WatchRequest(
    * Returns where to begin. A browser repeats the URL when it resumes, so its header takes
    * precedence.
    */
-  private static Begin begin(QueryParameters query, @Nullable String lastEventId) {
-    Begin first = begin(query);
+  private static Start start(QueryParameters query, @Nullable String lastEventId) {
+    Start first = start(query);
     return lastEventId == null || lastEventId.isEmpty() ? first : after(LAST_EVENT_ID, lastEventId);
   }
 
-  private static Begin begin(QueryParameters query) {
+  private static Start start(QueryParameters query) {
     boolean snapshot = query.flag("snapshot");
     String after = query.text("after");
     if (after == null) {
-      return snapshot ? new Begin.Snapshot() : new Begin.Now();
+      return snapshot ? new Start.Snapshot() : new Start.Now();
     }
     if (snapshot) {
       throw StoreErrors.malformed("snapshot", "Give snapshot or after, not both.");
     }
-    return after.equals("oldest") ? new Begin.Oldest() : after("after", after);
+    return after.equals("oldest") ? new Start.Oldest() : after("after", after);
   }
 
-  private static Begin.After after(String field, String text) {
+  private static Start.After after(String field, String text) {
     int dash = text.indexOf('-');
     Revision revision = QueryParameters.revision(field, text.substring(dash + 1));
     if (dash < 0) {
-      return new Begin.After(revision, null);
+      return new Start.After(revision, null);
     }
     try {
-      return new Begin.After(revision, new StoreId(text.substring(0, dash)));
+      return new Start.After(revision, new StoreId(text.substring(0, dash)));
     } catch (IllegalArgumentException _) {
       throw StoreErrors.malformed(
           field, "This must be a revision, or the id of an event: <store id>-<revision>.");
     }
   }
 
-  private static @Nullable StoreId follower(@Nullable String text) {
+  private static @Nullable StoreId mirror(@Nullable String text) {
     try {
       return text == null ? null : new StoreId(text);
     } catch (IllegalArgumentException _) {
@@ -126,10 +126,10 @@ record WatchRequest(
   private static Duration progress(QueryParameters query) {
     String text = query.text("progress");
     if (text == null) {
-      return PROGRESS;
+      return DEFAULT_PROGRESS;
     }
     Duration progress = FieldValidation.duration("progress", text, "PT10S");
-    if (progress.compareTo(SHORTEST_PROGRESS) < 0 || progress.compareTo(LONGEST_PROGRESS) > 0) {
+    if (progress.compareTo(MIN_PROGRESS) < 0 || progress.compareTo(MAX_PROGRESS) > 0) {
       throw StoreErrors.malformed("progress", "This must be PT1S to PT5M.");
     }
     return progress;

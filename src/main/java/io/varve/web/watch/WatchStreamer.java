@@ -46,40 +46,41 @@ final class WatchStreamer {
   /** How often a stream that waits looks whether its client is still there. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  private final Bulkheads admission;
+  private final Bulkheads bulkheads;
   private final WorkPools pools;
-  private final WatcherLimit places;
+  private final WatcherLimit watcherLimit;
   private final WatchMeters meters;
 
-  WatchStreamer(Bulkheads admission, WorkPools pools, WatcherLimit places, WatchMeters meters) {
-    this.admission = admission;
+  WatchStreamer(
+      Bulkheads bulkheads, WorkPools pools, WatcherLimit watcherLimit, WatchMeters meters) {
+    this.bulkheads = bulkheads;
     this.pools = pools;
-    this.places = places;
+    this.watcherLimit = watcherLimit;
     this.meters = meters;
   }
 
   /**
-   * Sends what {@code asked} asks for, until the client is gone, the server ends the stream, or it
+   * Sends what {@code watch} asks for, until the client is gone, the server ends the stream, or it
    * fails. A refusal is thrown before the first byte is sent. Throws {@link
    * java.io.UncheckedIOException} where the client is gone.
    */
   void send(
       HttpServletRequest request,
-      WatchRequest asked,
+      WatchRequest watch,
       StreamCredentials caller,
       StoreSession session,
       WatchOutput out) {
-    Revision begin = begin(asked, session);
-    try (Watcher watcher = watch(session.feed(), asked.range(), begin)) {
+    Revision start = startRevision(watch, session);
+    try (Watcher watcher = watch(session.feed(), watch.range(), start)) {
       // Not for a follower that resumes: it could keep the same part forever, an hour at a time.
-      if (asked.follower() != null && asked.begin() instanceof WatchRequest.Begin.Snapshot) {
+      if (watch.mirror() != null && watch.start() instanceof WatchRequest.Start.Snapshot) {
         watcher.keepLog();
       }
-      var stream = new Stream(request, asked, caller, session, out);
-      out.begin();
+      var stream = new Stream(request, watch, caller, session, out);
+      out.start();
       WatchJson last;
       try {
-        last = goAway(stream.send(watcher, begin));
+        last = goAway(stream.send(watcher, start));
       } catch (StoreException e) {
         FeedEnd end = watcher.end();
         last = end == null ? failure(request, e) : goAway(Reason.of(end));
@@ -93,11 +94,11 @@ final class WatchStreamer {
     }
   }
 
-  private static Revision begin(WatchRequest asked, StoreSession session) {
-    return switch (asked.begin()) {
-      case WatchRequest.Begin.Now _, WatchRequest.Begin.Snapshot _ -> session.feed().newest();
-      case WatchRequest.Begin.Oldest _ -> session.feed().oldest();
-      case WatchRequest.Begin.After(Revision revision, var storeId) -> {
+  private static Revision startRevision(WatchRequest watch, StoreSession session) {
+    return switch (watch.start()) {
+      case WatchRequest.Start.Now _, WatchRequest.Start.Snapshot _ -> session.feed().newest();
+      case WatchRequest.Start.Oldest _ -> session.feed().oldest();
+      case WatchRequest.Start.After(Revision revision, var storeId) -> {
         var open = session.store().storeId();
         if (storeId != null && !storeId.equals(open)) {
           throw StoreErrors.otherHistory(storeId, open);
@@ -111,11 +112,11 @@ final class WatchStreamer {
     try {
       return feed.watch(range, after);
     } catch (StoreException e) {
-      throw explained(e);
+      throw withRemedy(e);
     }
   }
 
-  private static StoreException explained(StoreException e) {
+  private static StoreException withRemedy(StoreException e) {
     return e.code() == ErrorCode.REVISION_PRUNED ? StoreErrors.watchTooLate(e) : e;
   }
 
@@ -124,12 +125,12 @@ final class WatchStreamer {
   }
 
   private static WatchJson failure(HttpServletRequest request, StoreException e) {
-    return new WatchJson.Broken(ProblemWriter.body(request, explained(e)));
+    return new WatchJson.Failure(ProblemWriter.body(request, withRemedy(e)));
   }
 
   private final class Stream {
     private final HttpServletRequest request;
-    private final WatchRequest asked;
+    private final WatchRequest watch;
     private final StreamCredentials caller;
     private final StoreSession session;
     private final WatchOutput out;
@@ -137,57 +138,57 @@ final class WatchStreamer {
     private final ByteBudget.Share share;
 
     /** The last revision that the client can resume from; -1 if it has none yet. */
-    private long told = -1;
+    private long lastSentRevision = -1;
 
     private long snapshotEntries;
 
     Stream(
         HttpServletRequest request,
-        WatchRequest asked,
+        WatchRequest watch,
         StreamCredentials caller,
         StoreSession session,
         WatchOutput out) {
       this.request = request;
-      this.asked = asked;
+      this.watch = watch;
       this.caller = caller;
       this.session = session;
       this.out = out;
       this.share = ByteBudget.of(request);
       this.encoder =
-          new WatchEncoder(asked, caller.principal(), session.transactions(), out, share);
+          new WatchEncoder(watch, caller.principal(), session.transactions(), out, share);
     }
 
     /** Sends all that was asked for until the server has a reason to end the stream. */
-    Reason send(Watcher watcher, Revision begin) throws InterruptedException {
-      if (asked.begin() instanceof WatchRequest.Begin.Snapshot) {
-        Reason early = sendSnapshot(watcher, begin);
+    Reason send(Watcher watcher, Revision start) throws InterruptedException {
+      if (watch.start() instanceof WatchRequest.Start.Snapshot) {
+        Reason early = sendSnapshot(watcher, start);
         if (early != null) {
           return early;
         }
       }
-      return follow(watcher);
+      return streamCommits(watcher);
     }
 
     /** Sends the entries. Returns null once all are sent, otherwise why the stream ends. */
     private @Nullable Reason sendSnapshot(Watcher watcher, Revision revision) {
       // A mirror copies expired keys too: this store may be a mirror that has yet to renew them.
       ReadPoint state =
-          asked.follower() == null
+          watch.mirror() == null
               ? session.transactions().withoutExpired(revision)
               : new ReadPoint.AtRevision(revision);
       Reason early =
-          admission.stream(
+          bulkheads.stream(
               () -> session.transactions().read(state, view -> sendEntries(watcher, view)));
       if (early == null) {
         out.write(new WatchJson.SnapshotEnd(revision.value(), snapshotEntries));
         out.flush();
-        told = revision.value();
+        lastSentRevision = revision.value();
       }
       return early;
     }
 
     private @Nullable Reason sendEntries(Watcher watcher, ReadView view) {
-      KeyRange rest = asked.range();
+      KeyRange rest = watch.range();
       while (rest != null) {
         FeedEnd end = watcher.end();
         if (end != null) {
@@ -207,7 +208,7 @@ final class WatchStreamer {
     }
 
     private Step read(ReadView view, KeyRange from) {
-      boolean keysOnly = !asked.values();
+      boolean keysOnly = !watch.values();
       ScanPage page =
           view.scan(
               from, new ScanOptions(EntryStreamWriter.STEP_ENTRIES, LARGE_BYTES, false, keysOnly));
@@ -222,40 +223,40 @@ final class WatchStreamer {
     }
 
     /** Sends commits and progress. */
-    private Reason follow(Watcher watcher) throws InterruptedException {
+    private Reason streamCommits(Watcher watcher) throws InterruptedException {
       while (true) {
         FeedEnd end = watcher.end(); // before the last look, so that nothing is left out
         if (!caller.isUnchanged()) {
           return Reason.ACCESS_CHANGED;
         }
         boolean wasBehind = watcher.isBehind();
-        Taken taken = sendNext(watcher, wasBehind);
+        BatchProgress taken = sendNext(watcher, wasBehind);
         if (end != null) {
           return Reason.of(end);
         }
         boolean isBehind = watcher.isBehind();
-        if (wasBehind && !isBehind && taken.upTo() > told) {
+        if (wasBehind && !isBehind && taken.upTo() > lastSentRevision) {
           sendProgress(taken.upTo());
         }
         if (isBehind) {
-          pause(places.payNanos(taken.logBytes()), taken.upTo());
+          pause(watcherLimit.throttleNanos(taken.logBytes()), taken.upTo());
         } else {
           sendProgressIfDue(taken.upTo());
-          Duration untilProgress = asked.progress().minusNanos(out.quietNanos());
+          Duration untilProgress = watch.progress().minusNanos(out.quietNanos());
           watcher.await(Collections.min(List.of(untilProgress, CHECK_INTERVAL)));
         }
       }
     }
 
     /** Takes and sends commits, and keeps none of them. */
-    private Taken sendNext(Watcher watcher, boolean isBehind) {
+    private BatchProgress sendNext(Watcher watcher, boolean isBehind) {
       share.resize(0);
-      LongPredicate hasRoom = bytes -> bytes <= 2 * LARGE_BYTES || share.tryAdd(bytes);
+      LongPredicate fitsBudget = bytes -> bytes <= 2 * LARGE_BYTES || share.tryAdd(bytes);
       Watcher.Batch batch =
-          isBehind ? pools.next(() -> watcher.take(hasRoom)) : watcher.take(hasRoom);
+          isBehind ? pools.next(() -> watcher.take(fitsBudget)) : watcher.take(fitsBudget);
       send(batch);
       share.resize(Math.min(share.bytes(), watcher.bufferBytes()));
-      return new Taken(batch.upTo(), batch.logBytes());
+      return new BatchProgress(batch.upTo(), batch.logBytes());
     }
 
     private void pause(long nanos, long upTo) throws InterruptedException {
@@ -269,7 +270,7 @@ final class WatchStreamer {
     /** Progress also tests the connection: only a write that fails proves that a client is gone. */
     private void sendProgressIfDue(long upTo) {
       long quietNanos = out.quietNanos();
-      if (quietNanos >= asked.progress().toNanos()
+      if (quietNanos >= watch.progress().toNanos()
           || (quietNanos >= CHECK_INTERVAL.toNanos()
               && ClientDisconnectValve.isClosedByClient(request))) {
         sendProgress(upTo);
@@ -279,7 +280,7 @@ final class WatchStreamer {
     private void sendProgress(long upTo) {
       out.write(new WatchJson.Progress(upTo));
       out.flush();
-      told = upTo;
+      lastSentRevision = upTo;
     }
 
     private void send(Watcher.Batch batch) {
@@ -287,7 +288,7 @@ final class WatchStreamer {
       for (FeedEvent event : batch.events()) {
         if (encoder.write(event)) {
           sent++;
-          told = event.revision();
+          lastSentRevision = event.revision();
         }
       }
       if (sent > 0) {
@@ -306,5 +307,5 @@ final class WatchStreamer {
   private record Step(JsonOutput lines, @Nullable KeyRange rest) {}
 
   /** What is left of a {@link Watcher.Batch} once its events are sent. */
-  private record Taken(long upTo, long logBytes) {}
+  private record BatchProgress(long upTo, long logBytes) {}
 }

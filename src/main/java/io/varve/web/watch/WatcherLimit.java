@@ -19,37 +19,37 @@ public final class WatcherLimit {
   private final Map<String, Integer> byCaller = new ConcurrentHashMap<>();
 
   /** The time by which all reads so far are within the rate of the settings. */
-  private final AtomicLong paidUntil;
+  private final AtomicLong nextFreeNanos;
 
   public WatcherLimit(WatchSettings settings, LongSupplier nanoTime) {
     this.settings = settings;
     this.nanoTime = nanoTime;
-    this.paidUntil = new AtomicLong(nanoTime.getAsLong());
+    this.nextFreeNanos = new AtomicLong(nanoTime.getAsLong());
   }
 
   /** The place of one watcher, which is free again once this is closed. */
-  interface Place extends AutoCloseable {
+  interface Permit extends AutoCloseable {
     @Override
     void close();
   }
 
   /** Takes a place for a caller. Throws TOO_MANY_REQUESTS. */
-  Place take(String callerId) {
+  Permit acquire(String callerId) {
     if (all.incrementAndGet() > settings.maxWatchers()) {
       all.decrementAndGet();
       throw tooMany("There are", settings.maxWatchers());
     }
     int own = byCaller.merge(callerId, 1, Integer::sum);
-    Place place =
+    Permit permit =
         () -> {
           byCaller.computeIfPresent(callerId, (_, count) -> count == 1 ? null : count - 1);
           all.decrementAndGet();
         };
     if (own > settings.maxWatchersPerCaller()) {
-      place.close();
+      permit.close();
       throw tooMany("This caller has", settings.maxWatchersPerCaller());
     }
-    return place;
+    return permit;
   }
 
   private static RuntimeException tooMany(String subject, int limit) {
@@ -62,10 +62,10 @@ public final class WatcherLimit {
   /**
    * Notes that {@code bytes} were read from the log. Returns how long to wait before reading more.
    */
-  long payNanos(long bytes) {
+  long throttleNanos(long bytes) {
     long now = nanoTime.getAsLong();
     long cost = (long) ((double) bytes / settings.catchUpBytes() * SECOND_NANOS);
-    long until = paidUntil.updateAndGet(paid -> Math.max(paid - now, 0) + now + cost);
+    long until = nextFreeNanos.updateAndGet(next -> Math.max(next - now, 0) + now + cost);
     return until - now;
   }
 }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ final class CheckpointsIT {
   @Test
   void create_answersWithAllThereIsToKnow() {
     long revision = api.put("/v1/kv/checkpointed", "v").revision();
-    Answer created = api.post(PATH, "");
+    Response created = api.post(PATH, "");
     assertThat(created.status()).isEqualTo(201);
     assertStateHeaders(created);
     JsonNode made = created.json();
@@ -72,7 +72,7 @@ final class CheckpointsIT {
   @Test
   void verify_ofASoundOne() {
     JsonNode made = api.post(PATH, "").json();
-    Answer verified = api.post(PATH + "/" + made.get("id").asString() + "/verify", "");
+    Response verified = api.post(PATH + "/" + made.get("id").asString() + "/verify", "");
     JsonNode found = verified.json();
     assertJson(
         verified,
@@ -110,7 +110,7 @@ final class CheckpointsIT {
   @Test
   void delete_removesIt() {
     String id = api.post(PATH, "").json().get("id").asString();
-    Answer deleted = api.delete(PATH + "/" + id);
+    Response deleted = api.delete(PATH + "/" + id);
     assertThat(deleted.status()).isEqualTo(204);
     assertThat(deleted.body()).isEmpty();
     assertStateHeaders(deleted);
@@ -127,9 +127,9 @@ final class CheckpointsIT {
     }
   }
 
-  private static void assertNotFound(Answer answer, String path) {
+  private static void assertNotFound(Response response, String path) {
     assertProblem(
-        answer,
+        response,
         Problem.of(
             404,
             "CHECKPOINT_NOT_FOUND",

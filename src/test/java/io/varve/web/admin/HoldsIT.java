@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,25 +43,25 @@ final class HoldsIT {
   }
 
   private String add(String body) {
-    Answer made = api.post(PATH, body);
+    Response made = api.post(PATH, body);
     assertThat(made.status()).as(made.body()).isEqualTo(201);
     return PATH + "/" + made.json().get("id").asString();
   }
 
-  private Answer renew(String path, String body) {
+  private Response renew(String path, String body) {
     return api.put(path, body, "Content-Type", "application/json");
   }
 
   private void pruneAll() {
     api.post("/v1/admin/flush", "");
-    Answer prune = api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
+    Response prune = api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     assertThat(prune.status()).isEqualTo(200);
   }
 
   @Test
   void add_tellsWhatIsHeldAndUntilWhen() {
     long revision = api.put("/v1/kv/held/add", "v").revision();
-    Answer made =
+    Response made =
         api.post(
             PATH, "{\"revision\":" + revision + ",\"ttl\":\"PT6H\",\"label\":\"nightly export\"}");
     JsonNode json = made.json();
@@ -109,21 +109,21 @@ final class HoldsIT {
     assertThat(api.get("/v1/status").json().get("oldestSnapshotRevision").asLong())
         .isEqualTo(first);
 
-    Answer released = api.delete(hold);
+    Response released = api.delete(hold);
     assertThat(released.status()).isEqualTo(204);
     assertThat(released.body()).isEmpty();
     assertStateHeaders(released);
     pruneAll();
-    Answer gone = api.get("/v1/kv/held/pruned?revision=" + first);
+    Response gone = api.get("/v1/kv/held/pruned?revision=" + first);
     assertThat(gone.json().get("code").asString()).isEqualTo("REVISION_PRUNED");
     assertNotFound(hold, api.delete(hold));
     assertNotFound(hold, api.get(hold));
     assertNotFound(hold, renew(hold, "{\"ttl\":\"PT1H\"}"));
   }
 
-  private static void assertNotFound(String hold, Answer answer) {
+  private static void assertNotFound(String hold, Response response) {
     assertProblem(
-        answer,
+        response,
         Problem.of(
             404,
             "HOLD_NOT_FOUND",
@@ -146,7 +146,7 @@ final class HoldsIT {
   void renew_countsFromNow() {
     String hold = add("{\"ttl\":\"PT1H\",\"label\":\"x\"}");
     JsonNode before = api.get(hold).json();
-    Answer renewed = renew(hold, "{\"ttl\":\"PT6H\"}");
+    Response renewed = renew(hold, "{\"ttl\":\"PT6H\"}");
     assertThat(renewed.status()).isEqualTo(200);
     assertThat(renewed.json().get("label").asString()).isEqualTo("x");
     assertThat(renewed.json().get("createdAt")).isEqualTo(before.get("createdAt"));
@@ -170,7 +170,7 @@ final class HoldsIT {
   void add_tooMany() {
     add("{\"ttl\":\"PT1H\"}");
     add("{\"ttl\":\"PT2H\"}");
-    Answer refused = api.post(PATH, "{\"ttl\":\"PT1H\"}");
+    Response refused = api.post(PATH, "{\"ttl\":\"PT1H\"}");
     JsonNode problem = refused.json();
     assertThat(refused.header("Retry-After")).isNotEmpty();
     assertProblem(
@@ -181,13 +181,13 @@ final class HoldsIT {
                 "Too many requests",
                 "There are 2 holds, which is the limit. Release one or try later.",
                 PATH)
-            .worthARetry()
+            .asRetryable()
             .with("\"limit\":2,\"retryAfterMs\":" + problem.get("retryAfterMs").asLong()));
   }
 
   @Test
   void add_inTheFuture() {
-    Answer refused = api.post(PATH, "{\"ttl\":\"PT1H\",\"revision\":9007199254740991}");
+    Response refused = api.post(PATH, "{\"ttl\":\"PT1H\",\"revision\":9007199254740991}");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.json().get("code").asString()).isEqualTo("REVISION_IN_FUTURE");
   }
@@ -212,7 +212,7 @@ final class HoldsIT {
         "'' | body"
       })
   void add_malformed(String body, String field) {
-    Answer refused = api.post(PATH, body);
+    Response refused = api.post(PATH, body);
     assertThat(refused.status()).as(refused.body()).isEqualTo(400);
     assertThat(refused.json().get("code").asString()).isEqualTo("MALFORMED_REQUEST");
     assertThat(refused.json().get("field").asString()).isEqualTo(field);
@@ -221,7 +221,7 @@ final class HoldsIT {
 
   @Test
   void add_longLabel() {
-    Answer refused = api.post(PATH, "{\"ttl\":\"PT1H\",\"label\":\"" + "x".repeat(129) + "\"}");
+    Response refused = api.post(PATH, "{\"ttl\":\"PT1H\",\"label\":\"" + "x".repeat(129) + "\"}");
     assertThat(refused.json().get("field").asString()).isEqualTo("label");
   }
 

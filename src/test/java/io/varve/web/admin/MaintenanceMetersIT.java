@@ -23,7 +23,7 @@ final class MaintenanceMetersIT {
       api.put("/v1/kv/upkeep", "value");
       assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
     }
-    Api.Answer pruned = api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
+    Api.Response pruned = api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     assertThat(pruned.status()).as(pruned.body()).isEqualTo(200);
     assertThat(meters.get("varve.prune.versions").functionCounter().count()).isGreaterThan(before);
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ final class RestoreIT {
   }
 
   private String checkpoint() {
-    Answer made = api().post(CHECKPOINTS, "");
+    Response made = api().post(CHECKPOINTS, "");
     assertThat(made.status()).as(made.body()).isEqualTo(201);
     return made.json().get("id").asString();
   }
@@ -39,16 +39,16 @@ final class RestoreIT {
     return api().get("/v1/status").storeId();
   }
 
-  private Answer restore(String id, String storeId) {
+  private Response restore(String id, String storeId) {
     return api()
         .send("POST", CHECKPOINTS + "/" + id + "/restore", "", "If-Match", '"' + storeId + '"');
   }
 
-  private Answer at(String key, JsonNode version) {
+  private Response at(String key, JsonNode version) {
     return api().get("/v1/kv/" + key + "?at=" + version.get("time").asString());
   }
 
-  private static void expect(Answer refused, int status, String code) {
+  private static void expect(Response refused, int status, String code) {
     assertThat(refused.status()).as(refused.body()).isEqualTo(status);
     assertThat(refused.json().get("code").asString()).isEqualTo(code);
   }
@@ -61,7 +61,7 @@ final class RestoreIT {
     assertThat(restore(id, before).status()).isEqualTo(200);
     api().put("/v1/kv/restore/since", "acknowledged");
 
-    Answer again = restore(id, before);
+    Response again = restore(id, before);
     expect(again, 412, "PRECONDITION_FAILED");
     assertThat(again.json().get("currentStoreId").asString()).isEqualTo(storeId());
     assertThat(again.etag()).isEqualTo('"' + storeId() + '"');
@@ -90,22 +90,22 @@ final class RestoreIT {
 
   @Test
   void restore_bringsTheStateBack_andRefusesWhatWasOfTheOldStore() {
-    Answer first = api().put("/v1/kv/restore/a", "1");
+    Response first = api().put("/v1/kv/restore/a", "1");
     for (int i = 0; i < 10; i++) {
       api().put("/v1/kv/restore/page/" + i, "x");
     }
     String id = checkpoint();
-    Answer page = api().get("/v1/entries?prefix=restore/page/&limit=2");
+    Response page = api().get("/v1/entries?prefix=restore/page/&limit=2");
     String token = page.json().get("nextPageToken").asString();
-    Answer overwritten = api().put("/v1/kv/restore/a", "2");
-    Answer added = api().put("/v1/kv/restore/added", "3");
+    Response overwritten = api().put("/v1/kv/restore/a", "2");
+    Response added = api().put("/v1/kv/restore/added", "3");
     JsonNode times = api().get("/v1/history?key=restore/a").json().get("versions");
     String transaction = api().post("/v1/transactions", "{}").json().get("id").asString();
 
-    Answer restored = restore(id, storeId());
+    Response restored = restore(id, storeId());
     assertThat(restored.status()).as(restored.body()).isEqualTo(200);
 
-    Answer back = api().get("/v1/kv/restore/a");
+    Response back = api().get("/v1/kv/restore/a");
     assertThat(back.body()).isEqualTo("1");
     assertThat(back.storeId())
         .isEqualTo(restored.json().get("storeId").asString())
@@ -134,7 +134,7 @@ final class RestoreIT {
     assertThat(at("restore/a", times.get(1)).body()).isEqualTo("1");
     expect(api().get("/v1/kv/restore/a?at=2100-01-01T00:00:00Z"), 400, "REVISION_IN_FUTURE");
     assertThat(api().get("/v1/transactions/" + transaction).status()).isEqualTo(404);
-    Answer next = api().put("/v1/kv/restore/next", "4");
+    Response next = api().put("/v1/kv/restore/next", "4");
     assertThat(next.revision()).isGreaterThan(added.revision());
     assertThat(next.revision()).isGreaterThan(restored.json().get("ceiling").asLong());
     assertThat(api().get("/readyz").status()).isEqualTo(200);
@@ -156,14 +156,14 @@ final class RestoreIT {
                   () -> {
                     while (!ended.get()) {
                       seen.add(api().put(path, "x").status());
-                      Answer read = api().get("/v1/kv/load/fixed");
+                      Response read = api().get("/v1/kv/load/fixed");
                       seen.add(read.status());
                       assertThat(read.status() == 503 || read.body().equals("kept")).isTrue();
                     }
                   }));
     }
     await().until(() -> seen.size() > 100);
-    Answer restored = restore(id, storeId());
+    Response restored = restore(id, storeId());
     assertThat(restored.status()).as(restored.body()).isEqualTo(200);
     int before = seen.size();
     await().until(() -> seen.size() > before + 100);
@@ -177,7 +177,7 @@ final class RestoreIT {
 
   @Test
   void restore_ofAnUnknownOne_isRefused() {
-    Answer refused = api().post(CHECKPOINTS + "/20200101T000000Z-r1/restore", "");
+    Response refused = api().post(CHECKPOINTS + "/20200101T000000Z-r1/restore", "");
     assertThat(refused.status()).isEqualTo(404);
     assertThat(refused.json().get("code").asString()).isEqualTo("CHECKPOINT_NOT_FOUND");
   }

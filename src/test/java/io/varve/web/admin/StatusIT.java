@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,11 +66,11 @@ final class StatusIT {
     api.post("/v1/admin/prune", "");
     long keys = api.get("/v1/status").json().get("keys").asLong();
     long revision = api.put("/v1/kv/status", "v").revision();
-    Answer answer = api.get("/v1/status");
-    JsonNode status = answer.json();
-    assertThat(answer.status()).isEqualTo(200);
+    Response response = api.get("/v1/status");
+    JsonNode status = response.json();
+    assertThat(response.status()).isEqualTo(200);
     assertThat(status.get("version").asString()).isNotEmpty();
-    assertThat(status.get("storeId").asString()).isEqualTo(answer.storeId());
+    assertThat(status.get("storeId").asString()).isEqualTo(response.storeId());
     assertThat(status.get("state").asString()).isEqualTo("OPEN");
     assertThat(status.get("durability").asString()).isEqualTo("SYNC_ON_COMMIT");
     assertThat(status.get("revision").asLong()).isEqualTo(revision);
@@ -90,7 +90,7 @@ final class StatusIT {
     api.post("/v1/admin/flush", "");
     api.put("/v1/kv/flushed", "1");
     long revision = api.put("/v1/kv/flushed", "2").revision();
-    Answer flush = api.send("POST", "/v1/admin/flush", "");
+    Response flush = api.send("POST", "/v1/admin/flush", "");
     long bytes = flush.json().get("bytes").asLong();
     long lastDurationMs = flush.json().get("lastDurationMs").asLong();
     assertThat(bytes).isPositive();
@@ -115,7 +115,7 @@ final class StatusIT {
   @Test
   void prune_dryRun_removesNothing() {
     long first = superseded("dry");
-    Answer dry =
+    Response dry =
         api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\",\"dryRun\":true}");
     assertThat(dry.status()).isEqualTo(200);
     assertThat(dry.json().get("dryRun").asBoolean()).isTrue();
@@ -126,7 +126,7 @@ final class StatusIT {
   @Test
   void prune_strict_removesWhatIsSuperseded() {
     long first = superseded("strict");
-    Answer prune = api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
+    Response prune = api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     assertThat(prune.status()).isEqualTo(200);
     assertThat(prune.json().get("versions").asLong()).isPositive();
     assertThat(prune.json().get("complete").asBoolean()).isTrue();
@@ -138,7 +138,7 @@ final class StatusIT {
   @Test
   void prune_withoutBody_keepsToTheSettings() {
     long first = superseded("young");
-    Answer prune = api.send("POST", "/v1/admin/prune", "");
+    Response prune = api.send("POST", "/v1/admin/prune", "");
     assertThat(prune.status()).isEqualTo(200);
     assertThat(api.get("/v1/kv/young?revision=" + first).body()).isEqualTo("1");
   }
@@ -146,34 +146,34 @@ final class StatusIT {
   @Test
   void compact_isBegun() {
     long first = superseded("compacted");
-    Answer answer = startCompaction();
-    assertJson(answer, 202, "{\"state\":\"RUNNING\"}");
+    Response response = startCompaction();
+    assertJson(response, 202, "{\"state\":\"RUNNING\"}");
     assertThat(api.get("/v1/kv/compacted?revision=" + first).body()).isEqualTo("1");
-    Answer again = startCompaction();
+    Response again = startCompaction();
     assertThat(again.status()).as("once the first is done").isEqualTo(202);
   }
 
   /** Begins one as soon as none is running. */
-  private Answer startCompaction() {
+  private Response startCompaction() {
     return await()
         .until(
             () -> {
-              Answer answer = api.post("/v1/admin/compact", "");
-              if (answer.status() == 409) {
+              Response response = api.post("/v1/admin/compact", "");
+              if (response.status() == 409) {
                 assertProblem(
-                    answer,
+                    response,
                     Problem.of(
                             409,
                             "JOB_RUNNING",
                             "Job is running",
                             "The compact job is running. Try again when it has finished.",
                             "/v1/admin/compact")
-                        .worthARetry()
+                        .asRetryable()
                         .with("\"job\":\"compact\""));
               }
-              return answer;
+              return response;
             },
-            answer -> answer.status() != 409);
+            response -> response.status() != 409);
   }
 
   private long superseded(String key) {
@@ -212,9 +212,10 @@ final class StatusIT {
   @ParameterizedTest
   @ValueSource(strings = {"/v1/admin/flush", "/v1/admin/compact", "/v1/admin/checkpoints"})
   void upkeep_refusesABodyThatItDoesNotTake(String path) {
-    Answer answer = api.send("POST", path, "{\"dryRun\":true}", "Content-Type", "application/json");
-    assertThat(answer.status()).as(answer.body()).isEqualTo(400);
-    assertThat(answer.json().get("field").asString()).isEqualTo("body");
+    Response response =
+        api.send("POST", path, "{\"dryRun\":true}", "Content-Type", "application/json");
+    assertThat(response.status()).as(response.body()).isEqualTo(400);
+    assertThat(response.json().get("field").asString()).isEqualTo("body");
   }
 
   @Test

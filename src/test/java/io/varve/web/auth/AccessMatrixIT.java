@@ -8,7 +8,7 @@ import io.varve.security.access.Grant;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.EmptyStore;
 import io.varve.web.TokenFixture;
 import io.varve.web.VarveServer;
@@ -326,16 +326,16 @@ final class AccessMatrixIT {
             "Bearer token-of-expired-admin",
             "Basic dG9rZW4tb2YtQQ==",
             "token-of-A")) {
-      Answer answer = send(endpoint, authorization);
+      Response response = send(endpoint, authorization);
       boolean isOpen = endpoint.whom().equals(OPEN);
-      assertThat(answer.status() == 401)
-          .as("%s with '%s': %s", endpoint, authorization, answer.status())
+      assertThat(response.status() == 401)
+          .as("%s with '%s': %s", endpoint, authorization, response.status())
           .isEqualTo(!isOpen);
       if (isOpen) {
         assertThat(audit()).isEmpty();
       } else {
-        assertThat(answer.header("WWW-Authenticate")).isEqualTo("Bearer");
-        assertAudited(endpoint, answer, "refused", null, "UNAUTHENTICATED");
+        assertThat(response.header("WWW-Authenticate")).isEqualTo("Bearer");
+        assertAudited(endpoint, response, "refused", null, "UNAUTHENTICATED");
       }
     }
     for (String role : ROLES.keySet()) {
@@ -344,25 +344,25 @@ final class AccessMatrixIT {
   }
 
   private void checkRole(Endpoint endpoint, String role) throws IOException {
-    Answer answer = send(endpoint, "Bearer token-of-" + role);
-    String what = endpoint + " as " + role + ": " + answer.status() + " " + answer.body();
+    Response response = send(endpoint, "Bearer token-of-" + role);
+    String what = endpoint + " as " + role + ": " + response.status() + " " + response.body();
     if (endpoint.whom().equals(OPEN)) {
-      assertThat(answer.status()).as(what).isEqualTo(200);
+      assertThat(response.status()).as(what).isEqualTo(200);
       assertThat(audit()).as(what).isEmpty();
     } else if (!endpoint.lets(role)) {
-      assertThat(answer.status()).as(what).isEqualTo(403);
-      assertAudited(endpoint, answer, "refused", role, "FORBIDDEN");
+      assertThat(response.status()).as(what).isEqualTo(403);
+      assertAudited(endpoint, response, "refused", role, "FORBIDDEN");
     } else {
-      assertThat(answer.status()).as(what).isNotIn(401, 403, 500);
+      assertThat(response.status()).as(what).isNotIn(401, 403, 500);
       if (endpoint.isAdmin()) {
-        assertAudited(endpoint, answer, "admin", role, null);
+        assertAudited(endpoint, response, "admin", role, null);
       } else {
         assertThat(audit()).as(what).isEmpty();
       }
     }
   }
 
-  private Answer send(Endpoint endpoint, String authorization) {
+  private Response send(Endpoint endpoint, String authorization) {
     List<String> headers = new ArrayList<>();
     if (!authorization.isEmpty()) {
       headers.addAll(List.of("Authorization", authorization));
@@ -383,7 +383,11 @@ final class AccessMatrixIT {
   }
 
   private static void assertAudited(
-      Endpoint endpoint, Answer answer, String kind, @Nullable String role, @Nullable String code)
+      Endpoint endpoint,
+      Response response,
+      String kind,
+      @Nullable String role,
+      @Nullable String code)
       throws IOException {
     List<JsonNode> lines = audit();
     assertThat(lines).as("%s: one line", endpoint).hasSize(1);
@@ -392,8 +396,8 @@ final class AccessMatrixIT {
     assertThat(line.path("who").asString("")).isEqualTo(role == null ? "" : "token:" + role);
     assertThat(line.path("method").asString()).isEqualTo(endpoint.method());
     assertThat(line.path("path").asString()).isEqualTo(endpoint.path().replaceFirst("\\?.*", ""));
-    assertThat(line.path("status").asInt()).isEqualTo(answer.status());
-    assertThat(line.path("revision").asString()).isEqualTo(answer.header("Varve-Revision"));
+    assertThat(line.path("status").asInt()).isEqualTo(response.status());
+    assertThat(line.path("revision").asString()).isEqualTo(response.header("Varve-Revision"));
     assertThat(line.path("from").asString()).isEqualTo("127.0.0.1");
     assertThat(Instant.parse(line.path("time").asString())).isBeforeOrEqualTo(Instant.now());
     if (code != null) {
@@ -451,7 +455,7 @@ final class AccessMatrixIT {
     Endpoint some = Endpoint.of("POST", "/actuator/loggers/io.varve.none", setBack, ADMIN);
     assertThat(send(some, "Bearer token-of-A").status()).isEqualTo(204);
     Endpoint root = Endpoint.of("POST", "/actuator/loggers/ROOT", setBack, ADMIN);
-    Answer refused = send(root, "Bearer token-of-A");
+    Response refused = send(root, "Bearer token-of-A");
     assertThat(refused.status()).as(refused.body()).isEqualTo(400);
     assertThat(refused.json().get("code").asString()).isEqualTo("MALFORMED_REQUEST");
   }

@@ -11,7 +11,7 @@ import io.varve.security.access.Grant;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.EmptyStore;
 import io.varve.web.TokenFixture;
 import io.varve.web.VarveServer;
@@ -84,7 +84,7 @@ final class AccessPropertyIT {
     grant(Arrays.stream(Role.values()).map(Grant::everywhere).toList());
   }
 
-  private Answer send(String token, Draft draft) {
+  private Response send(String token, Draft draft) {
     List<String> headers = new ArrayList<>(List.of("Authorization", "Bearer " + token));
     if (!draft.contentType().isEmpty()) {
       headers.addAll(List.of(draft.isRead() ? "Accept" : "Content-Type", draft.contentType()));
@@ -92,11 +92,11 @@ final class AccessPropertyIT {
     return api.send(draft.method(), draft.path(), draft.body(), headers.toArray(String[]::new));
   }
 
-  private Answer get(String token, String path) {
+  private Response get(String token, String path) {
     return api.get(path, "Authorization", "Bearer " + token);
   }
 
-  private Answer post(String token, String path, String json, String... headers) {
+  private Response post(String token, String path, String json, String... headers) {
     List<String> all =
         new ArrayList<>(
             List.of("Authorization", "Bearer " + token, "Content-Type", "application/json"));
@@ -202,14 +202,14 @@ final class AccessPropertyIT {
   private boolean check(Draft draft) {
     String what = draft + " with " + grants;
     Map<String, String> before = state();
-    Answer answer = send(CALLER, draft);
+    Response response = send(CALLER, draft);
     Map<String, String> after = state();
     boolean isAllowed = mayAll(draft.needs());
-    assertThat(!isRefused(answer)).as(what + ": " + answer.body()).isEqualTo(isAllowed);
+    assertThat(!isRefused(response)).as(what + ": " + response.body()).isEqualTo(isAllowed);
     if (isAllowed) {
-      assertThat(answer.status()).as(what + ": " + answer.body()).isIn(200, 201, 404, 410);
+      assertThat(response.status()).as(what + ": " + response.body()).isIn(200, 201, 404, 410);
       assertThat(others(after)).as(what).isEqualTo(others(before));
-      assertTellsOnlyWhatIsReadable(what, answer);
+      assertTellsOnlyWhatIsReadable(what, response);
     } else {
       assertThat(after).as(what).isEqualTo(before);
     }
@@ -228,21 +228,21 @@ final class AccessPropertyIT {
     if (hidden.isEmpty() || draft.path().startsWith("/v1/status")) {
       return;
     }
-    Answer before = send(CALLER, draft);
+    Response before = send(CALLER, draft);
     flip(hidden, null);
-    Answer after = send(CALLER, draft);
+    Response after = send(CALLER, draft);
     assertThat(withoutRevision(after)).as(what).isEqualTo(withoutRevision(before));
     assertThat(after.status()).as(what).isEqualTo(before.status());
     assertThat(after.headers().map().keySet()).as(what).isEqualTo(before.headers().map().keySet());
   }
 
   /** That of the whole store is no secret: the headers of every answer tell it. */
-  private static String withoutRevision(Answer answer) {
-    if (answer.header("Content-Type").startsWith("application/x-ndjson")
-        || !answer.body().startsWith("{")) {
-      return answer.body();
+  private static String withoutRevision(Response response) {
+    if (response.header("Content-Type").startsWith("application/x-ndjson")
+        || !response.body().startsWith("{")) {
+      return response.body();
     }
-    ObjectNode json = (ObjectNode) answer.json();
+    ObjectNode json = (ObjectNode) response.json();
     if (json.has("entries")
         || json.has("keys")
         || json.path("code").asString("").equals("KEY_NOT_FOUND")) {
@@ -252,10 +252,10 @@ final class AccessPropertyIT {
     return json.toString().replaceAll(" revision [0-9]+", "");
   }
 
-  private static boolean isRefused(Answer answer) {
-    return answer.status() == 403
-        || (answer.status() == 200
-            && answer.body().contains("\"code\":\"FORBIDDEN\"")); // at a line of a bulk load
+  private static boolean isRefused(Response response) {
+    return response.status() == 403
+        || (response.status() == 200
+            && response.body().contains("\"code\":\"FORBIDDEN\"")); // at a line of a bulk load
   }
 
   private Map<String, String> others(Map<String, String> entries) {
@@ -264,8 +264,8 @@ final class AccessPropertyIT {
     return others;
   }
 
-  private void assertTellsOnlyWhatIsReadable(String what, Answer answer) {
-    for (String line : answer.body().split("\n", -1)) {
+  private void assertTellsOnlyWhatIsReadable(String what, Response response) {
+    for (String line : response.body().split("\n", -1)) {
       if (line.startsWith("{")) {
         JsonNode json = JSON.readTree(line);
         json.findValues("key")
@@ -304,7 +304,7 @@ final class AccessPropertyIT {
 
   /** The same within a transaction, whose commit brings what was allowed and nothing else. */
   private void checkTransaction(Random random, AccessRequests requests) {
-    Answer begun =
+    Response begun =
         post(CALLER, "/v1/transactions", "{\"isolation\":\"SNAPSHOT\",\"timeout\":\"PT2M\"}");
     boolean mayRead = may(new Need(Action.READ, null));
     assertThat(begun.status()).isEqualTo(mayRead ? 201 : 403);
@@ -316,11 +316,11 @@ final class AccessPropertyIT {
     for (int i = 0; i < 8; i++) {
       Draft draft = requests.inTransaction(path);
       String what = draft + " with " + grants;
-      Answer answer = send(CALLER, draft);
+      Response response = send(CALLER, draft);
       boolean isAllowed = mayAll(draft.needs());
-      assertThat(answer.status() != 403).as(what + ": " + answer.body()).isEqualTo(isAllowed);
+      assertThat(response.status() != 403).as(what + ": " + response.body()).isEqualTo(isAllowed);
       if (isAllowed) {
-        assertTellsOnlyWhatIsReadable(what, answer);
+        assertTellsOnlyWhatIsReadable(what, response);
       }
       assertThat(state()).as(what).isEqualTo(before);
     }
@@ -368,10 +368,10 @@ final class AccessPropertyIT {
   void idempotencyKey_isOfHimWhoSentIt() {
     String add = "{\"success\":[{\"add\":{\"key\":\"counter\",\"delta\":1}}]}";
     assertThat(post(CALLER, "/v1/txn", add, "Idempotency-Key", "k").body()).contains("\"value\":1");
-    Answer again = post(CALLER, "/v1/txn", add, "Idempotency-Key", "k");
+    Response again = post(CALLER, "/v1/txn", add, "Idempotency-Key", "k");
     assertThat(again.header("Idempotency-Replayed")).isEqualTo("true");
     assertThat(again.body()).contains("\"value\":1");
-    Answer others = post(OTHER, "/v1/txn", add, "Idempotency-Key", "k");
+    Response others = post(OTHER, "/v1/txn", add, "Idempotency-Key", "k");
     assertThat(others.header("Idempotency-Replayed")).isEmpty();
     assertThat(others.body()).contains("\"value\":2");
     grant(List.of(Grant.everywhere(Role.READER)));

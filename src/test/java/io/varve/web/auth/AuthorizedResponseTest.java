@@ -14,28 +14,28 @@ import org.springframework.mock.web.MockHttpServletResponse;
 final class AuthorizedResponseTest {
   private final MockHttpServletResponse sent = new MockHttpServletResponse();
   private final Caller caller = new Caller(Principal.ANONYMOUS);
-  private final AuthorizedResponse answer = new AuthorizedResponse(sent, caller);
+  private final AuthorizedResponse response = new AuthorizedResponse(sent, caller);
 
   @Test
   void notAsked_noWayToTheBodyIsOpen() {
-    StoreFailure.expect(ErrorCode.INTERNAL_ERROR, answer::getOutputStream);
-    StoreFailure.expect(ErrorCode.INTERNAL_ERROR, answer::getWriter);
-    StoreFailure.expect(ErrorCode.INTERNAL_ERROR, answer::flushBuffer);
+    StoreFailure.expect(ErrorCode.INTERNAL_ERROR, response::getOutputStream);
+    StoreFailure.expect(ErrorCode.INTERNAL_ERROR, response::getWriter);
+    StoreFailure.expect(ErrorCode.INTERNAL_ERROR, response::flushBuffer);
     assertThat(sent.isCommitted()).isFalse();
   }
 
   @Test
   void asked_theBodyIsOpen() throws IOException {
     caller.require(Action.ADMINISTER);
-    answer.getOutputStream().write("told".getBytes(StandardCharsets.UTF_8));
-    answer.flushBuffer();
+    response.getOutputStream().write("told".getBytes(StandardCharsets.UTF_8));
+    response.flushBuffer();
     assertThat(sent.getContentAsString()).isEqualTo("told");
   }
 
   @Test
   void refusal_needsNoDecision() throws IOException {
-    answer.setStatus(400);
-    answer.getOutputStream().write("no".getBytes(StandardCharsets.UTF_8));
+    response.setStatus(400);
+    response.getOutputStream().write("no".getBytes(StandardCharsets.UTF_8));
     assertThat(sent.getContentAsString()).isEqualTo("no");
   }
 }

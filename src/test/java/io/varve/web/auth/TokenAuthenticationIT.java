@@ -40,15 +40,15 @@ final class TokenAuthenticationIT {
   /** A retry may come with the token that has taken the place of the first one meanwhile. */
   @Test
   void retryWithTheNextToken_isDoneOnce() {
-    Api.Answer first = once(TOKEN);
+    Api.Response first = once(TOKEN);
     assertThat(first.status()).isEqualTo(201);
-    Api.Answer again = once(TokenFixture.NEXT_TOKEN);
+    Api.Response again = once(TokenFixture.NEXT_TOKEN);
     assertThat(again.status()).isEqualTo(201);
     assertThat(again.body()).isEqualTo(first.body());
     assertThat(once(TokenFixture.OTHER_TOKEN).status()).as("another principal").isEqualTo(200);
   }
 
-  private Api.Answer once(String token) {
+  private Api.Response once(String token) {
     return api.send(
         "PUT",
         "/v1/kv/exchanged",
@@ -196,8 +196,8 @@ final class TokenAuthenticationIT {
   void body_isNotAskedFor() throws IOException {
     String head = "PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
     String body = "Expect: 100-continue\r\nContent-Length: 1000000000\r\n\r\n";
-    Api.Answer answer = RawHttp.send(port, head + body);
-    TokenFixture.assertRefused(answer, "PUT", "/v1/kv/a");
+    Api.Response response = RawHttp.send(port, head + body);
+    TokenFixture.assertRefused(response, "PUT", "/v1/kv/a");
   }
 
   @Test

@@ -75,7 +75,7 @@ final class WatchAccessIT {
   }
 
   private long write(List<String> operations) {
-    Api.Answer answer =
+    Api.Response response =
         api.send(
             "POST",
             "/v1/batch",
@@ -84,8 +84,8 @@ final class WatchAccessIT {
             "application/json",
             "Authorization",
             "Bearer " + OWNER);
-    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-    return answer.revision();
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
+    return response.revision();
   }
 
   private static String put(String key) {
@@ -146,7 +146,7 @@ final class WatchAccessIT {
     grant(Grant.below(Role.READER, List.of(Key.of("a/b/"))));
     String follower = "&follower=00000000000000aa";
 
-    Api.Answer refused =
+    Api.Response refused =
         api.get("/v1/watch?prefix=a/" + follower, "Authorization", "Bearer " + CALLER);
     assertThat(refused.status()).isEqualTo(403);
     try (var watch = watch("snapshot=true&prefix=a/b/" + follower)) {
@@ -167,7 +167,7 @@ final class WatchAccessIT {
       grant(Grant.below(Role.READER, List.of(Key.of(granted))));
       String what = "may read " + granted + "*, watches " + watched + "*";
       if (!granted.startsWith(watched) && !watched.startsWith(granted)) {
-        Api.Answer refused =
+        Api.Response refused =
             api.get("/v1/watch?prefix=" + watched, "Authorization", "Bearer " + CALLER);
         assertThat(refused.status()).as(what).isEqualTo(403);
         continue;

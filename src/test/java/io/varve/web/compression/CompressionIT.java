@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.RawHttp;
 import io.varve.web.VarveServer;
 import java.io.BufferedReader;
@@ -64,9 +64,9 @@ final class CompressionIT {
   @ValueSource(strings = {"gzip", "x-gzip", "GZIP", "deflate", "identity", "identity, gzip"})
   void put_storesWhatWasCoded(String coding) throws IOException {
     byte[] body = coding.endsWith("identity") ? LONG_TEXT.getBytes(UTF_8) : coded(coding);
-    Answer put = api.send("PUT", "/v1/kv/coded", body, TYPE, "text/plain", ENCODING, coding);
+    Response put = api.send("PUT", "/v1/kv/coded", body, TYPE, "text/plain", ENCODING, coding);
     assertThat(put.status()).as(put.body()).isIn(200, 201);
-    Answer get = api.get("/v1/kv/coded");
+    Response get = api.get("/v1/kv/coded");
     assertThat(get.body()).isEqualTo(LONG_TEXT);
     assertThat(get.header(TYPE)).isEqualTo("text/plain");
     assertThat(get.header(ENCODING)).isEmpty();
@@ -96,7 +96,7 @@ final class CompressionIT {
   @Test
   void txnAndBatch_areDecoded() throws IOException {
     byte[] txn = gzip("{\"success\":[{\"put\":{\"key\":\"t\",\"value\":\"1\"}}]}");
-    Answer done = api.send("POST", "/v1/txn", txn, TYPE, JSON, ENCODING, "gzip");
+    Response done = api.send("POST", "/v1/txn", txn, TYPE, JSON, ENCODING, "gzip");
     assertThat(done.status()).as(done.body()).isEqualTo(200);
     byte[] batch = gzip("{\"operations\":[{\"put\":{\"key\":\"b\",\"value\":\"2\"}}]}");
     done = api.sendChunked("POST", "/v1/batch", batch, TYPE, JSON, ENCODING, "gzip");
@@ -106,10 +106,10 @@ final class CompressionIT {
 
   @Test
   void interactiveTransaction_isDecoded() throws IOException {
-    Answer begun = api.send("POST", "/v1/transactions", gzip("{}"), TYPE, JSON, ENCODING, "gzip");
+    Response begun = api.send("POST", "/v1/transactions", gzip("{}"), TYPE, JSON, ENCODING, "gzip");
     assertThat(begun.status()).as(begun.body()).isEqualTo(201);
     String path = "/v1/transactions/" + begun.json().get("id").asString();
-    Answer put = api.send("PUT", path + "/kv/i", gzip("3"), ENCODING, "gzip");
+    Response put = api.send("PUT", path + "/kv/i", gzip("3"), ENCODING, "gzip");
     assertThat(put.status()).as(put.body()).isLessThan(300);
     assertThat(api.get(path + "/kv/i").body()).isEqualTo("3");
     api.delete(path);
@@ -117,7 +117,7 @@ final class CompressionIT {
 
   @Test
   void bulk_isDecoded() throws IOException {
-    Answer done =
+    Response done =
         api.send(
             "POST", "/v1/bulk", gzip(line("l/1") + line("l/2")), TYPE, NDJSON, ENCODING, "gzip");
     assertThat(done.body()).contains("\"done\":true,\"operations\":2");
@@ -153,7 +153,7 @@ final class CompressionIT {
   void bulk_cutOff_isToldInTheLastLine() throws IOException {
     byte[] whole = gzip(line("c/1"));
     byte[] half = Arrays.copyOf(whole, whole.length - 4);
-    Answer ended = api.send("POST", "/v1/bulk", half, TYPE, NDJSON, ENCODING, "gzip");
+    Response ended = api.send("POST", "/v1/bulk", half, TYPE, NDJSON, ENCODING, "gzip");
     assertThat(ended.body()).contains("\"done\":false", "The body ends in the middle");
   }
 
@@ -161,23 +161,23 @@ final class CompressionIT {
   void bomb_isTooLarge() throws IOException {
     byte[] bomb = gzip(new byte[BOMB_BYTES]);
     assertThat(bomb.length).isLessThan(1 << 20);
-    Answer put = api.send("PUT", "/v1/kv/bomb", bomb, ENCODING, "gzip");
+    Response put = api.send("PUT", "/v1/kv/bomb", bomb, ENCODING, "gzip");
     assertThat(put.status()).isEqualTo(413);
     assertThat(put.json().get("code").asString()).isEqualTo("VALUE_TOO_LARGE");
     assertThat(put.json().get("actual").asLong()).isLessThan(2 << 20);
     for (String path : new String[] {"/v1/txn", "/v1/batch"}) {
-      Answer post = api.send("POST", path, bomb, TYPE, JSON, ENCODING, "gzip");
+      Response post = api.send("POST", path, bomb, TYPE, JSON, ENCODING, "gzip");
       assertThat(post.status()).as(path).isEqualTo(413);
       assertThat(post.json().get("actual").asLong()).isLessThan(2 << 20);
     }
-    Answer bulk = api.send("POST", "/v1/bulk", bomb, TYPE, NDJSON, ENCODING, "gzip");
+    Response bulk = api.send("POST", "/v1/bulk", bomb, TYPE, NDJSON, ENCODING, "gzip");
     assertThat(bulk.body()).contains("REQUEST_TOO_LARGE");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"br", "zstd", "gzip, br", "gzip, gzip, gzip, gzip", "*", "compress"})
   void unknownCoding_isUnsupported(String coding) throws IOException {
-    Answer put = api.send("PUT", "/v1/kv/unknown", gzip("x"), ENCODING, coding);
+    Response put = api.send("PUT", "/v1/kv/unknown", gzip("x"), ENCODING, coding);
     assertProblem(
         put,
         Problem.of(
@@ -191,7 +191,7 @@ final class CompressionIT {
     assertThat(api.get("/v1/kv/unknown").status()).isEqualTo(404);
     for (String path : new String[] {"/v1/txn", "/v1/batch", "/v1/bulk"}) {
       String type = path.equals("/v1/bulk") ? NDJSON : JSON;
-      Answer post = api.send("POST", path, gzip("{}"), TYPE, type, ENCODING, coding);
+      Response post = api.send("POST", path, gzip("{}"), TYPE, type, ENCODING, coding);
       assertThat(post.status()).as(path).isEqualTo(415);
       assertThat(post.header("Accept-Encoding")).isEqualTo("gzip, deflate");
     }
@@ -200,16 +200,16 @@ final class CompressionIT {
   @Test
   void damagedBody_isMalformed() throws IOException {
     byte[] whole = gzip(LONG_TEXT);
-    Answer cut =
+    Response cut =
         api.send("PUT", "/v1/kv/half", Arrays.copyOf(whole, whole.length / 2), ENCODING, "gzip");
     assertProblem(
         cut,
         Problem.malformed(
             ENCODING, "The body ends in the middle of its encoded data.", "/v1/kv/half"));
-    Answer plain = api.send("PUT", "/v1/kv/half", LONG_TEXT, ENCODING, "gzip");
+    Response plain = api.send("PUT", "/v1/kv/half", LONG_TEXT, ENCODING, "gzip");
     assertProblem(
         plain, Problem.malformed(ENCODING, "The body is not in this encoding.", "/v1/kv/half"));
-    Answer txn = api.send("POST", "/v1/txn", "{}", TYPE, JSON, ENCODING, "gzip");
+    Response txn = api.send("POST", "/v1/txn", "{}", TYPE, JSON, ENCODING, "gzip");
     assertProblem(txn, Problem.malformed(ENCODING, "The body is not in this encoding.", "/v1/txn"));
     assertThat(api.get("/v1/kv/half").status()).isEqualTo(404);
   }
@@ -224,8 +224,8 @@ final class CompressionIT {
   @Test
   void retry_inAnotherCoding_isTheSameRequest() throws IOException {
     String txn = "{\"success\":[{\"add\":{\"key\":\"n\",\"delta\":1}}]}";
-    Answer first = api.send("POST", "/v1/txn", txn, TYPE, JSON, "Idempotency-Key", "\"coded-1\"");
-    Answer second =
+    Response first = api.send("POST", "/v1/txn", txn, TYPE, JSON, "Idempotency-Key", "\"coded-1\"");
+    Response second =
         api.send(
             "POST",
             "/v1/txn",
@@ -239,9 +239,9 @@ final class CompressionIT {
     assertThat(first.status()).as(first.body()).isEqualTo(200);
     assertThat(second.body()).isEqualTo(first.body());
     assertThat(second.header("Idempotency-Replayed")).isEqualTo("true");
-    Answer put =
+    Response put =
         api.send("PUT", "/v1/kv/once", gzip("v"), ENCODING, "gzip", "Idempotency-Key", "p");
-    Answer again =
+    Response again =
         api.send(
             "PUT",
             "/v1/kv/once",
@@ -256,31 +256,32 @@ final class CompressionIT {
 
   @Test
   void entry_isCompressed_underATagOfItsOwn() {
-    Answer put = api.put("/v1/kv/tag", LONG_TEXT, TYPE, "text/plain");
-    Answer plain = api.get("/v1/kv/tag");
+    Response put = api.put("/v1/kv/tag", LONG_TEXT, TYPE, "text/plain");
+    Response plain = api.get("/v1/kv/tag");
     assertThat(plain.header("Vary")).isEqualTo("Accept, Accept-Encoding");
     assertThat(plain.etag()).isEqualTo(put.etag());
 
-    Answer gzipped = api.get("/v1/kv/tag", GZIP);
+    Response gzipped = api.get("/v1/kv/tag", GZIP);
     assertThat(gzipped.header(ENCODING)).isEqualTo("gzip");
     assertThat(gzipped.bytes().length).isLessThan(LONG_TEXT.length() / 4);
     assertThat(gzipped.decoded().body()).isEqualTo(LONG_TEXT);
     assertThat(gzipped.header("Vary")).isEqualTo("Accept, Accept-Encoding");
     assertThat(gzipped.etag()).isEqualTo(plain.etag().replaceFirst("\"$", "-gzip\""));
 
-    Answer head = api.head("/v1/kv/tag", GZIP);
+    Response head = api.head("/v1/kv/tag", GZIP);
     assertThat(head.etag()).isEqualTo(gzipped.etag());
     assertThat(head.header(ENCODING)).isEqualTo("gzip");
     assertThat(head.header("Content-Length")).isNotEqualTo("" + LONG_TEXT.length());
     assertThat(api.head("/v1/kv/tag").header("Content-Length")).isEqualTo("" + LONG_TEXT.length());
 
-    Answer kept = api.get("/v1/kv/tag", "Accept-Encoding", "gzip", "If-None-Match", gzipped.etag());
+    Response kept =
+        api.get("/v1/kv/tag", "Accept-Encoding", "gzip", "If-None-Match", gzipped.etag());
     assertThat(kept.status()).isEqualTo(304);
     assertThat(kept.bytes()).isEmpty();
     assertThat(kept.etag()).isEqualTo(gzipped.etag());
     assertThat(kept.header("Vary")).isEqualTo("Accept, Accept-Encoding");
     assertThat(kept.header(ENCODING)).isEmpty();
-    Answer weak = api.get("/v1/kv/tag", "If-None-Match", "W/" + plain.etag());
+    Response weak = api.get("/v1/kv/tag", "If-None-Match", "W/" + plain.etag());
     assertThat(weak.status()).isEqualTo(304);
     assertThat(weak.etag()).isEqualTo(plain.etag());
 
@@ -293,7 +294,7 @@ final class CompressionIT {
   @Test
   void entryAsObject_isCompressed() {
     api.put("/v1/kv/object", LONG_TEXT, TYPE, "text/plain");
-    Answer gzipped = api.get("/v1/entries/object", GZIP);
+    Response gzipped = api.get("/v1/entries/object", GZIP);
     assertThat(gzipped.header(ENCODING)).isEqualTo("gzip");
     assertThat(gzipped.etag()).endsWith("-entry-gzip\"");
     assertThat(gzipped.decoded().json().get("value").asString()).isEqualTo(LONG_TEXT);
@@ -304,16 +305,16 @@ final class CompressionIT {
     byte[] image = gzip(LONG_TEXT.repeat(100) + new Random(1).nextLong());
     for (String type : new String[] {"image/png", "application/octet-stream", "application/gzip"}) {
       api.send("PUT", "/v1/kv/binary", image.clone(), TYPE, type);
-      Answer answer = api.get("/v1/kv/binary", GZIP);
-      assertThat(answer.header(ENCODING)).isEmpty();
-      assertThat(answer.header("Vary")).isEqualTo("Accept");
-      assertThat(answer.bytes()).isEqualTo(image);
+      Response response = api.get("/v1/kv/binary", GZIP);
+      assertThat(response.header(ENCODING)).isEmpty();
+      assertThat(response.header("Vary")).isEqualTo("Accept");
+      assertThat(response.bytes()).isEqualTo(image);
     }
     api.put("/v1/kv/small", "small", TYPE, "text/plain");
-    Answer small = api.get("/v1/kv/small", GZIP);
+    Response small = api.get("/v1/kv/small", GZIP);
     assertThat(small.header(ENCODING)).isEmpty();
     assertThat(small.body()).isEqualTo("small");
-    Answer txn = api.send("POST", "/v1/txn", "{}", TYPE, JSON, "Accept-Encoding", "gzip");
+    Response txn = api.send("POST", "/v1/txn", "{}", TYPE, JSON, "Accept-Encoding", "gzip");
     assertThat(txn.header(ENCODING)).isEmpty();
     assertThat(txn.json().get("succeeded").asBoolean()).isTrue();
   }
@@ -336,27 +337,28 @@ final class CompressionIT {
       })
   void qualities_decide(String accepted, boolean isCompressed) {
     api.put("/v1/kv/quality", LONG_TEXT, TYPE, "text/plain");
-    Answer answer = api.get("/v1/entries?prefix=quality", "Accept-Encoding", accepted);
-    assertThat(answer.header(ENCODING)).isEqualTo(isCompressed ? "gzip" : "");
-    assertThat(answer.header("Vary")).isEqualTo("Accept-Encoding");
-    assertThat(answer.decoded().json().get("entries")).hasSize(1);
+    Response response = api.get("/v1/entries?prefix=quality", "Accept-Encoding", accepted);
+    assertThat(response.header(ENCODING)).isEqualTo(isCompressed ? "gzip" : "");
+    assertThat(response.header("Vary")).isEqualTo("Accept-Encoding");
+    assertThat(response.decoded().json().get("entries")).hasSize(1);
   }
 
   @Test
   void largeAnswers_areCompressed() {
     api.put("/v1/kv/page/1", LONG_TEXT.repeat(300), TYPE, "text/plain");
-    Answer page = api.get("/v1/entries?prefix=page/", GZIP);
+    Response page = api.get("/v1/entries?prefix=page/", GZIP);
     assertThat(page.header(ENCODING)).isEqualTo("gzip");
     assertThat(page.bytes().length).isLessThan(50_000);
     assertThat(page.decoded().json().get("entries")).hasSize(1);
     String get = "{\"success\":[{\"get\":{\"key\":\"page/1\"}}]}";
-    Answer txn = api.send("POST", "/v1/txn", get, TYPE, JSON, "Accept-Encoding", "gzip");
+    Response txn = api.send("POST", "/v1/txn", get, TYPE, JSON, "Accept-Encoding", "gzip");
     assertThat(txn.header(ENCODING)).isEqualTo("gzip");
     assertThat(txn.decoded().body()).contains(LONG_TEXT.repeat(300));
     // Through Spring MVC, where the content type has a parameter.
-    Answer other = api.send("POST", "/v1/txn", get, TYPE, JSON + ";x=y", "Accept-Encoding", "gzip");
+    Response other =
+        api.send("POST", "/v1/txn", get, TYPE, JSON + ";x=y", "Accept-Encoding", "gzip");
     assertThat(other.decoded().body()).contains(LONG_TEXT.repeat(300));
-    Answer tiny = api.send("POST", "/v1/txn", "{}", TYPE, JSON + ";x=y");
+    Response tiny = api.send("POST", "/v1/txn", "{}", TYPE, JSON + ";x=y");
     assertThat(tiny.json().get("succeeded").asBoolean()).isTrue();
     assertThat(api.get("/v3/api-docs", GZIP).decoded().body()).startsWith("{\"openapi\"");
     assertThat(api.get("/v3/api-docs", GZIP).header(ENCODING)).isEqualTo("gzip");
@@ -371,13 +373,14 @@ final class CompressionIT {
       lines.append(line("s/" + i));
     }
     api.send("POST", "/v1/bulk", lines.toString(), TYPE, NDJSON);
-    Answer stream = api.get("/v1/entries?prefix=s/", "Accept", NDJSON, "Accept-Encoding", "gzip");
+    Response stream = api.get("/v1/entries?prefix=s/", "Accept", NDJSON, "Accept-Encoding", "gzip");
     assertThat(stream.header(ENCODING)).isEqualTo("gzip");
     assertThat(stream.header("Vary")).isEqualTo("Accept-Encoding");
     assertThat(stream.decoded().body().lines())
         .hasSize(3_001)
         .endsWith("{\"done\":true,\"entries\":3000}");
-    Answer head = RawHttp.send(port, request("HEAD", "/v1/entries?prefix=s/", "Accept: " + NDJSON));
+    Response head =
+        RawHttp.send(port, request("HEAD", "/v1/entries?prefix=s/", "Accept: " + NDJSON));
     assertThat(head.header(ENCODING)).isEqualTo("gzip");
     assertThat(head.bytes()).isEmpty();
   }
@@ -385,7 +388,7 @@ final class CompressionIT {
   /** So the client does not take the part that it has for the whole. */
   @Test
   void stream_thatBreaksOff_hasNoEndOfGzip() throws IOException {
-    Answer broken = RawHttp.send(port, request("GET", "/test/broken-stream", "Accept: */*"));
+    Response broken = RawHttp.send(port, request("GET", "/test/broken-stream", "Accept: */*"));
     assertThat(broken.header(ENCODING)).isEqualTo("gzip");
     var in = new GZIPInputStream(new ByteArrayInputStream(broken.bytes()));
     assertThat(readLine(in)).contains("\"key\":\"contested\"");
@@ -395,7 +398,7 @@ final class CompressionIT {
 
   @Test
   void answer_thatBecomesAProblem_isNotCompressed() {
-    Answer problem = api.get("/test/unfinished", GZIP);
+    Response problem = api.get("/test/unfinished", GZIP);
     assertThat(problem.status()).isEqualTo(503);
     assertThat(problem.header(ENCODING)).isEmpty();
     assertThat(problem.etag()).isEqualTo("\"kept\"");

@@ -5,8 +5,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +25,7 @@ final class BatchIT {
     api = new Api(port);
   }
 
-  private Answer batch(String operations) {
+  private Response batch(String operations) {
     return api.post("/v1/batch", "{\"operations\":[" + operations + "]}");
   }
 
@@ -39,9 +39,9 @@ final class BatchIT {
   @Test
   void deleteOfNothing_writesNothing() {
     long before = api.put("/v1/kv/batch/before", "v").revision();
-    Answer answer = batch("{\"delete\":{\"key\":\"batch/never\"}}");
-    assertThat(answer.json().get("revision").asLong()).isEqualTo(before);
-    assertThat(answer.json().get("operations").asInt()).isEqualTo(1);
+    Response response = batch("{\"delete\":{\"key\":\"batch/never\"}}");
+    assertThat(response.json().get("revision").asLong()).isEqualTo(before);
+    assertThat(response.json().get("operations").asInt()).isEqualTo(1);
     assertThat(api.get("/v1/history?key=batch/never").json().get("versions")).isEmpty();
     long mixed =
         batch(
@@ -57,7 +57,7 @@ final class BatchIT {
   @Test
   void batch_isOneRevision() {
     api.put("/v1/kv/batch/gone", "x");
-    Answer done =
+    Response done =
         batch(
             "{\"put\":{\"key\":\"batch/a\",\"value\":\"1\",\"contentType\":\"text/plain\"}},"
                 + "{\"put\":{\"key\":{\"base64\":\"AP8=\"},\"value\":{\"base64\":\"/w==\"}}},"
@@ -69,7 +69,7 @@ final class BatchIT {
         done,
         200,
         "{\"revision\":" + revision + ",\"durableRevision\":" + revision + ",\"operations\":5}");
-    Answer a = api.get("/v1/kv/batch/a");
+    Response a = api.get("/v1/kv/batch/a");
     assertThat(a.header("Content-Type")).isEqualTo("text/plain");
     assertThat(a.etag()).endsWith("-" + revision + "\"");
     assertThat(api.get("/v1/kv-b64/AP8").bytes()).containsExactly(0xFF);
@@ -109,10 +109,10 @@ final class BatchIT {
             "operations[1]",
             "A batch takes put, delete and deleteRange. Send other operations to /v1/txn.",
             "/v1/batch"));
-    Answer badKey =
+    Response badKey =
         batch("{\"put\":{\"key\":\"batch/none\",\"value\":\"1\"}},{\"delete\":{\"key\":\"\"}}");
     assertThat(badKey.json().get("field").asString()).isEqualTo("operations[1].delete.key");
-    Answer nothing = batch("null");
+    Response nothing = batch("null");
     assertThat(nothing.json().get("field").asString()).isEqualTo("operations[0]");
     assertThat(api.get("/v1/kv/batch/none").status()).isEqualTo(404);
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
@@ -25,13 +25,13 @@ final class DurabilityIT {
     @Test
     void write_isDurableAfterTheFlush() {
       Api api = new Api(port);
-      Answer put = api.put("/v1/kv/a", "v");
+      Response put = api.put("/v1/kv/a", "v");
       assertThat(api.get("/v1/kv/a").body()).isEqualTo("v");
       assertThat(Long.parseLong(put.header("Varve-Durable-Revision"))).isLessThan(put.revision());
       assertThat(api.get("/v1/status").json().get("durability").asString()).isEqualTo("FLUSH_ONLY");
 
       assertThat(api.send("POST", "/v1/admin/flush", "").status()).isEqualTo(200);
-      Answer get = api.get("/v1/kv/a");
+      Response get = api.get("/v1/kv/a");
       assertThat(get.header("Varve-Durable-Revision")).isEqualTo(put.header("Varve-Revision"));
     }
   }
@@ -76,8 +76,8 @@ final class DurabilityIT {
           .atMost(Duration.ofSeconds(30))
           .until(
               () -> {
-                Answer answer = api.get("/v1/kv/a");
-                return Long.parseLong(answer.header("Varve-Durable-Revision")) >= revision;
+                Response response = api.get("/v1/kv/a");
+                return Long.parseLong(response.header("Varve-Durable-Revision")) >= revision;
               });
     }
 

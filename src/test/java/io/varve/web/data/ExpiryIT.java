@@ -10,8 +10,8 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import io.varve.web.http.ExpiryConverter;
 import java.net.URI;
@@ -57,16 +57,16 @@ final class ExpiryIT {
 
   @Test
   void header_letsTheKeyExpire_andTheEarlierRevisionStays() {
-    Answer put = api.put("/v1/kv/expiry/short", "v", ExpiryConverter.HEADER, "PT0.2S");
+    Response put = api.put("/v1/kv/expiry/short", "v", ExpiryConverter.HEADER, "PT0.2S");
     awaitGone("expiry/short");
 
-    Answer then = api.get("/v1/kv/expiry/short?revision=" + put.revision());
+    Response then = api.get("/v1/kv/expiry/short?revision=" + put.revision());
     assertThat(then.body()).isEqualTo("v");
     assertThat(Instant.parse(then.header(ExpiryConverter.HEADER))).isBefore(Instant.now());
     var versions = api.get("/v1/history?key=expiry/short").json().get("versions");
     assertThat(versions.get(0).get("deleted").booleanValue()).isTrue();
     assertThat(versions.get(1).has("expiresAt")).isTrue();
-    Answer commit = api.get("/v1/revisions/" + versions.get(0).get("revision").asString());
+    Response commit = api.get("/v1/revisions/" + versions.get(0).get("revision").asString());
     assertThat(commit.json().get("label").asString()).isEqualTo("varve.expiry");
   }
 
@@ -80,7 +80,7 @@ final class ExpiryIT {
 
   @Test
   void touch_changesTheExpiryAndNotTheValue() {
-    Answer answer =
+    Response response =
         api.txn(
             """
             {"success":[{"put":{"key":"expiry/n","value":"1","expiresAt":"%s"}},\
@@ -88,7 +88,7 @@ final class ExpiryIT {
             {"touch":{"key":"expiry/n"}},{"touch":{"key":"expiry/none","ttl":"PT1H"}}]}\
             """
                 .formatted(FAR));
-    var results = answer.json().get("results");
+    var results = response.json().get("results");
     assertThat(results.get(2).get("get").get("entry").get("expiresAt").asString())
         .as("an addition keeps it")
         .isEqualTo(FAR);
@@ -171,7 +171,7 @@ final class ExpiryIT {
   @ParameterizedTest
   @ValueSource(strings = {"PT0S", "PT-1S", "soon", "1969-01-01T00:00:00Z", "P99999999D", ""})
   void header_thatIsNoExpiry(String text) {
-    Answer refused = api.put("/v1/kv/expiry/refused", "v", ExpiryConverter.HEADER, text);
+    Response refused = api.put("/v1/kv/expiry/refused", "v", ExpiryConverter.HEADER, text);
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.json().get("field").asString()).isEqualTo(ExpiryConverter.HEADER);
   }

@@ -9,7 +9,7 @@ import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import io.varve.model.RevisionKey;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.net.URI;
 import java.util.List;
@@ -61,7 +61,7 @@ final class GeneratedKeysIT {
             .formatted(
                 append("generated/z/gone/"), append("generated/z/"), gone, append("generated/z/"));
     for (int i = 0; i < 2; i++) {
-      Answer answer =
+      Response response =
           api.send(
               "POST",
               "/v1/batch",
@@ -70,7 +70,7 @@ final class GeneratedKeysIT {
               "application/json",
               "Idempotency-Key",
               "generated-z");
-      assertThat(answer.json().get("generatedKeys").valueStream().map(key -> key.asString()))
+      assertThat(response.json().get("generatedKeys").valueStream().map(key -> key.asString()))
           .hasSize(2)
           .isEqualTo(keys("generated/z/"));
     }
@@ -110,7 +110,7 @@ final class GeneratedKeysIT {
             put("generated/c/9999999999999999-000000"));
     String[] headers = {"Content-Type", "application/json", "Idempotency-Key", "generated-1"};
 
-    Answer first = api.send("POST", "/v1/txn", body, headers);
+    Response first = api.send("POST", "/v1/txn", body, headers);
 
     assertThat(first.json().findValuesAsString("key"))
         .containsExactly(
@@ -132,7 +132,7 @@ final class GeneratedKeysIT {
   @Test
   void results_showOnlyKeysThatExist() {
     String range = "{\"prefix\":\"generated/f/\"}";
-    Answer answer =
+    Response response =
         api.txn(
             success(
                 append("generated/f/"),
@@ -140,8 +140,10 @@ final class GeneratedKeysIT {
                 "{\"pop\":" + range + "}",
                 "{\"count\":" + range + "}"));
 
-    assertThat(answer.json().findValuesAsString("key")).hasSize(1).isEqualTo(keys("generated/f/"));
-    assertThat(answer.json().at("/results/3/count/keys").asInt()).isOne();
+    assertThat(response.json().findValuesAsString("key"))
+        .hasSize(1)
+        .isEqualTo(keys("generated/f/"));
+    assertThat(response.json().at("/results/3/count/keys").asInt()).isOne();
   }
 
   @Test
@@ -155,14 +157,14 @@ final class GeneratedKeysIT {
             append("generated/j/"));
     String[] headers = {"Content-Type", "application/json", "Idempotency-Key", "generated-4"};
 
-    Answer answer = api.send("POST", "/v1/txn", body, headers);
+    Response response = api.send("POST", "/v1/txn", body, headers);
 
-    assertThat(answer.json().at("/results/0/put").has("key")).isFalse();
-    assertThat(answer.json().at("/results/2/deleteRange/keys").asInt()).isOne();
+    assertThat(response.json().at("/results/0/put").has("key")).isFalse();
+    assertThat(response.json().at("/results/2/deleteRange/keys").asInt()).isOne();
     assertThat(keys("generated/j/")).hasSize(1);
-    assertThat(answer.json().findValuesAsString("key"))
+    assertThat(response.json().findValuesAsString("key"))
         .containsExactly(keys("generated/k/").getLast(), keys("generated/j/").getFirst());
-    assertThat(api.send("POST", "/v1/txn", body, headers).body()).isEqualTo(answer.body());
+    assertThat(api.send("POST", "/v1/txn", body, headers).body()).isEqualTo(response.body());
   }
 
   @Test
@@ -188,9 +190,9 @@ final class GeneratedKeysIT {
     api.txn(success(put("generated/m/4000000000000000-000000"), put(imported)));
     String append = append("generated/m/");
 
-    Answer ambiguous =
+    Response ambiguous =
         api.txn(success(append, DELETE_RANGE.formatted("generated/m/", "generated/m/6")));
-    Answer older = api.txn(success(append, DELETE_RANGE.formatted("generated/m/", imported)));
+    Response older = api.txn(success(append, DELETE_RANGE.formatted("generated/m/", imported)));
 
     assertThat(ambiguous.status()).isEqualTo(400);
     assertThat(keys("generated/m/"))
@@ -218,8 +220,8 @@ final class GeneratedKeysIT {
 
     api.txn(success(put("generated/g/5000000000000000-000000")));
 
-    Answer first = api.post(one + "/commit", "");
-    Answer second = api.send("POST", other + "/commit", "", "Idempotency-Key", "generated-2");
+    Response first = api.post(one + "/commit", "");
+    Response second = api.send("POST", other + "/commit", "", "Idempotency-Key", "generated-2");
 
     assertThat(first.body()).contains("[\"generated/g/5000000000000000-000001\"]");
     assertThat(second.body()).contains("[\"generated/g/5000000000000000-000002\"]");

@@ -4,8 +4,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.RawHttp;
 import io.varve.web.VarveServer;
 import java.io.IOException;
@@ -120,9 +120,9 @@ final class KeyPathIT {
     Api api = new Api(port);
     assertThat(api.put("/v1/kv/entry/1", "text").status()).isIn(200, 201);
     for (String accept : new String[] {"*/*", "text/plain", "application/octet-stream"}) {
-      Answer answer = api.get("/v1/entries/entry/1", "Accept", accept);
-      assertThat(answer.header("Content-Type")).startsWith("application/json");
-      assertThat(answer.json().get("value").asString()).isEqualTo("text");
+      Response response = api.get("/v1/entries/entry/1", "Accept", accept);
+      assertThat(response.header("Content-Type")).startsWith("application/json");
+      assertThat(response.json().get("value").asString()).isEqualTo("text");
     }
     assertThat(api.get("/v1/entries-b64/ZW50cnkvMQ").json().get("value").asString())
         .isEqualTo("text");
@@ -155,22 +155,22 @@ final class KeyPathIT {
   @ParameterizedTest
   @ValueSource(strings = {"GET /v1/kv/a[b HTTP/1.1", "GARBAGE", "GET /v1/kv/a HTTP/9.9"})
   void unreadableRequest_isAProblem(String requestLine) throws IOException {
-    Answer answer =
+    Response response =
         RawHttp.send(port, requestLine + "\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-    assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
-    assertThat(answer.json().get("status").asInt()).isEqualTo(answer.status());
-    assertThat(answer.status()).isGreaterThanOrEqualTo(400);
-    Api.assertStateHeaders(answer);
+    assertThat(response.header("Content-Type")).isEqualTo("application/problem+json");
+    assertThat(response.json().get("status").asInt()).isEqualTo(response.status());
+    assertThat(response.status()).isGreaterThanOrEqualTo(400);
+    Api.assertStateHeaders(response);
   }
 
   @Test
   void hugeHeader_isAProblem() throws IOException {
-    Answer answer =
+    Response response =
         RawHttp.send(
             port,
             "GET /v1/status HTTP/1.1\r\nHost: localhost\r\nX: " + "x".repeat(40_000) + "\r\n\r\n");
     assertProblem(
-        answer,
+        response,
         Problem.malformed("request", "The server could not read the request.", "/v1/status"));
   }
 }

@@ -6,8 +6,8 @@ import static io.varve.web.Api.assertStateHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -32,7 +32,7 @@ final class KvIT {
 
   @Test
   void put_newKey_creates() {
-    Answer put = api.put("/v1/kv/new/key", "v", "Content-Type", "text/plain");
+    Response put = api.put("/v1/kv/new/key", "v", "Content-Type", "text/plain");
     assertJson(put, 201, "{\"revision\":" + put.revision() + ",\"created\":true}");
     assertThat(put.etag()).isEqualTo("\"" + put.storeId() + "-" + put.revision() + "\"");
     assertThat(put.header("Varve-Durable-Revision")).isEqualTo(put.header("Varve-Revision"));
@@ -41,7 +41,7 @@ final class KvIT {
   @Test
   void put_oldKey_replaces() {
     api.put("/v1/kv/replaced", "1");
-    Answer put = api.put("/v1/kv/replaced", "2");
+    Response put = api.put("/v1/kv/replaced", "2");
     assertJson(put, 200, "{\"revision\":" + put.revision() + ",\"created\":false}");
     assertThat(api.get("/v1/kv/replaced").body()).isEqualTo("2");
   }
@@ -49,8 +49,8 @@ final class KvIT {
   @Test
   void get_givesBackBytesTypeAndTag() {
     byte[] bytes = {0, (byte) 0xFF, 'a', '\n'};
-    Answer put = api.send("PUT", "/v1/kv/bytes", bytes, "Content-Type", "image/x-thing");
-    Answer get = api.get("/v1/kv/bytes");
+    Response put = api.send("PUT", "/v1/kv/bytes", bytes, "Content-Type", "image/x-thing");
+    Response get = api.get("/v1/kv/bytes");
     assertThat(get.status()).isEqualTo(200);
     assertThat(get.bytes()).isEqualTo(bytes);
     assertThat(get.header("Content-Type")).isEqualTo("image/x-thing");
@@ -71,9 +71,9 @@ final class KvIT {
         "multipart/form-data; boundary=x"
       })
   void get_givesBackTheContentType(String contentType) {
-    Answer put = api.put("/v1/kv/typed", "a=b&c", "Content-Type", contentType);
+    Response put = api.put("/v1/kv/typed", "a=b&c", "Content-Type", contentType);
     assertThat(put.status()).isIn(200, 201);
-    Answer get = api.get("/v1/kv/typed");
+    Response get = api.get("/v1/kv/typed");
     assertThat(get.header("Content-Type")).isEqualTo(contentType);
     assertThat(get.body()).isEqualTo("a=b&c");
   }
@@ -88,14 +88,14 @@ final class KvIT {
   @Test
   void get_emptyValue_isEmpty() {
     api.put("/v1/kv/empty", "");
-    Answer get = api.get("/v1/kv/empty");
+    Response get = api.get("/v1/kv/empty");
     assertThat(get.status()).isEqualTo(200);
     assertThat(get.bytes()).isEmpty();
   }
 
   @Test
   void get_absent_isNotFound() {
-    Answer get = api.get("/v1/kv/absent");
+    Response get = api.get("/v1/kv/absent");
     assertProblem(
         get,
         Problem.of(
@@ -110,7 +110,7 @@ final class KvIT {
   @Test
   void head_hasTheHeadersOfGet() {
     api.put("/v1/kv/head", "12345");
-    Answer head = api.head("/v1/kv/head");
+    Response head = api.head("/v1/kv/head");
     assertThat(head.status()).isEqualTo(200);
     assertThat(head.header("Content-Length")).isEqualTo("5");
     assertThat(head.etag()).isEqualTo(api.get("/v1/kv/head").etag());
@@ -126,8 +126,8 @@ final class KvIT {
         "text/html;q=0.5, application/json;q=0.9"
       })
   void get_acceptJson_isAnEntry(String accept) {
-    Answer put = api.put("/v1/kv/entry", "v", "Content-Type", "text/plain");
-    Answer get = api.get("/v1/kv/entry", "Accept", accept);
+    Response put = api.put("/v1/kv/entry", "v", "Content-Type", "text/plain");
+    Response get = api.get("/v1/kv/entry", "Accept", accept);
     assertJson(
         get,
         200,
@@ -147,7 +147,7 @@ final class KvIT {
   @Test
   void get_acceptJson_bytesAreBase64() {
     String key = Base64.getUrlEncoder().withoutPadding().encodeToString(new byte[] {(byte) 0xFE});
-    Answer put = api.send("PUT", "/v1/kv-b64/" + key, new byte[] {(byte) 0xFF, 0});
+    Response put = api.send("PUT", "/v1/kv-b64/" + key, new byte[] {(byte) 0xFF, 0});
     assertJson(
         api.get("/v1/kv-b64/" + key, "Accept", "application/json"),
         200,
@@ -169,7 +169,7 @@ final class KvIT {
   @Test
   void put_ofAPart_isRefused() {
     api.put("/v1/kv/whole", "abc");
-    Answer part = api.put("/v1/kv/whole", "Z", "Content-Range", "bytes 1-1/3");
+    Response part = api.put("/v1/kv/whole", "Z", "Content-Range", "bytes 1-1/3");
     assertThat(part.status()).isEqualTo(400);
     assertThat(part.json().get("field").asString()).isEqualTo("Content-Range");
     assertThat(api.get("/v1/kv/whole").body()).isEqualTo("abc");
@@ -178,7 +178,7 @@ final class KvIT {
   @Test
   void delete_present_removes() {
     api.put("/v1/kv/gone", "v");
-    Answer delete = api.delete("/v1/kv/gone");
+    Response delete = api.delete("/v1/kv/gone");
     assertJson(delete, 200, "{\"revision\":" + delete.revision() + ",\"deleted\":true}");
     assertThat(api.get("/v1/kv/gone").status()).isEqualTo(404);
   }
@@ -186,7 +186,7 @@ final class KvIT {
   @Test
   void delete_absent_makesNoRevision() {
     long before = api.put("/v1/kv/other", "v").revision();
-    Answer delete = api.delete("/v1/kv/never-there");
+    Response delete = api.delete("/v1/kv/never-there");
     assertJson(delete, 200, "{\"revision\":" + before + ",\"deleted\":false}");
     assertThat(api.get("/v1/status").json().get("revision").asLong()).isEqualTo(before);
   }
@@ -195,7 +195,7 @@ final class KvIT {
   void get_revision_readsThePast() {
     long first = api.put("/v1/kv/past", "1").revision();
     long second = api.put("/v1/kv/past", "2").revision();
-    Answer get = api.get("/v1/kv/past?revision=" + first);
+    Response get = api.get("/v1/kv/past?revision=" + first);
     assertThat(get.body()).isEqualTo("1");
     assertThat(get.revision()).isEqualTo(first);
     assertThat(api.get("/v1/kv/past?revision=" + second).body()).isEqualTo("2");
@@ -210,7 +210,7 @@ final class KvIT {
     String later = Instant.parse(time).plusSeconds(3600).toString();
     assertThat(api.get("/v1/kv/at?at=" + time).body()).isEqualTo("1");
     for (String read : new String[] {"kv/at?", "entries/at?", "entries?", "count?"}) {
-      Answer future = api.get("/v1/" + read + "at=" + later);
+      Response future = api.get("/v1/" + read + "at=" + later);
       assertThat(future.status()).as(read).isEqualTo(400);
       assertThat(future.json().get("code").asString()).as(read).isEqualTo("REVISION_IN_FUTURE");
     }
@@ -237,7 +237,7 @@ final class KvIT {
     long second = api.put("/v1/kv/pruned", "2").revision();
     api.post("/v1/admin/flush", "");
     api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
-    Answer get = api.get("/v1/kv/pruned?revision=" + first);
+    Response get = api.get("/v1/kv/pruned?revision=" + first);
     assertProblem(
         get,
         Problem.of(
@@ -283,7 +283,7 @@ final class KvIT {
 
   @Test
   void put_unacceptableAnswer_writesNothing() {
-    Answer put = api.put("/v1/kv/unacceptable", "v", "Accept", "text/html");
+    Response put = api.put("/v1/kv/unacceptable", "v", "Accept", "text/html");
     assertProblem(
         put,
         Problem.of(

@@ -3,7 +3,7 @@ package io.varve.web.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -33,12 +33,12 @@ final class NumbersAndTimesIT {
 
   @Test
   void number_guardsABalance() {
-    Answer answer =
+    Response response =
         post(
             "/v1/txn",
             "{'compare':[{'key':'bal','number':{'ge':100}}],'success':[{'add':{'key':'bal','delta':-100}}]}");
 
-    assertThat(answer.json().get("succeeded").asBoolean()).isFalse();
+    assertThat(response.json().get("succeeded").asBoolean()).isFalse();
     assertThat(api.get("/v1/kv/bal").body()).isEqualTo("9");
   }
 
@@ -53,11 +53,11 @@ final class NumbersAndTimesIT {
   void number_comparesIntegers(String stored, String operator, long operand, boolean holds) {
     var _ = stored == null ? api.delete("/v1/kv/n") : api.put("/v1/kv/n", stored);
 
-    Answer answer =
+    Response response =
         post(
             "/v1/txn", "{'compare':[{'key':'n','number':{'%s':%s}}]}".formatted(operator, operand));
 
-    assertThat(answer.json().get("succeeded").asBoolean()).isEqualTo(holds);
+    assertThat(response.json().get("succeeded").asBoolean()).isEqualTo(holds);
   }
 
   @ParameterizedTest
@@ -71,10 +71,10 @@ final class NumbersAndTimesIT {
 
   @Test
   void add_belowItsMin_writesNothing() {
-    Answer answer = post("/v1/txn", "{'success':" + TRANSFER + "}");
+    Response response = post("/v1/txn", "{'success':" + TRANSFER + "}");
 
-    assertThat(answer.status()).isEqualTo(409);
-    assertThat(answer.json().get("detail").asString())
+    assertThat(response.status()).isEqualTo(409);
+    assertThat(response.json().get("detail").asString())
         .isEqualTo("Key bal plus this delta is below the min of 0. Nothing was written.");
     assertThat(api.get("/v1/kv/other").status()).isEqualTo(404);
   }
@@ -163,7 +163,7 @@ final class NumbersAndTimesIT {
         .contains("\"status\":400", "put." + field);
   }
 
-  private Answer post(String path, String json) {
+  private Response post(String path, String json) {
     return api.post(path, json.replace('\'', '"'));
   }
 
@@ -171,8 +171,8 @@ final class NumbersAndTimesIT {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
-  private static void assertRefused(Answer answer, String field) {
-    assertThat(answer.status()).as(answer.body()).isEqualTo(400);
-    assertThat(answer.json().get("field").asString()).endsWith(field);
+  private static void assertRefused(Response response, String field) {
+    assertThat(response.status()).as(response.body()).isEqualTo(400);
+    assertThat(response.json().get("field").asString()).endsWith(field);
   }
 }

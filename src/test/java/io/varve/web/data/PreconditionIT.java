@@ -4,8 +4,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,17 +28,17 @@ final class PreconditionIT {
   void put_ifNoneMatchAny_createsOnly() {
     api.delete("/v1/kv/once");
     assertThat(api.put("/v1/kv/once", "1", "If-None-Match", "*").status()).isEqualTo(201);
-    Answer again = api.put("/v1/kv/once", "2", "If-None-Match", "*");
+    Response again = api.put("/v1/kv/once", "2", "If-None-Match", "*");
     assertFailed(again, "once", again.revision());
     assertThat(api.get("/v1/kv/once").body()).isEqualTo("1");
   }
 
   @Test
   void put_ifMatch_replacesOnlyThatVersion() {
-    Answer first = api.put("/v1/kv/version", "1");
-    Answer second = api.put("/v1/kv/version", "2", "If-Match", first.etag());
+    Response first = api.put("/v1/kv/version", "1");
+    Response second = api.put("/v1/kv/version", "2", "If-Match", first.etag());
     assertThat(second.status()).isEqualTo(200);
-    Answer late = api.put("/v1/kv/version", "3", "If-Match", first.etag());
+    Response late = api.put("/v1/kv/version", "3", "If-Match", first.etag());
     assertFailed(late, "version", second.revision());
     assertThat(late.etag()).isEqualTo(second.etag());
     assertThat(api.get("/v1/kv/version").body()).isEqualTo("2");
@@ -46,15 +46,15 @@ final class PreconditionIT {
 
   @Test
   void put_ifMatchList_matchesOne() {
-    Answer first = api.put("/v1/kv/list", "1");
+    Response first = api.put("/v1/kv/list", "1");
     String list = "\"nothing\", " + first.etag() + ",\"more\"";
     assertThat(api.put("/v1/kv/list", "2", "If-Match", list).status()).isEqualTo(200);
   }
 
   @Test
   void put_ifMatchWeak_neverMatches() {
-    Answer first = api.put("/v1/kv/weak", "1");
-    Answer put = api.put("/v1/kv/weak", "2", "If-Match", "W/" + first.etag());
+    Response first = api.put("/v1/kv/weak", "1");
+    Response put = api.put("/v1/kv/weak", "2", "If-Match", "W/" + first.etag());
     assertThat(put.status()).isEqualTo(412);
     assertThat(put.etag()).isEqualTo(first.etag());
     assertThat(put.json().get("detail").asString())
@@ -63,8 +63,8 @@ final class PreconditionIT {
 
   @Test
   void forms_haveTagsOfTheirOwn_andAWriteTakesEither() {
-    Answer put = api.put("/v1/kv/forms", "1");
-    Answer entry = api.get("/v1/kv/forms", "Accept", "application/vnd.varve.entry+json");
+    Response put = api.put("/v1/kv/forms", "1");
+    Response entry = api.get("/v1/kv/forms", "Accept", "application/vnd.varve.entry+json");
     assertThat(entry.header("Content-Type")).isEqualTo("application/vnd.varve.entry+json");
     assertThat(entry.etag()).isNotEqualTo(put.etag());
     assertThat(api.get("/v1/kv/forms", "If-None-Match", entry.etag()).status()).isEqualTo(200);
@@ -77,14 +77,14 @@ final class PreconditionIT {
 
   @Test
   void put_tagOfAnotherStore_neverMatches() {
-    Answer first = api.put("/v1/kv/store", "1");
+    Response first = api.put("/v1/kv/store", "1");
     String other = "\"0123456789abcdef-" + first.revision() + "\"";
     assertFailed(api.put("/v1/kv/store", "2", "If-Match", other), "store", first.revision());
   }
 
   @Test
   void put_ifMatchOnAbsentKey_fails() {
-    Answer put = api.put("/v1/kv/not-there", "1", "If-Match", "*");
+    Response put = api.put("/v1/kv/not-there", "1", "If-Match", "*");
     assertProblem(
         put,
         Problem.of(
@@ -98,18 +98,18 @@ final class PreconditionIT {
 
   @Test
   void delete_ifMatch_removesOnlyThatVersion() {
-    Answer first = api.put("/v1/kv/del", "1");
-    Answer second = api.put("/v1/kv/del", "2");
+    Response first = api.put("/v1/kv/del", "1");
+    Response second = api.put("/v1/kv/del", "2");
     assertFailed(api.delete("/v1/kv/del", "If-Match", first.etag()), "del", second.revision());
     assertThat(api.delete("/v1/kv/del", "If-Match", second.etag()).status()).isEqualTo(200);
   }
 
   @Test
   void get_ifNoneMatch_isNotModified() {
-    Answer put = api.put("/v1/kv/cached", "1");
+    Response put = api.put("/v1/kv/cached", "1");
     for (String header :
         new String[] {put.etag(), "W/" + put.etag(), "*", "\"x\", " + put.etag()}) {
-      Answer get = api.get("/v1/kv/cached", "If-None-Match", header);
+      Response get = api.get("/v1/kv/cached", "If-None-Match", header);
       assertThat(get.status()).as(header).isEqualTo(304);
       assertThat(get.bytes()).isEmpty();
       assertThat(get.etag()).isEqualTo(put.etag());
@@ -125,8 +125,8 @@ final class PreconditionIT {
 
   @Test
   void get_ifMatch_failsForAnotherVersion() {
-    Answer first = api.put("/v1/kv/get-match", "1");
-    Answer second = api.put("/v1/kv/get-match", "2");
+    Response first = api.put("/v1/kv/get-match", "1");
+    Response second = api.put("/v1/kv/get-match", "2");
     assertFailed(
         api.get("/v1/kv/get-match", "If-Match", first.etag()), "get-match", second.revision());
     assertThat(api.get("/v1/kv/get-match", "If-Match", second.etag()).status()).isEqualTo(200);
@@ -141,9 +141,9 @@ final class PreconditionIT {
             "If-Match", "This header must be * or a list of quoted tags.", "/v1/kv/any"));
   }
 
-  private static void assertFailed(Answer answer, String key, long current) {
+  private static void assertFailed(Response response, String key, long current) {
     assertProblem(
-        answer,
+        response,
         Problem.of(
                 412,
                 "PRECONDITION_FAILED",
@@ -151,7 +151,7 @@ final class PreconditionIT {
                 "Key " + key + " is at revision " + current + ". Read it again before you retry.",
                 "/v1/kv/" + key)
             .with("\"currentRevision\":" + current));
-    assertThat(answer.etag()).isEqualTo("\"" + answer.storeId() + "-" + current + "\"");
-    assertThat(answer.revision()).as("the snapshot it was judged at").isEqualTo(current);
+    assertThat(response.etag()).isEqualTo("\"" + response.storeId() + "-" + current + "\"");
+    assertThat(response.revision()).as("the snapshot it was judged at").isEqualTo(current);
   }
 }

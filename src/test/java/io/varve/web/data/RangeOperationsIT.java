@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.model.Revision;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class RangeOperationsIT {
     long three = api.get("/v1/count?prefix=count/").revision();
     api.delete("/v1/kv/count/b");
 
-    Answer now = api.get("/v1/count?prefix=count/");
+    Response now = api.get("/v1/count?prefix=count/");
     assertJson(now, 200, "{\"revision\":" + now.revision() + ",\"keys\":2}");
     assertThat(api.get("/v1/count?start=count/b&end=count/z").json().get("keys").intValue())
         .isEqualTo(1);
@@ -84,13 +84,13 @@ final class RangeOperationsIT {
   })
   void compare_countsTheKeysOfARange(String comparison, int keys, boolean holds) {
     put("compared/1", "compared/2", "compared/3");
-    Answer answer =
+    Response response =
         api.txn(
             """
             {"compare":[{"range":{"prefix":"compared/"},"count":{"%s":%s}}]}\
             """
                 .formatted(comparison, Integer.toString(keys)));
-    assertThat(answer.json().get("succeeded").booleanValue()).isEqualTo(holds);
+    assertThat(response.json().get("succeeded").booleanValue()).isEqualTo(holds);
   }
 
   @Test
@@ -121,8 +121,8 @@ final class RangeOperationsIT {
             + " prefix, or start and end, not both."
       })
   void compare_refusesWhatMakesNoSense(String compare, String field, String detail) {
-    Answer answer = api.txn("{\"compare\":[" + compare.replace('\'', '"') + "]}");
-    assertProblem(answer, Problem.malformed(field, detail, "/v1/txn"));
+    Response response = api.txn("{\"compare\":[" + compare.replace('\'', '"') + "]}");
+    assertProblem(response, Problem.malformed(field, detail, "/v1/txn"));
   }
 
   /** Of many consumers one gets each job, and all of them come in their order. */
@@ -146,7 +146,7 @@ final class RangeOperationsIT {
     }
     assertThat(taken).hasSize(JOBS);
     assertThat(new TreeSet<>(taken)).hasSize(JOBS);
-    Answer empty = api.post("/v1/pop", "{\"prefix\":\"jobs/\"}");
+    Response empty = api.post("/v1/pop", "{\"prefix\":\"jobs/\"}");
     assertThat(empty.json().get("entries").isEmpty()).isTrue();
     assertThat(empty.revision())
         .as("nothing was written")
@@ -156,9 +156,9 @@ final class RangeOperationsIT {
   private List<String> consume() {
     List<String> taken = new ArrayList<>();
     while (true) {
-      Answer answer = new Api(port).post("/v1/pop", "{\"prefix\":\"jobs/\",\"limit\":2}");
-      assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-      JsonNode entries = answer.json().get("entries");
+      Response response = new Api(port).post("/v1/pop", "{\"prefix\":\"jobs/\",\"limit\":2}");
+      assertThat(response.status()).as(response.body()).isEqualTo(200);
+      JsonNode entries = response.json().get("entries");
       if (entries.isEmpty()) {
         return taken;
       }
@@ -169,13 +169,13 @@ final class RangeOperationsIT {
   @Test
   void pop_isAnOperationToo() {
     put("queue/1", "queue/2", "queue/3");
-    Answer answer =
+    Response response =
         api.txn(
             """
             {"success":[{"count":{"prefix":"queue/"}},{"pop":{"prefix":"queue/","limit":2}},
              {"count":{"prefix":"queue/"}}]}\
             """);
-    JsonNode results = answer.json().get("results");
+    JsonNode results = response.json().get("results");
     assertThat(results.get(0).get("count").get("keys").intValue()).isEqualTo(3);
     assertThat(results.get(1).get("pop").get("entries").size()).isEqualTo(2);
     assertThat(results.get(1).get("pop").get("more").booleanValue()).isTrue();
@@ -187,7 +187,7 @@ final class RangeOperationsIT {
     put("gone/a", "gone/b", "gone/c", "gone-d");
     long before = api.get("/v1/count").revision();
 
-    Answer deleted = api.delete("/v1/entries?prefix=gone/");
+    Response deleted = api.delete("/v1/entries?prefix=gone/");
     long revision = deleted.revision();
     String durable = ",\"durableRevision\":" + deleted.json().get("durableRevision");
     assertThat(revision).isEqualTo(before + 1);
@@ -201,7 +201,7 @@ final class RangeOperationsIT {
     assertThat(api.get("/v1/revisions/" + revision).json().get("operations"))
         .hasToString("[{\"deleteRange\":{\"start\":\"gone/\",\"end\":\"gone0\"}}]");
 
-    Answer nothing = api.delete("/v1/entries?start=gone/a&end=gone/z&countAll=true");
+    Response nothing = api.delete("/v1/entries?start=gone/a&end=gone/z&countAll=true");
     assertThat(nothing.revision()).as("nothing was written").isEqualTo(revision);
     assertThat(nothing.json().get("keys").intValue()).isZero();
   }
@@ -225,7 +225,7 @@ final class RangeOperationsIT {
       }
       try {
         await().until(() -> written.get() > 50);
-        Answer response = api.delete("/v1/entries?prefix=busy/&countAll=true");
+        Response response = api.delete("/v1/entries?prefix=busy/&countAll=true");
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         deleted = response.json().get("keys").asLong();
       } finally {
@@ -259,7 +259,7 @@ final class RangeOperationsIT {
     String range = bounds.replace('\'', '"');
     assertThat(api.post("/v1/pop", range).json().path("field").asString("")).isEqualTo(field);
     for (String operation : List.of("deleteRange", "pop")) {
-      Answer refused = api.txn("{\"success\":[{\"%s\":%s}]}".formatted(operation, range));
+      Response refused = api.txn("{\"success\":[{\"%s\":%s}]}".formatted(operation, range));
       assertThat(refused.status()).isEqualTo(400);
       assertThat(refused.json().get("field").asString())
           .isEqualTo("success[0]." + operation + "." + field);
@@ -280,7 +280,7 @@ final class RangeOperationsIT {
       })
   void deleteRange_withoutBounds_isRefused(String query) {
     put("kept");
-    Answer refused = api.delete("/v1/entries" + query);
+    Response refused = api.delete("/v1/entries" + query);
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.json().get("code").stringValue()).isEqualTo("MALFORMED_REQUEST");
     for (String range :
@@ -300,13 +300,13 @@ final class RangeOperationsIT {
   @Test
   void deleteRange_isAnOperationToo() {
     put("gone/1", "gone/2");
-    Answer answer =
+    Response response =
         api.txn(
             """
             {"success":[{"put":{"key":"gone/0","value":"v"}},{"deleteRange":{"prefix":"gone/"}},
              {"put":{"key":"gone/2","value":"new"}},{"count":{"prefix":"gone/"}}]}\
             """);
-    JsonNode results = answer.json().get("results");
+    JsonNode results = response.json().get("results");
     assertThat(results.get(1)).hasToString("{\"deleteRange\":{\"keys\":3}}");
     assertThat(results.get(3)).hasToString("{\"count\":{\"keys\":1}}");
     assertThat(api.get("/v1/kv/gone/2").body()).isEqualTo("new");
@@ -420,15 +420,15 @@ final class RangeOperationsIT {
   void put_ofKeysMadeOfTheRevision() {
     String body = "{\"success\":[" + APPEND.formatted("1") + "," + APPEND.formatted("2") + "]}";
     String[] headers = {"Content-Type", "application/json", "Idempotency-Key", "append-1"};
-    Answer first = api.send("POST", "/v1/txn", body, headers);
-    Answer retry = api.send("POST", "/v1/txn", body, headers);
-    Answer second = api.txn(body);
+    Response first = api.send("POST", "/v1/txn", body, headers);
+    Response retry = api.send("POST", "/v1/txn", body, headers);
+    Response second = api.txn(body);
 
     assertThat(retry.body()).isEqualTo(first.body());
     List<String> told = new ArrayList<>();
-    for (Answer answer : List.of(first, second)) {
-      String revision = String.format(Locale.ROOT, "%016d", answer.revision());
-      answer
+    for (Response response : List.of(first, second)) {
+      String revision = String.format(Locale.ROOT, "%016d", response.revision());
+      response
           .json()
           .get("results")
           .forEach(result -> told.add(result.get("put").get("key").asString()));
@@ -447,7 +447,7 @@ final class RangeOperationsIT {
     String operations = "{\"operations\":[" + APPEND.replace("log", "other").formatted("1") + "]}";
     assertThat(api.post("/v1/batch", operations).status()).isEqualTo(200);
     String id = api.post("/v1/transactions", "").json().get("id").asString();
-    Answer buffered = api.post("/v1/transactions/" + id + "/operations", operations);
+    Response buffered = api.post("/v1/transactions/" + id + "/operations", operations);
     assertThat(buffered.json().toString())
         .isEqualTo("{\"results\":[{\"put\":{\"buffered\":true}}]}");
     long revision = api.post("/v1/transactions/" + id + "/commit", "").revision();
@@ -468,7 +468,7 @@ final class RangeOperationsIT {
         "5"
       })
   void put_ofAKeyThatIsNone(String key) {
-    Answer refused = api.txn("{\"success\":[{\"put\":{\"key\":" + key + ",\"value\":\"\"}}]}");
+    Response refused = api.txn("{\"success\":[{\"put\":{\"key\":" + key + ",\"value\":\"\"}}]}");
     assertThat(refused.status()).isEqualTo(400);
     assertThat(refused.json().get("field").asString()).isEqualTo("success[0].put.key");
   }

@@ -47,21 +47,21 @@ final class StoredResponseTest {
 
   @Test
   void encode_goldenBytes() {
-    StoredResponse answer = new StoredResponse(201, true, 7, FINGERPRINT, utf8("{\"r\":\0}"));
-    assertThat(HexFormat.of().formatHex(answer.encode())).isEqualTo(GOLDEN);
+    StoredResponse response = new StoredResponse(201, true, 7, FINGERPRINT, utf8("{\"r\":\0}"));
+    assertThat(HexFormat.of().formatHex(response.encode())).isEqualTo(GOLDEN);
   }
 
   @Test
   void decode_goldenBytes() {
-    StoredResponse answer = StoredResponse.decode(kept(HexFormat.of().parseHex(GOLDEN)));
-    assertThat(answer.status()).isEqualTo(201);
-    assertThat(answer.tagged()).isTrue();
-    assertThat(answer.revision(9)).isEqualTo(7);
+    StoredResponse response = StoredResponse.decode(kept(HexFormat.of().parseHex(GOLDEN)));
+    assertThat(response.status()).isEqualTo(201);
+    assertThat(response.hasEtag()).isTrue();
+    assertThat(response.revision(9)).isEqualTo(7);
     byte[] other = new byte[32];
-    assertThat(answer.isOf(new RequestFingerprint(FINGERPRINT, other))).isTrue();
-    assertThat(answer.isOf(new RequestFingerprint(other, FINGERPRINT))).as("earlier").isTrue();
-    assertThat(answer.isOf(new RequestFingerprint(other, other))).isFalse();
-    assertThat(RevisionPlaceholder.fill(answer.template(), 7, List.of()))
+    assertThat(response.matches(new RequestFingerprint(FINGERPRINT, other))).isTrue();
+    assertThat(response.matches(new RequestFingerprint(other, FINGERPRINT))).as("earlier").isTrue();
+    assertThat(response.matches(new RequestFingerprint(other, other))).isFalse();
+    assertThat(RevisionPlaceholder.fill(response.template(), 7, List.of()))
         .isEqualTo(utf8("{\"r\":7}"));
   }
 
@@ -88,7 +88,7 @@ final class StoredResponseTest {
             .toRecords(IdempotencyId.of("caller", "key"), Duration.ofDays(1));
     assertThat(records)
         .extracting(IdempotencyRecord::keepMs)
-        .containsExactly(Duration.ofDays(1).toMillis(), StoredResponse.LARGE_KEEP.toMillis());
+        .containsExactly(Duration.ofDays(1).toMillis(), StoredResponse.LARGE_TTL.toMillis());
     var key = new CommittedIdempotencyRecord(records.getFirst(), 7, 0);
     var large = new CommittedIdempotencyRecord(records.getLast(), 7, 0);
     assertThat(StoredResponse.replay(key, request, _ -> large).template()).isEqualTo(body);

@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ final class TxnIT {
   @Test
   void operations_seeTheWritesBeforeThem() {
     long old = api.put("/v1/kv/t/old", "0", "Content-Type", "text/plain").revision();
-    Answer txn =
+    Response txn =
         api.txn(
             """
             {"compare":[{"key":"t/new","exists":false}],
@@ -75,7 +75,7 @@ final class TxnIT {
   @Test
   void failedCompare_doesTheOtherList() {
     long revision = api.put("/v1/kv/cmp", "x").revision();
-    Answer txn =
+    Response txn =
         api.txn(
             """
             {"compare":[{"key":"cmp","exists":true},{"key":"cmp","exists":false}],
@@ -123,7 +123,7 @@ final class TxnIT {
   void compare_decides(String compare, boolean expected) {
     long revision = api.put("/v1/kv/c/k", "m").revision();
     String condition = compare.replace('\'', '"').replace("REV", Long.toString(revision));
-    Answer txn = api.txn("{\"compare\":[" + condition + "]}");
+    Response txn = api.txn("{\"compare\":[" + condition + "]}");
     assertThat(txn.status()).as(txn.body()).isEqualTo(200);
     assertThat(txn.json().get("succeeded").asBoolean()).isEqualTo(expected);
   }
@@ -144,7 +144,7 @@ final class TxnIT {
   @Test
   void add_onText_isNotANumber() {
     api.put("/v1/kv/word", "secret");
-    Answer txn = api.txn("{\"success\":[{\"add\":{\"key\":\"word\",\"delta\":1}}]}");
+    Response txn = api.txn("{\"success\":[{\"add\":{\"key\":\"word\",\"delta\":1}}]}");
     assertProblem(
         txn,
         Problem.of(
@@ -159,7 +159,7 @@ final class TxnIT {
   @Test
   void add_overflow_changesNothing() {
     api.put("/v1/kv/max", Long.toString(Long.MAX_VALUE));
-    Answer txn =
+    Response txn =
         api.txn(
             "{\"success\":[{\"put\":{\"key\":\"side\",\"value\":\"v\"}},"
                 + "{\"add\":{\"key\":\"max\",\"delta\":1}}]}");
@@ -181,7 +181,8 @@ final class TxnIT {
             executor.submit(
                 () -> {
                   for (int i = 0; i < additions; i++) {
-                    Answer txn = api.txn("{\"success\":[{\"add\":{\"key\":\"sum\",\"delta\":1}}]}");
+                    Response txn =
+                        api.txn("{\"success\":[{\"add\":{\"key\":\"sum\",\"delta\":1}}]}");
                     assertThat(txn.status()).as(txn.body()).isEqualTo(200);
                   }
                 }));
@@ -259,10 +260,10 @@ final class TxnIT {
         "{'label':secret} | 1, column 10"
       })
   void brokenJson_saysWhere(String body, String at) {
-    Answer answer = api.txn(body.replace('\'', '"'));
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.body()).doesNotContain("secret").contains("line " + at);
-    assertThat(answer.json().get("code").asString()).isEqualTo("MALFORMED_REQUEST");
+    Response response = api.txn(body.replace('\'', '"'));
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.body()).doesNotContain("secret").contains("line " + at);
+    assertThat(response.json().get("code").asString()).isEqualTo("MALFORMED_REQUEST");
   }
 
   @Test
@@ -303,8 +304,8 @@ final class TxnIT {
       })
   void bothWays_answerAlike(String body) {
     String json = body.replace('\'', '"');
-    Answer ordinary = api.txn(json);
-    Answer other =
+    Response ordinary = api.txn(json);
+    Response other =
         api.send("POST", "/v1/txn", json, "Content-Type", "application/json;charset=UTF-8");
     assertThat(ordinary.body()).isEqualTo(other.body());
     assertThat(ordinary.status()).isEqualTo(other.status());
@@ -316,23 +317,24 @@ final class TxnIT {
   @ParameterizedTest
   @ValueSource(strings = {"*/*", "application/json", "application/*;q=0.5", "text/html, */*;q=0.1"})
   void acceptThatAllowsJson_isServed(String accept) {
-    Answer answer =
+    Response response =
         api.send("POST", "/v1/txn", "{}", "Content-Type", "application/json", "Accept", accept);
-    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-    assertThat(answer.header("Content-Type")).isEqualTo("application/json");
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
+    assertThat(response.header("Content-Type")).isEqualTo("application/json");
   }
 
   @Test
   void acceptWithoutJson_isRefused() {
-    Answer answer =
+    Response response =
         api.send("POST", "/v1/txn", "{}", "Content-Type", "application/json", "Accept", "text/csv");
-    assertThat(answer.status()).isEqualTo(406);
+    assertThat(response.status()).isEqualTo(406);
   }
 
   @Test
   void body_mayComeInChunks() {
     byte[] body = "{\"success\":[{\"add\":{\"key\":\"chunks\",\"delta\":1}}]}".getBytes(UTF_8);
-    Answer answer = api.sendChunked("POST", "/v1/txn", body, "Content-Type", "application/json");
-    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+    Response response =
+        api.sendChunked("POST", "/v1/txn", body, "Content-Type", "application/json");
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
   }
 }

@@ -93,7 +93,7 @@ final class EvmIT {
   }
 
   /** Calls the rest of the API, whose answers must fit its description. */
-  private Api.Answer api(String method, String path, String body) {
+  private Api.Response api(String method, String path, String body) {
     String type = path.equals("/v1/bulk") ? "application/x-ndjson" : "application/json";
     return new Api(port)
         .send(
@@ -115,7 +115,8 @@ final class EvmIT {
             List.of(
                 TestRpc.http("POST", port, PATH, body, headers),
                 TestRpc.http("POST", ownPort, "/", body, headers)))
-        .allSatisfy(answer -> assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status));
+        .allSatisfy(
+            response -> assertThat(response.statusCode()).as(response.body()).isEqualTo(status));
   }
 
   @Test
@@ -191,9 +192,9 @@ final class EvmIT {
       })
   void ownPort_servesNothingElse(String path) {
     for (String method : List.of("GET", "PUT", "POST")) {
-      var answer = TestRpc.http(method, ownPort, path, "", AUTHORIZATION, "Bearer root");
-      assertThat(answer.statusCode()).isEqualTo(404);
-      assertThat(answer.body()).contains("\"NOT_FOUND\"");
+      var response = TestRpc.http(method, ownPort, path, "", AUTHORIZATION, "Bearer root");
+      assertThat(response.statusCode()).isEqualTo(404);
+      assertThat(response.body()).contains("\"NOT_FOUND\"");
     }
     assertThat(api("GET", "/v1/kv/elsewhere", "").status()).isEqualTo(404);
   }
@@ -236,7 +237,7 @@ final class EvmIT {
         "/v1/transactions/" + api("POST", "/v1/transactions", "{}").json().get("id").asString();
     assertReserved(
         () -> {
-          Api.Answer buffered =
+          Api.Response buffered =
               api("POST", open + "/operations", "{'operations':[" + operation + "]}");
           return buffered.status() == 200 ? api("POST", open + "/commit", "") : buffered;
         });
@@ -249,7 +250,7 @@ final class EvmIT {
         .array();
   }
 
-  private void assertReserved(Supplier<Api.Answer> write) {
+  private void assertReserved(Supplier<Api.Response> write) {
     long before = api("GET", "/v1/status", "").revision();
     assertThat(write.get().body()).contains("RANGE_IS_RESERVED");
     assertThat(api("GET", "/v1/status", "").revision()).isEqualTo(before);

@@ -4,8 +4,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.EmptyStore;
 import io.varve.web.RawHttp;
 import io.varve.web.TokenFixture;
@@ -32,7 +32,7 @@ final class CrossSiteFilterIT {
   /**
    * @param headers lines, with a semicolon between two
    */
-  private static Answer send(int port, String method, String path, String headers)
+  private static Response send(int port, String method, String path, String headers)
       throws IOException {
     return RawHttp.send(
         port,
@@ -45,8 +45,8 @@ final class CrossSiteFilterIT {
             + (method.equals("GET") ? "\r\n" : "Content-Length: 1\r\n\r\nx"));
   }
 
-  private static void assertForbidden(Answer answer, String why, String path) {
-    assertProblem(answer, Problem.of(403, "FORBIDDEN", "Not allowed", why, path));
+  private static void assertForbidden(Response response, String why, String path) {
+    assertProblem(response, Problem.of(403, "FORBIDDEN", "Not allowed", why, path));
   }
 
   @Nested
@@ -117,8 +117,8 @@ final class CrossSiteFilterIT {
         })
     void nameThatAnybodyCanOwn_isRefused(String headers) throws IOException {
       for (String method : new String[] {"GET", "HEAD", "OPTIONS", "PUT"}) {
-        Answer answer = send(port, method, "/v1/kv/a", headers);
-        assertThat(answer.status()).as(method).isEqualTo(403);
+        Response response = send(port, method, "/v1/kv/a", headers);
+        assertThat(response.status()).as(method).isEqualTo(403);
       }
       assertForbidden(send(port, "GET", "/v1/status", headers), NAMELESS, "/v1/status");
       assertForbidden(send(port, "GET", "/livez", headers), NAMELESS, "/livez");
@@ -131,15 +131,15 @@ final class CrossSiteFilterIT {
     @Test
     void safeMethod_passesFromAnywhere() throws IOException {
       String headers = "Host: localhost; Sec-Fetch-Site: cross-site; Origin: https://evil.example";
-      Answer answer = send(port, "GET", "/v1/status", headers);
-      assertThat(answer.status()).isEqualTo(200);
-      assertNoCors(answer);
+      Response response = send(port, "GET", "/v1/status", headers);
+      assertThat(response.status()).isEqualTo(200);
+      assertNoCors(response);
     }
 
     @ParameterizedTest
     @CsvSource({"PUT, /v1/kv/a", "GET, /v1/status", "POST, /v1/txn", "POST, /nothing"})
     void preflight_isRefused(String method, String path) throws IOException {
-      Answer answer =
+      Response response =
           send(
               port,
               "OPTIONS",
@@ -147,12 +147,12 @@ final class CrossSiteFilterIT {
               "Host: localhost; Origin: https://evil.example; Access-Control-Request-Method: "
                   + method
                   + "; Access-Control-Request-Headers: content-type");
-      assertForbidden(answer, "Pages of other sites may not use this service.", path);
-      assertNoCors(answer);
+      assertForbidden(response, "Pages of other sites may not use this service.", path);
+      assertNoCors(response);
     }
 
-    private void assertNoCors(Answer answer) {
-      assertThat(answer.headers().map().keySet())
+    private void assertNoCors(Response response) {
+      assertThat(response.headers().map().keySet())
           .noneMatch(name -> name.toLowerCase(Locale.ROOT).startsWith("access-control-"));
     }
 
@@ -208,14 +208,14 @@ final class CrossSiteFilterIT {
     @ParameterizedTest
     @ValueSource(strings = {"https://app.example", "http://localhost:3000"})
     void pageOfAnAllowedSite_mayWriteAndReadTheAnswer(String origin) throws IOException {
-      Answer put = send(port, "PUT", "/v1/kv/cors", HOST + "Origin: " + origin);
+      Response put = send(port, "PUT", "/v1/kv/cors", HOST + "Origin: " + origin);
       assertThat(put.status()).isIn(200, 201);
       assertThat(put.header("Access-Control-Allow-Origin")).isEqualTo(origin);
       assertThat(put.header("Access-Control-Allow-Credentials")).isEmpty();
       assertThat(put.header("Access-Control-Expose-Headers"))
           .contains("ETag", "Location", "Retry-After", "Varve-Revision", "Varve-Store-Id");
 
-      Answer refused = send(port, "GET", "/v1/kv/cors-none", HOST + "Origin: " + origin);
+      Response refused = send(port, "GET", "/v1/kv/cors-none", HOST + "Origin: " + origin);
       assertThat(refused.status()).isEqualTo(404);
       assertThat(refused.header("Access-Control-Allow-Origin"))
           .as("errors can be read too")
@@ -224,18 +224,18 @@ final class CrossSiteFilterIT {
 
     @Test
     void preflight_ofAnAllowedSite_isAnswered() throws IOException {
-      Answer answer =
+      Response response =
           send(
               port,
               "OPTIONS",
               "/v1/kv/cors",
               "Host: localhost; Origin: https://app.example; Access-Control-Request-Method: PUT;"
                   + " Access-Control-Request-Headers: authorization,if-match");
-      assertThat(answer.status()).isEqualTo(200);
-      assertThat(answer.header("Access-Control-Allow-Methods")).contains("PUT", "DELETE");
-      assertThat(answer.header("Access-Control-Allow-Headers"))
+      assertThat(response.status()).isEqualTo(200);
+      assertThat(response.header("Access-Control-Allow-Methods")).contains("PUT", "DELETE");
+      assertThat(response.header("Access-Control-Allow-Headers"))
           .contains("authorization", "if-match");
-      assertThat(answer.header("Access-Control-Max-Age")).isEqualTo("600");
+      assertThat(response.header("Access-Control-Max-Age")).isEqualTo("600");
     }
 
     @ParameterizedTest
@@ -250,7 +250,7 @@ final class CrossSiteFilterIT {
     void pageOfAnotherSite_mayNothing(String origin) throws IOException {
       assertForbidden(
           send(port, "PUT", "/v1/kv/cors", HOST + "Origin: " + origin), FOREIGN, "/v1/kv/cors");
-      Answer read = send(port, "GET", "/v1/entries", HOST + "Origin: " + origin);
+      Response read = send(port, "GET", "/v1/entries", HOST + "Origin: " + origin);
       assertThat(read.header("Access-Control-Allow-Origin")).isEmpty();
       assertThat(read.header("Vary")).contains("Origin");
     }

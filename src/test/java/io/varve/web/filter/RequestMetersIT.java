@@ -38,8 +38,8 @@ final class RequestMetersIT {
             .replace("STATUS", Integer.toString(status))
             .replace("URI", uriTag);
     double before = read(meter);
-    Api.Answer answer = api.send(method, path, body, "Content-Type", "application/json");
-    assertThat(answer.status()).as(answer.body()).isEqualTo(status);
+    Api.Response response = api.send(method, path, body, "Content-Type", "application/json");
+    assertThat(response.status()).as(response.body()).isEqualTo(status);
     // The answer is sent a moment before it is counted.
     await().untilAsserted(() -> assertThat(read(meter)).isEqualTo(before + 1));
     assertThat(metrics()).doesNotContainIgnoringCase("secret");

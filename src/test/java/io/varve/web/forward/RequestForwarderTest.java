@@ -115,7 +115,7 @@ final class RequestForwarderTest {
           }
         };
     try (ServerSocket node = listen()) {
-      RequestForwarder.Forwarded forwarded = forwarder.accept(put, System.nanoTime());
+      RequestForwarder.ForwardedRequest forwarded = forwarder.accept(put, System.nanoTime());
       StoreFailure.expect(
           ErrorCode.REQUEST_TIMEOUT, () -> forwarded.sendTo(member(node), response, () -> true));
     }

@@ -21,6 +21,6 @@ final class PercentEncodingTest {
         "/v1/kv/ä | /v1/kv/%C3%A4"
       })
   void soundPath_encodesWhatIsNoPath(String path, String sound) {
-    assertThat(PercentEncoding.soundPath(path)).isEqualTo(sound);
+    assertThat(PercentEncoding.toValidPath(path)).isEqualTo(sound);
   }
 }

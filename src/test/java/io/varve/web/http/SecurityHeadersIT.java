@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.RawMessage;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.EmptyStore;
 import io.varve.web.OpenConnection;
 import io.varve.web.RawHttp;
@@ -43,7 +43,7 @@ final class SecurityHeadersIT {
     api = new Api(port);
   }
 
-  private static void assertSafe(Answer answer, String policy, String caching) {
+  private static void assertSafe(Response response, String policy, String caching) {
     Map<String, String> expected = new LinkedHashMap<>();
     expected.put("X-Content-Type-Options", "nosniff");
     expected.put("X-Frame-Options", "DENY");
@@ -53,16 +53,16 @@ final class SecurityHeadersIT {
     expected.put("Cache-Control", caching);
     expected.forEach(
         (name, value) ->
-            assertThat(answer.headers().allValues(name))
-                .as("%s in %d %s", name, answer.status(), answer.headers())
+            assertThat(response.headers().allValues(name))
+                .as("%s in %d %s", name, response.status(), response.headers())
                 .containsExactly(value));
-    assertThat(answer.headers().map())
+    assertThat(response.headers().map())
         .as("plain HTTP")
         .doesNotContainKeys("Strict-Transport-Security", "strict-transport-security");
   }
 
-  private static void assertSafe(Answer answer) {
-    assertSafe(answer, NOTHING, "no-store");
+  private static void assertSafe(Response response) {
+    assertSafe(response, NOTHING, "no-store");
   }
 
   @ParameterizedTest
@@ -83,47 +83,47 @@ final class SecurityHeadersIT {
     "POST, /test/bug, 500"
   })
   void mainPort_answersSafely(String method, String path, int status) {
-    Answer answer = api.send(method, path, new byte[0], KNOWN);
-    assertThat(answer.status()).isEqualTo(status);
-    assertSafe(answer);
+    Response response = api.send(method, path, new byte[0], KNOWN);
+    assertThat(response.status()).isEqualTo(status);
+    assertSafe(response);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/v1/status", "/nothing", "/swagger-ui/nothing"})
   void stranger_isRefusedSafely(String path) {
-    Answer answer = api.get(path);
-    assertThat(answer.status()).isEqualTo(401);
-    assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
+    Response response = api.get(path);
+    assertThat(response.status()).isEqualTo(401);
+    assertThat(response.header("Cache-Control")).isEqualTo("no-store");
     assertSafe(api.get("/v1/status", "Authorization", "Bearer wrong-token"));
   }
 
   @Test
   void foreigner_isRefusedSafely() {
-    Answer answer = api.put("/v1/kv/a", "x", "Origin", "https://evil.example");
-    assertThat(answer.status()).isEqualTo(403);
-    assertSafe(answer);
+    Response response = api.put("/v1/kv/a", "x", "Origin", "https://evil.example");
+    assertThat(response.status()).isEqualTo(403);
+    assertSafe(response);
   }
 
   @Test
   void stream_isSafe() {
     String[] headers = {KNOWN[0], KNOWN[1], "Accept", "application/x-ndjson"};
-    Answer answer = api.get("/v1/entries", headers);
-    assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
-    assertSafe(answer);
+    Response response = api.get("/v1/entries", headers);
+    assertThat(response.header("Content-Type")).isEqualTo("application/x-ndjson");
+    assertSafe(response);
   }
 
   @Test
   void value_mayBeKeptButNotRun() {
     String page = "<script>alert(1)</script>";
-    Answer put = api.put("/v1/kv/page", page, KNOWN[0], KNOWN[1], "Content-Type", "text/html");
+    Response put = api.put("/v1/kv/page", page, KNOWN[0], KNOWN[1], "Content-Type", "text/html");
     assertSafe(put);
     String stored = "sandbox; default-src 'none'; frame-ancestors 'none'";
     String kept = "private, no-cache";
     assertSafe(api.get("/v1/kv/page", KNOWN), stored, kept);
     assertSafe(api.head("/v1/kv/page", KNOWN), stored, kept);
-    Answer json = api.get("/v1/kv/page", KNOWN[0], KNOWN[1], "Accept", "application/json");
+    Response json = api.get("/v1/kv/page", KNOWN[0], KNOWN[1], "Accept", "application/json");
     assertSafe(json, NOTHING, kept);
-    Answer same = api.get("/v1/kv/page", KNOWN[0], KNOWN[1], "If-None-Match", put.etag());
+    Response same = api.get("/v1/kv/page", KNOWN[0], KNOWN[1], "If-None-Match", put.etag());
     assertThat(same.status()).isEqualTo(304);
     assertSafe(same, NOTHING, kept);
   }
@@ -136,10 +136,10 @@ final class SecurityHeadersIT {
         "/swagger-ui/swagger-initializer.js"
       })
   void swaggerUi_mayLoadItsOwn(String path) {
-    Answer answer = api.get(path, KNOWN);
-    assertThat(answer.status()).isEqualTo(200);
+    Response response = api.get(path, KNOWN);
+    assertThat(response.status()).isEqualTo(200);
     assertSafe(
-        answer,
+        response,
         "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline';"
             + " img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none';"
             + " frame-ancestors 'none'",
@@ -150,10 +150,10 @@ final class SecurityHeadersIT {
   @ValueSource(
       strings = {"/console/", "/console/console.js", "/console/lib/uplot/dist/uPlot.esm.js"})
   void console_runsItsOwnFilesAlone(String path) {
-    Answer answer = api.get(path);
-    assertThat(answer.status()).isEqualTo(200);
+    Response response = api.get(path);
+    assertThat(response.status()).isEqualTo(200);
     assertSafe(
-        answer,
+        response,
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
         "no-cache");
@@ -174,10 +174,10 @@ final class SecurityHeadersIT {
     "/nothing, 404"
   })
   void managementPort_answersSafely(String path, int status) {
-    Answer answer = new Api(managementPort).get(path, KNOWN);
-    assertThat(answer.status()).isEqualTo(status);
-    assertSafe(answer);
-    Answer refused =
+    Response response = new Api(managementPort).get(path, KNOWN);
+    assertThat(response.status()).isEqualTo(status);
+    assertSafe(response);
+    Response refused =
         new Api(managementPort).send("POST", path, "", "Origin", "https://evil.example");
     assertThat(refused.status()).isEqualTo(403);
     assertSafe(refused);
@@ -199,9 +199,10 @@ final class SecurityHeadersIT {
       })
   void serverItself_refusesSafely(String line, String header, int status) throws IOException {
     for (int each : new int[] {port, managementPort}) {
-      Answer answer = RawHttp.send(each, line + "\r\n" + header + "\r\nConnection: close\r\n\r\n");
-      assertThat(answer.status()).isEqualTo(status);
-      assertSafe(answer);
+      Response response =
+          RawHttp.send(each, line + "\r\n" + header + "\r\nConnection: close\r\n\r\n");
+      assertThat(response.status()).isEqualTo(status);
+      assertSafe(response);
     }
   }
 
@@ -210,11 +211,11 @@ final class SecurityHeadersIT {
   void trace_isRefusedSafely() throws IOException {
     for (int each : new int[] {port, managementPort}) {
       try (OpenConnection client = new OpenConnection(each)) {
-        RawMessage answer = client.exchange("TRACE", "/nothing", "");
-        assertThat(answer.status()).isEqualTo(405);
-        assertThat(answer.header(POLICY)).isEqualTo(NOTHING);
-        assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");
-        assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
+        RawMessage response = client.exchange("TRACE", "/nothing", "");
+        assertThat(response.status()).isEqualTo(405);
+        assertThat(response.header(POLICY)).isEqualTo(NOTHING);
+        assertThat(response.header("X-Content-Type-Options")).isEqualTo("nosniff");
+        assertThat(response.header("Cache-Control")).isEqualTo("no-store");
       }
     }
   }
@@ -224,9 +225,9 @@ final class SecurityHeadersIT {
     String head = "GET /livez HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
     for (int each : new int[] {port, managementPort}) {
       for (String more : new String[] {"A: b\r\n".repeat(200), "A: " + "b".repeat(40_000)}) {
-        Answer answer = RawHttp.send(each, head + more + "\r\n\r\n");
-        assertThat(answer.status()).isEqualTo(400);
-        assertSafe(answer);
+        Response response = RawHttp.send(each, head + more + "\r\n\r\n");
+        assertThat(response.status()).isEqualTo(400);
+        assertSafe(response);
       }
     }
     assertThat(RawHttp.send(port, head + "A: b\r\n".repeat(90) + "\r\n").status()).isEqualTo(200);

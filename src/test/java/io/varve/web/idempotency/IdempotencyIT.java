@@ -5,8 +5,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.RawHttp;
 import io.varve.web.VarveServer;
 import java.io.IOException;
@@ -36,11 +36,11 @@ final class IdempotencyIT {
     api = new Api(port);
   }
 
-  private Answer add(String key, String idempotencyKey) {
+  private Response add(String key, String idempotencyKey) {
     return txn(ADD.replace("KEY", key), idempotencyKey);
   }
 
-  private Answer txn(String body, String idempotencyKey) {
+  private Response txn(String body, String idempotencyKey) {
     return api.send(
         "POST",
         "/v1/txn",
@@ -51,7 +51,7 @@ final class IdempotencyIT {
         idempotencyKey);
   }
 
-  private static void assertSame(Answer replayed, Answer first) {
+  private static void assertSame(Response replayed, Response first) {
     assertThat(first.header("Idempotency-Replayed")).isEmpty();
     assertThat(replayed.header("Idempotency-Replayed")).isEqualTo("true");
     assertThat(replayed.body()).isEqualTo(first.body());
@@ -63,7 +63,7 @@ final class IdempotencyIT {
 
   @Test
   void txn_again_isReplayed() {
-    Answer first = add("txn-again", "t-1");
+    Response first = add("txn-again", "t-1");
     long revision = first.revision();
     assertJson(
         first,
@@ -83,7 +83,7 @@ final class IdempotencyIT {
   void txn_readsItsOwnWrite_withTheRevisionOfTheCommit() {
     String body =
         "{\"success\":[{\"put\":{\"key\":\"idem/own\",\"value\":\"v\"}},{\"get\":{\"key\":\"idem/own\"}}]}";
-    Answer first = txn(body, "own-1");
+    Response first = txn(body, "own-1");
     assertThat(first.json().at("/results/1/get/entry/revision").asLong())
         .isEqualTo(first.revision());
     assertThat(first.json().at("/results/0/put/revision").asLong()).isEqualTo(first.revision());
@@ -92,8 +92,8 @@ final class IdempotencyIT {
 
   @Test
   void txn_otherContentType_isReplayedToo() {
-    Answer first = add("either-way", "way-1");
-    Answer again =
+    Response first = add("either-way", "way-1");
+    Response again =
         api.send(
             "POST",
             "/v1/txn",
@@ -107,7 +107,7 @@ final class IdempotencyIT {
 
   @Test
   void put_again_isReplayedWithItsTag() {
-    Answer first = api.put("/v1/kv/idem/put-again", "one", "Idempotency-Key", "p-1");
+    Response first = api.put("/v1/kv/idem/put-again", "one", "Idempotency-Key", "p-1");
     assertThat(first.status()).isEqualTo(201);
     api.put("/v1/kv/idem/put-again", "two");
     assertSame(api.put("/v1/kv/idem/put-again", "one", "Idempotency-Key", "p-1"), first);
@@ -118,8 +118,9 @@ final class IdempotencyIT {
   @Test
   void put_withAnotherContentType_isRefused() {
     String[] key = {"Idempotency-Key", "put-type"};
-    Answer first = api.put("/v1/kv/idem/type", "{}", "Content-Type", "text/plain", key[0], key[1]);
-    Answer other =
+    Response first =
+        api.put("/v1/kv/idem/type", "{}", "Content-Type", "text/plain", key[0], key[1]);
+    Response other =
         api.put("/v1/kv/idem/type", "{}", "Content-Type", "application/json", key[0], key[1]);
     assertThat(other.status()).isEqualTo(422);
     assertThat(other.json().get("code").asString()).isEqualTo("IDEMPOTENCY_KEY_REUSED");
@@ -132,7 +133,7 @@ final class IdempotencyIT {
   @Test
   void delete_ofNothing_isReplayedAlthoughItMadeNoRevision() {
     long before = api.put("/v1/kv/idem/marker", "x").revision();
-    Answer first = api.delete("/v1/kv/idem/not-there", "Idempotency-Key", "d-1");
+    Response first = api.delete("/v1/kv/idem/not-there", "Idempotency-Key", "d-1");
     assertJson(first, 200, "{\"revision\":" + before + ",\"deleted\":false}");
     api.put("/v1/kv/idem/not-there", "now");
     assertSame(api.delete("/v1/kv/idem/not-there", "Idempotency-Key", "d-1"), first);
@@ -141,7 +142,7 @@ final class IdempotencyIT {
 
   @Test
   void flushed_isReplayed() {
-    Answer first = add("flushed", "f-1");
+    Response first = add("flushed", "f-1");
     assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
     assertSame(add("flushed", "f-1"), first);
   }
@@ -151,7 +152,7 @@ final class IdempotencyIT {
     String body =
         "{\"compare\":[{\"key\":\"idem/absent\",\"exists\":true}],\"success\":[{\"put\":{\"key\":\"idem/absent\","
             + "\"value\":\"v\"}}]}";
-    Answer first = txn(body, "cond-1");
+    Response first = txn(body, "cond-1");
     assertThat(first.json().get("succeeded").asBoolean()).isFalse();
     api.put("/v1/kv/idem/absent", "there");
     assertSame(txn(body, "cond-1"), first);
@@ -163,7 +164,7 @@ final class IdempotencyIT {
     String key = "other-" + difference;
     String path = "/v1/kv/idem/" + key;
     assertThat(api.put(path, "v", "Idempotency-Key", key).status()).isEqualTo(201);
-    Answer other =
+    Response other =
         switch (difference) {
           case "method" -> api.delete(path, "Idempotency-Key", key);
           case "target" -> api.put(path + "x", "v", "Idempotency-Key", key);
@@ -183,10 +184,10 @@ final class IdempotencyIT {
 
   @Test
   void failure_isNotKept() {
-    Answer refused =
+    Response refused =
         api.put("/v1/kv/idem/later", "v", "Idempotency-Key", "fail-1", "If-Match", "\"none\"");
     assertThat(refused.status()).isEqualTo(412);
-    Answer retried = api.put("/v1/kv/idem/later", "v", "Idempotency-Key", "fail-1");
+    Response retried = api.put("/v1/kv/idem/later", "v", "Idempotency-Key", "fail-1");
     assertThat(retried.status()).isEqualTo(201);
     assertThat(retried.header("Idempotency-Replayed")).isEmpty();
   }
@@ -194,15 +195,15 @@ final class IdempotencyIT {
   @ParameterizedTest
   @ValueSource(strings = {"", "with space", "caf\u00e9"})
   void keyOfOtherCharacters_isRefused(String key) throws IOException {
-    Answer answer =
+    Response response =
         RawHttp.send(
             port,
             "PUT /v1/kv/idem/bad-key HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
                 + "Content-Length: 1\r\nIdempotency-Key: "
                 + key
                 + "\r\n\r\nv");
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.json().get("field").asString()).isEqualTo("Idempotency-Key");
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.json().get("field").asString()).isEqualTo("Idempotency-Key");
   }
 
   @Test
@@ -229,7 +230,7 @@ final class IdempotencyIT {
     api.put("/v1/kv/idem/large/1", value);
     api.put("/v1/kv/idem/large/2", value);
     String body = "{\"success\":[{\"pop\":{\"prefix\":\"idem/large/\"}}]}";
-    Answer first = txn(body, "large-1");
+    Response first = txn(body, "large-1");
     assertThat(first.json().at("/results/0/pop/entries/0/value").asString()).isEqualTo(value);
     api.post("/v1/admin/flush", "");
     assertSame(txn(body, "large-1"), first);
@@ -241,7 +242,7 @@ final class IdempotencyIT {
     api.send("PUT", "/v1/kv/idem/zero", new byte[] {'a', 0, 'b'});
     String body =
         "{\"success\":[{\"get\":{\"key\":\"idem/zero\"}},{\"put\":{\"key\":\"idem/z\",\"value\":\"\"}}]}";
-    Answer first = txn(body, "zero-1");
+    Response first = txn(body, "zero-1");
     assertThat(first.json().at("/results/0/get/entry/value").asString()).isEqualTo("a\0b");
     assertSame(txn(body, "zero-1"), first);
   }
@@ -252,7 +253,7 @@ final class IdempotencyIT {
         "{\"operations\":[{\"put\":{\"key\":\"idem/batch-a\",\"value\":\"1\"}},"
             + "{\"delete\":{\"key\":\"idem/batch-b\"}}]}";
     String[] headers = {"Content-Type", "application/json", "Idempotency-Key", "b-1"};
-    Answer first = api.send("POST", "/v1/batch", body, headers);
+    Response first = api.send("POST", "/v1/batch", body, headers);
     long revision = first.revision();
     assertJson(
         first,
@@ -265,10 +266,10 @@ final class IdempotencyIT {
   void twins_runOnce() throws Exception {
     int clients = 16;
     CountDownLatch start = new CountDownLatch(1);
-    List<Future<Answer>> answers = new ArrayList<>();
+    List<Future<Response>> responses = new ArrayList<>();
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < clients; i++) {
-        answers.add(
+        responses.add(
             executor.submit(
                 () -> {
                   start.await();
@@ -276,8 +277,8 @@ final class IdempotencyIT {
                 }));
       }
       start.countDown();
-      for (Future<Answer> answer : answers) {
-        Answer got = answer.get(60, TimeUnit.SECONDS);
+      for (Future<Response> response : responses) {
+        Response got = response.get(60, TimeUnit.SECONDS);
         if (got.status() == 409) {
           assertThat(got.json().get("code").asString()).isEqualTo("IDEMPOTENCY_IN_PROGRESS");
           assertThat(got.header("Retry-After")).isEqualTo("1");
@@ -291,7 +292,7 @@ final class IdempotencyIT {
 
   @Test
   void twinOfARunningRequest_isToldToWait() {
-    Answer held = api.send("POST", "/test/claim?key=held-1", "");
+    Response held = api.send("POST", "/test/claim?key=held-1", "");
     assertThat(held.status()).isEqualTo(200);
     assertProblem(
         add("slow", "held-1"),
@@ -302,7 +303,7 @@ final class IdempotencyIT {
                 "A request with this Idempotency-Key is running. Send this one again to get its"
                     + " answer.",
                 "/v1/txn")
-            .worthARetry()
+            .asRetryable()
             .with("\"retryAfterMs\":1000"));
     assertThat(api.send("POST", "/test/release", "").status()).isEqualTo(200);
     assertThat(add("slow", "held-1").status()).isEqualTo(200);
@@ -311,12 +312,12 @@ final class IdempotencyIT {
   @Test
   void callsThatKeepNothing_refuseAKey() {
     String[] headers = {"Content-Type", "application/json", "Idempotency-Key", "x"};
-    Answer begin = api.send("POST", "/v1/transactions", "{}", headers);
+    Response begin = api.send("POST", "/v1/transactions", "{}", headers);
     assertThat(begin.status()).isEqualTo(400);
     assertThat(begin.json().get("field").asString()).isEqualTo("Idempotency-Key");
     String id = api.post("/v1/transactions", "{}").json().get("id").asString();
     String transaction = "/v1/transactions/" + id;
-    for (Answer refused :
+    for (Response refused :
         List.of(
             api.put(transaction + "/kv/k", "v", "Idempotency-Key", "x"),
             api.delete(transaction + "/kv/k", "Idempotency-Key", "x"),
@@ -332,16 +333,16 @@ final class IdempotencyIT {
   void commit_alreadyDone_keepsItsAnswer() {
     String first = written("idem/decided-1");
     String second = written("idem/decided-2");
-    Answer done = api.send("POST", first + "/commit", "");
+    Response done = api.send("POST", first + "/commit", "");
     assertThat(done.status()).isEqualTo(200);
 
-    Answer keyed = commit(first);
+    Response keyed = commit(first);
     assertThat(keyed.status()).isEqualTo(200);
     assertThat(keyed.body()).isEqualTo(done.body());
     assertThat(keyed.revision()).isEqualTo(done.revision());
     assertSame(commit(first), keyed);
 
-    Answer other = commit(second);
+    Response other = commit(second);
     assertThat(other.status()).as(other.body()).isEqualTo(422);
     assertThat(other.json().get("code").asString()).isEqualTo("IDEMPOTENCY_KEY_REUSED");
     assertThat(api.get("/v1/kv/idem/decided-2").status()).isEqualTo(404);
@@ -354,7 +355,7 @@ final class IdempotencyIT {
     return path;
   }
 
-  private Answer commit(String transaction) {
+  private Response commit(String transaction) {
     return api.send("POST", transaction + "/commit", "", "Idempotency-Key", "decided");
   }
 }

@@ -3,7 +3,7 @@ package io.varve.web.idempotency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import io.varve.web.openapi.Idempotent;
 import java.util.Set;
@@ -89,26 +89,26 @@ final class IdempotencyKeySupportIT {
     String path = parts[1].replaceAll("\\{\\w+}", "unknown").replace("**", "k");
     var consumed = info.getConsumesCondition().getConsumableMediaTypes();
     String type = consumed.isEmpty() ? "text/plain" : consumed.iterator().next().toString();
-    Answer answer =
+    Response response =
         api.send(parts[0], path, "{}", "Content-Type", type, "Idempotency-Key", "retry-1");
-    assertThat(answer.status()).as("%s: %s", call, answer.body()).isEqualTo(400);
-    assertThat(answer.json().get("field").asString()).as(call).isEqualTo("Idempotency-Key");
+    assertThat(response.status()).as("%s: %s", call, response.body()).isEqualTo(400);
+    assertThat(response.json().get("field").asString()).as(call).isEqualTo("Idempotency-Key");
   }
 
   @Test
   void checkpoint_underAKey_isNotMade() {
     int before = api.get("/v1/admin/checkpoints").json().get("checkpoints").size();
     for (int i = 0; i < 2; i++) {
-      Answer answer = api.send("POST", "/v1/admin/checkpoints", "", "Idempotency-Key", "twice");
-      assertThat(answer.status()).isEqualTo(400);
+      Response response = api.send("POST", "/v1/admin/checkpoints", "", "Idempotency-Key", "twice");
+      assertThat(response.status()).isEqualTo(400);
     }
     assertThat(api.get("/v1/admin/checkpoints").json().get("checkpoints")).hasSize(before);
   }
 
   @Test
   void actuator_refusesAKeyOnWhatIsNoRead() {
-    Answer answer = api.send("POST", "/actuator/info", "{}", "Idempotency-Key", "k");
-    assertThat(answer.status()).as(answer.body()).isEqualTo(400);
+    Response response = api.send("POST", "/actuator/info", "{}", "Idempotency-Key", "k");
+    assertThat(response.status()).as(response.body()).isEqualTo(400);
     assertThat(api.send("GET", "/actuator/info", "", "Idempotency-Key", "k").status())
         .isEqualTo(200);
   }

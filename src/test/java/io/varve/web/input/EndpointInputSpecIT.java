@@ -3,7 +3,7 @@ package io.varve.web.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.io.IOException;
 import java.net.URI;
@@ -207,8 +207,8 @@ final class EndpointInputSpecIT {
     assertThat(api.get("/v1/kv-b64;x/aw").body()).contains("KEY_NOT_PATH_SAFE");
   }
 
-  private static void assertField(Answer answer, String field) {
-    assertThat(answer.status()).as(answer.body()).isEqualTo(400);
-    assertThat(answer.json().get("field").asString()).isEqualTo(field);
+  private static void assertField(Response response, String field) {
+    assertThat(response.status()).as(response.body()).isEqualTo(400);
+    assertThat(response.json().get("field").asString()).isEqualTo(field);
   }
 }

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.RawMessage;
 import io.varve.session.StoreManager;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.HeldPermits;
 import io.varve.web.OpenConnection;
 import io.varve.web.VarveServer;
@@ -74,31 +74,31 @@ final class BackpressureIT {
   @ValueSource(strings = {"reads", "writes", "scans"})
   void kindThatIsFull_isRefused_andTheOthersGoOn(String full) throws Exception {
     api.put("/v1/kv/press/read", "v");
-    List<Future<Answer>> holding = new ArrayList<>();
+    List<Future<Response>> holding = new ArrayList<>();
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < LIMIT; i++) {
         holding.add(executor.submit(() -> api.send("POST", "/test/hold-turn?kind=" + full, "")));
       }
       await().atMost(PATIENCE).until(() -> holds.holding() == LIMIT);
       for (String kind : List.of("reads", "writes", "scans")) {
-        Answer answer = call(kind);
+        Response response = call(kind);
         if (kind.equals(full)) {
-          assertRefused(answer, LIMIT);
+          assertRefused(response, LIMIT);
         } else {
-          assertThat(answer.status())
-              .as("%s beside %s: %s", kind, full, answer.body())
+          assertThat(response.status())
+              .as("%s beside %s: %s", kind, full, response.body())
               .isLessThan(300);
         }
       }
       holds.letGo();
-      for (Future<Answer> each : holding) {
+      for (Future<Response> each : holding) {
         assertThat(each.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).body()).isEqualTo("true");
       }
     }
     assertThat(call(full).status()).isLessThan(300);
   }
 
-  private Answer call(String kind) {
+  private Response call(String kind) {
     return switch (kind) {
       case "reads" -> api.get("/v1/kv/press/read");
       case "writes" -> api.put("/v1/kv/press/write", "v");
@@ -106,12 +106,12 @@ final class BackpressureIT {
     };
   }
 
-  private static void assertRefused(Answer answer, long limit) {
-    assertThat(answer.status()).as(answer.body()).isEqualTo(429);
-    assertThat(answer.json().get("code").asString()).isEqualTo("TOO_MANY_REQUESTS");
-    assertThat(answer.json().get("retryable").asBoolean()).isTrue();
-    assertThat(answer.json().get("limit").asLong()).isEqualTo(limit);
-    assertThat(answer.header("Retry-After")).matches("[1-9][0-9]*");
+  private static void assertRefused(Response response, long limit) {
+    assertThat(response.status()).as(response.body()).isEqualTo(429);
+    assertThat(response.json().get("code").asString()).isEqualTo("TOO_MANY_REQUESTS");
+    assertThat(response.json().get("retryable").asBoolean()).isTrue();
+    assertThat(response.json().get("limit").asLong()).isEqualTo(limit);
+    assertThat(response.header("Retry-After")).matches("[1-9][0-9]*");
   }
 
   @Test
@@ -145,9 +145,9 @@ final class BackpressureIT {
     try (OpenConnection silent = new OpenConnection(port)) {
       silent.begin("PUT", "/v1/kv/press/silent", MEBIBYTE);
       silent.send("v");
-      RawMessage answer = silent.answer("PUT"); // once the server has waited for long enough
-      if (answer != null) {
-        assertThat(answer.status()).isBetween(400, 499);
+      RawMessage response = silent.answer("PUT"); // once the server has waited for long enough
+      if (response != null) {
+        assertThat(response.status()).isBetween(400, 499);
         assertThat(silent.answer("PUT")).as("the connection is closed").isNull();
       }
     }

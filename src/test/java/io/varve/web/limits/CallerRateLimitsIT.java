@@ -62,11 +62,11 @@ final class CallerRateLimitsIT {
         null);
   }
 
-  private Api.Answer get(String path, String token) {
+  private Api.Response get(String path, String token) {
     return api.get(path, AUTHORIZATION, "Bearer " + token);
   }
 
-  private Api.Answer begin(String token) {
+  private Api.Response begin(String token) {
     return api.send(
         "POST",
         "/v1/transactions",
@@ -77,17 +77,17 @@ final class CallerRateLimitsIT {
         "application/json");
   }
 
-  private Api.Answer useUpRequests() {
+  private Api.Response useUpRequests() {
     return Stream.generate(() -> get("/v1/caller", busy))
         .limit(1000)
-        .filter(answer -> answer.status() == 429)
+        .filter(response -> response.status() == 429)
         .findFirst()
         .orElseThrow();
   }
 
   @Test
   void requests_areLimited() {
-    Api.Answer refused = useUpRequests();
+    Api.Response refused = useUpRequests();
 
     assertThat(refused.body()).contains("2 requests per second");
     assertThat(refused.header("Retry-After")).isEqualTo("1");
@@ -103,7 +103,7 @@ final class CallerRateLimitsIT {
     try (var gzip = new GZIPOutputStream(packed)) {
       gzip.write(new byte[8_000_000]);
     }
-    Api.Answer put =
+    Api.Response put =
         api.send(
             "PUT",
             "/v1/kv/large",
@@ -124,7 +124,7 @@ final class CallerRateLimitsIT {
     try (VarveClient client = client(RetryPolicy.NONE)) {
       var _ = client.bulkLoad(Stream.of(VarveOperation.put("stream/1", "x".repeat(100_000))));
     }
-    Api.Answer lines =
+    Api.Response lines =
         api.get(
             "/v1/entries?prefix=stream/",
             AUTHORIZATION,
@@ -139,7 +139,7 @@ final class CallerRateLimitsIT {
   @Test
   void transactions_areLimited() {
     assertThat(begin(busy).status()).isEqualTo(201);
-    Api.Answer refused = begin(busy);
+    Api.Response refused = begin(busy);
 
     assertThat(refused.body()).contains("TOO_MANY_TRANSACTIONS");
     assertThat(refused.header("Retry-After")).isEqualTo("1");

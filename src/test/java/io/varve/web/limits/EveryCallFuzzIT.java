@@ -95,10 +95,11 @@ final class EveryCallFuzzIT {
           call.operation().has("parameters") || call.operation().has("requestBody") ? REQUESTS : 1;
       for (int i = 0; i < requests || (!isReached && i < MAX_UNTIL_REACHED); i++) {
         FuzzRequest request = call.request(random, known);
-        RawMessage answer = Objects.requireNonNull(connection.exchange(request), request::toString);
-        check(call, request, answer);
+        RawMessage response =
+            Objects.requireNonNull(connection.exchange(request), request::toString);
+        check(call, request, response);
         String refusal = LAST_REFUSALS.get(call.toString());
-        isReached |= refusal == null ? answer.status() < 300 : answer.text().contains(refusal);
+        isReached |= refusal == null ? response.status() < 300 : response.text().contains(refusal);
       }
     }
     assertThat(isReached).as("a request got past the checks of %s", call).isTrue();
@@ -108,25 +109,25 @@ final class EveryCallFuzzIT {
     return call.path().matches(".*/(cluster|sync).*");
   }
 
-  private static void check(FuzzCall call, FuzzRequest request, RawMessage answer)
+  private static void check(FuzzCall call, FuzzRequest request, RawMessage response)
       throws IOException {
-    String what = "seed " + SEED + ": " + request + "\n" + answer;
-    boolean isOfNoCall = answer.code().equals("NOT_FOUND") || answer.status() == 405;
+    String what = "seed " + SEED + ": " + request + "\n" + response;
+    boolean isOfNoCall = response.code().equals("NOT_FOUND") || response.status() == 405;
     if (!isOfNoCall) {
       assertThat(call.operation().get("responses").propertyNames())
           .as(what)
-          .contains(Integer.toString(answer.status()));
+          .contains(Integer.toString(response.status()));
     }
-    if (!call.path().contains("/cluster/") || answer.status() != 503) {
-      assertThat(answer.status()).as(what).isLessThan(500);
+    if (!call.path().contains("/cluster/") || response.status() != 503) {
+      assertThat(response.status()).as(what).isLessThan(500);
     }
-    FuzzIT.checkForm(request, answer);
+    FuzzIT.checkForm(request, response);
   }
 
   /** Creates what a call works on, and returns the parameters and fields that name it. */
   private Map<String, String> prepare(FuzzCall call) {
     String path = call.path();
-    Api.Answer written = api.put("/v1/kv/users/42", "7");
+    Api.Response written = api.put("/v1/kv/users/42", "7");
     if (path.startsWith("/v1/transactions/")) {
       String id = create("/v1/transactions", "{}");
       var _ = api.post("/v1/transactions/" + id + "/savepoints", "");

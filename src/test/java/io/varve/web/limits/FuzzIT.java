@@ -145,14 +145,14 @@ final class FuzzIT {
 
   private void exchange(Connection connection, FuzzRequest request, FuzzRequests requests)
       throws IOException {
-    RawMessage answer = connection.exchange(request);
-    if (answer == null) {
+    RawMessage response = connection.exchange(request);
+    if (response == null) {
       assertThat(request.isWhole()).as("a whole request has an answer").isFalse();
       count("none");
     } else {
-      check(request, answer);
-      count(Integer.toString(answer.status()));
-      learn(requests, answer);
+      check(request, response);
+      count(Integer.toString(response.status()));
+      learn(requests, response);
     }
   }
 
@@ -160,48 +160,48 @@ final class FuzzIT {
     outcomes.computeIfAbsent(outcome, _ -> new AtomicInteger()).incrementAndGet();
   }
 
-  private static void learn(FuzzRequests requests, RawMessage answer) throws IOException {
-    boolean isBegun = answer.status() == 201 && !answer.header("Location").isEmpty();
-    boolean isPage = answer.status() == 200 && answer.text().contains("\"nextPageToken\"");
+  private static void learn(FuzzRequests requests, RawMessage response) throws IOException {
+    boolean isBegun = response.status() == 201 && !response.header("Location").isEmpty();
+    boolean isPage = response.status() == 200 && response.text().contains("\"nextPageToken\"");
     requests.learn(
-        isBegun ? answer.json().get("id").asString() : "",
-        isPage ? answer.json().path("nextPageToken").asString("") : "",
-        answer.header("ETag"));
+        isBegun ? response.json().get("id").asString() : "",
+        isPage ? response.json().path("nextPageToken").asString("") : "",
+        response.header("ETag"));
   }
 
-  private static void check(FuzzRequest request, RawMessage answer) throws IOException {
-    int status = answer.status();
+  private static void check(FuzzRequest request, RawMessage response) throws IOException {
+    int status = response.status();
     assertThat(status)
-        .as("%s", answer)
+        .as("%s", response)
         .isIn(200, 201, 202, 204, 304, 400, 403, 404, 405, 406, 409, 410, 412, 413, 415, 422, 429);
     if (status == FORBIDDEN) { // nobody is refused but for where it seems to come from
       String sent = new String(request.bytes(), StandardCharsets.ISO_8859_1);
       boolean seemsForeign = hasOrigin(sent) || !sent.contains("Host: localhost");
-      assertThat(seemsForeign).as("%s", answer).isTrue();
+      assertThat(seemsForeign).as("%s", response).isTrue();
     }
-    checkForm(request, answer);
+    checkForm(request, response);
   }
 
   /** Asserts the headers of every answer, and the form of its body. */
-  static void checkForm(FuzzRequest request, RawMessage answer) throws IOException {
-    int status = answer.status();
-    assertThat(answer.header("Varve-Store-Id")).as("%s", answer).matches("[0-9a-f]{16}");
-    assertThat(answer.header("Varve-Revision")).as("%s", answer).matches("[0-9]+");
-    assertThat(answer.header("Varve-Durable-Revision")).as("%s", answer).matches("[0-9]+");
-    String contentType = answer.header("Content-Type");
+  static void checkForm(FuzzRequest request, RawMessage response) throws IOException {
+    int status = response.status();
+    assertThat(response.header("Varve-Store-Id")).as("%s", response).matches("[0-9a-f]{16}");
+    assertThat(response.header("Varve-Revision")).as("%s", response).matches("[0-9]+");
+    assertThat(response.header("Varve-Durable-Revision")).as("%s", response).matches("[0-9]+");
+    String contentType = response.header("Content-Type");
     if (request.isToActuator()) {
       return; // it has answers of its own
     }
     if (status >= 400) {
-      assertThat(contentType).as("%s", answer).isEqualTo("application/problem+json");
-      assertThat(answer.header("Retry-After").isEmpty()).isEqualTo(!mustSayWhen(answer));
+      assertThat(contentType).as("%s", response).isEqualTo("application/problem+json");
+      assertThat(response.header("Retry-After").isEmpty()).isEqualTo(!mustSayWhen(response));
     }
     if (request.method().equals("HEAD")) {
-      assertThat(answer.body()).isEmpty();
+      assertThat(response.body()).isEmpty();
     } else if (status >= 400) {
-      checkProblem(answer.json(), status);
-    } else if (contentType.equals("application/json") && !isRawValue(answer)) {
-      JsonNode _ = answer.json();
+      checkProblem(response.json(), status);
+    } else if (contentType.equals("application/json") && !isRawValue(response)) {
+      JsonNode _ = response.json();
     }
   }
 
@@ -209,16 +209,16 @@ final class FuzzIT {
     return request.toLowerCase(Locale.ROOT).contains("origin:");
   }
 
-  private static boolean mustSayWhen(RawMessage answer) throws IOException {
-    return answer.status() == 429
-        || answer.status() == 503
-        || answer.code().equals("JOB_RUNNING")
-        || answer.code().equals("IDEMPOTENCY_IN_PROGRESS");
+  private static boolean mustSayWhen(RawMessage response) throws IOException {
+    return response.status() == 429
+        || response.status() == 503
+        || response.code().equals("JOB_RUNNING")
+        || response.code().equals("IDEMPOTENCY_IN_PROGRESS");
   }
 
   /** What somebody stored, of the type that he gave it. */
-  private static boolean isRawValue(RawMessage answer) {
-    return answer.header("Content-Security-Policy").startsWith("sandbox;");
+  private static boolean isRawValue(RawMessage response) {
+    return response.header("Content-Security-Policy").startsWith("sandbox;");
   }
 
   private static void checkProblem(JsonNode problem, int status) {
@@ -247,9 +247,9 @@ final class FuzzIT {
     /** The answer; null where the server hung up instead. */
     @Nullable RawMessage exchange(FuzzRequest request) throws IOException {
       boolean wasOpen = socket != null;
-      RawMessage answer = tryOnce(request);
+      RawMessage response = tryOnce(request);
       // The server may have been about to close the connection when the request came.
-      return answer == null && wasOpen && request.isWhole() ? tryOnce(request) : answer;
+      return response == null && wasOpen && request.isWhole() ? tryOnce(request) : response;
     }
 
     private @Nullable RawMessage tryOnce(FuzzRequest request) throws IOException {
@@ -261,20 +261,20 @@ final class FuzzIT {
         socket = used;
         in = new BufferedInputStream(used.getInputStream());
       }
-      RawMessage answer = null;
+      RawMessage response = null;
       try {
         used.getOutputStream().write(request.bytes());
         if (!request.isWhole()) {
           used.shutdownOutput();
         }
-        answer = RawMessage.readAnswer(in, request.method());
+        response = RawMessage.readAnswer(in, request.method());
       } catch (SocketException _) {
         // It has hung up.
       }
-      if (answer == null || answer.isLast() || answer.isEndless() || !request.isWhole()) {
+      if (response == null || response.isLast() || response.isEndless() || !request.isWhole()) {
         hangUp();
       }
-      return answer;
+      return response;
     }
 
     @Override

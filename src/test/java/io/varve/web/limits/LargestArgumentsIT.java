@@ -6,7 +6,7 @@ import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.net.URI;
 import java.util.List;
@@ -48,8 +48,8 @@ final class LargestArgumentsIT {
   @Test
   void largestNumbersAndDurations_areTaken() {
     Api api = new Api(port);
-    Answer hold = api.post("/v1/admin/holds", "{\"ttl\":\"PT168H\"}");
-    Answer begun = api.post("/v1/transactions", "{\"timeout\":\"PT5M\"}");
+    Response hold = api.post("/v1/admin/holds", "{\"ttl\":\"PT168H\"}");
+    Response begun = api.post("/v1/transactions", "{\"timeout\":\"PT5M\"}");
     String[] headers = {"Varve-Expires", "P36500D", "Idempotency-Key", "k".repeat(128)};
     String prune = "{\"keepVersions\":2147483647,\"keepAge\":\"P36500D\",\"dryRun\":true}";
     assertThat(
@@ -66,6 +66,6 @@ final class LargestArgumentsIT {
                     "application/x-ndjson"),
                 api.txn("{\"label\":\"" + "l".repeat(128) + "\"}"),
                 api.post("/v1/admin/prune", prune)))
-        .allSatisfy(answer -> assertThat(answer.status()).as(answer.body()).isLessThan(300));
+        .allSatisfy(response -> assertThat(response.status()).as(response.body()).isLessThan(300));
   }
 }

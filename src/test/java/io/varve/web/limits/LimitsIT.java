@@ -4,8 +4,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.RawHttp;
 import io.varve.web.VarveServer;
 import java.io.IOException;
@@ -80,7 +80,7 @@ final class LimitsIT {
 
   @Test
   void longValue_isRefusedBeforeItIsSent() throws IOException {
-    Answer answer =
+    Response response =
         RawHttp.send(
             port,
             String.join(
@@ -93,7 +93,7 @@ final class LimitsIT {
                 "",
                 ""));
     assertTooLarge(
-        answer,
+        response,
         "VALUE_TOO_LARGE",
         "Value is too large",
         "The value is 99999999999 bytes; the limit is 1024.",
@@ -111,14 +111,14 @@ final class LimitsIT {
 
   @Test
   void longKey_isTooLarge() {
-    for (Answer answer :
-        new Answer[] {
+    for (Response response :
+        new Response[] {
           api.put("/v1/kv/12345678901234567", "v"),
           api.get("/v1/kv/12345678901234567"),
           api.delete("/v1/kv/12345678901234567")
         }) {
       assertTooLarge(
-          answer,
+          response,
           "KEY_TOO_LARGE",
           "Key is too large",
           "The key is 17 bytes; the limit is 16.",
@@ -139,7 +139,7 @@ final class LimitsIT {
         "/v1/txn",
         4096,
         5012);
-    Answer chunked =
+    Response chunked =
         api.sendChunked(
             "POST",
             "/v1/txn",
@@ -205,7 +205,7 @@ final class LimitsIT {
     for (String key : new String[] {"p1", "p2", "p3"}) {
       api.put("/v1/kv/" + key, "x".repeat(600));
     }
-    Answer page = api.get("/v1/entries?prefix=p");
+    Response page = api.get("/v1/entries?prefix=p");
     assertThat(page.json().get("entries")).hasSize(2);
     assertThat(page.json().get("nextPageToken")).isNotNull();
   }
@@ -219,7 +219,7 @@ final class LimitsIT {
   }
 
   private static void assertTooLarge(
-      Answer answer,
+      Response response,
       String code,
       String title,
       String detail,
@@ -227,7 +227,7 @@ final class LimitsIT {
       long limit,
       long actual) {
     assertProblem(
-        answer,
+        response,
         Problem.of(413, code, title, detail, instance)
             .with("\"limit\":" + limit + ",\"actual\":" + actual));
   }

@@ -72,12 +72,12 @@ final class SlowClientIT {
             TimeUnit.MILLISECONDS);
   }
 
-  private static void assertTimeout(@Nullable RawMessage answer) throws IOException {
-    assertThat(answer).isNotNull();
-    assertThat(answer.status()).isEqualTo(408);
-    assertThat(answer.code()).isEqualTo("REQUEST_TIMEOUT");
-    assertThat(answer.isLast()).isTrue();
-    assertThat(answer.json().get("retryable").asBoolean()).isTrue();
+  private static void assertTimeout(@Nullable RawMessage response) throws IOException {
+    assertThat(response).isNotNull();
+    assertThat(response.status()).isEqualTo(408);
+    assertThat(response.code()).isEqualTo("REQUEST_TIMEOUT");
+    assertThat(response.isLast()).isTrue();
+    assertThat(response.json().get("retryable").asBoolean()).isTrue();
   }
 
   private static void assertClosed(OpenConnection client) {
@@ -136,9 +136,9 @@ final class SlowClientIT {
     try (OpenConnection client = new OpenConnection(port)) {
       client.begin("PUT", "/nothing", MANY);
       drip(client, "x");
-      RawMessage answer = client.answer("PUT");
-      assertThat(answer).isNotNull();
-      assertThat(answer.status()).isEqualTo(404);
+      RawMessage response = client.answer("PUT");
+      assertThat(response).isNotNull();
+      assertThat(response.status()).isEqualTo(404);
       assertClosed(client);
     }
   }
@@ -167,10 +167,10 @@ final class SlowClientIT {
       client.send(line.formatted(3) + "{\"put\":{\"key\":\"half");
       await().until(() -> api.get("/v1/kv/paused/3").status() == 200);
 
-      RawMessage answer = client.answer("POST");
-      assertThat(answer).isNotNull();
-      assertThat(answer.status()).isEqualTo(200);
-      assertThat(answer.text())
+      RawMessage response = client.answer("POST");
+      assertThat(response).isNotNull();
+      assertThat(response.status()).isEqualTo(200);
+      assertThat(response.text())
           .contains("{\"done\":false,\"operations\":2,\"chunks\":2,")
           .contains("\"code\":\"REQUEST_TIMEOUT\"")
           .endsWith("}\n");
@@ -201,10 +201,10 @@ final class SlowClientIT {
               DRIP_MS,
               TimeUnit.MILLISECONDS);
       assertThat(sent.await(60, TimeUnit.SECONDS)).isTrue();
-      RawMessage answer = client.answer("POST");
-      assertThat(answer).isNotNull();
-      assertThat(answer.status()).isEqualTo(200);
-      assertThat(answer.text()).contains("\"done\"").doesNotContain("problem");
+      RawMessage response = client.answer("POST");
+      assertThat(response).isNotNull();
+      assertThat(response.status()).isEqualTo(200);
+      assertThat(response.text()).contains("\"done\"").doesNotContain("problem");
     }
   }
 

@@ -97,38 +97,38 @@ final class SocketUseMonitor implements Filter {
   }
 
   private final class Answer extends ServletOutputStream {
-    private final ServletOutputStream answer;
+    private final ServletOutputStream out;
 
-    Answer(ServletOutputStream answer) {
-      this.answer = answer;
+    Answer(ServletOutputStream response) {
+      this.out = response;
     }
 
     @Override
     public void write(int one) throws IOException {
       note("write");
-      answer.write(one);
+      out.write(one);
     }
 
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
       note("write");
-      answer.write(source, offset, length);
+      out.write(source, offset, length);
     }
 
     @Override
     public void flush() throws IOException {
       note("flush");
-      answer.flush();
+      out.flush();
     }
 
     @Override
     public boolean isReady() {
-      return answer.isReady();
+      return out.isReady();
     }
 
     @Override
     public void setWriteListener(WriteListener listener) {
-      answer.setWriteListener(listener);
+      out.setWriteListener(listener);
     }
   }
 }

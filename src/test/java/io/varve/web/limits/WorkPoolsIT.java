@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -99,13 +99,13 @@ final class WorkPoolsIT {
     String path = api.post("/v1/transactions", "{}").header("Location") + "/operations";
     String get = "{\"operations\":[{\"get\":{\"key\":\"answers/%s\"}}]}";
     holdAll();
-    Future<Answer> small = callers.submit(() -> api.post(path, get.formatted("small")));
+    Future<Response> small = callers.submit(() -> api.post(path, get.formatted("small")));
     WorkPool work = Objects.requireNonNull(pools.pools().get("work"));
     await().atMost(PATIENCE).until(() -> small.isDone() || work.waiting() == 1);
     assertThat(work.waiting()).isZero();
     assertThat(small.get().status()).isEqualTo(200);
 
-    Future<Answer> large = callers.submit(() -> api.post(path, get.formatted("large")));
+    Future<Response> large = callers.submit(() -> api.post(path, get.formatted("large")));
     await().atMost(PATIENCE).until(() -> large.isDone() || work.waiting() == 1);
     assertThat(large).isNotDone();
     letGo.countDown();
@@ -129,7 +129,7 @@ final class WorkPoolsIT {
     var _ =
         callers.submit(() -> pools.next(() -> scan.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)));
     await().atMost(PATIENCE).until(() -> work.running() == 1 && work.waiting() == 0);
-    Future<Answer> page =
+    Future<Response> page =
         callers.submit(() -> api.get("/v1/entries?prefix=turns/&limit=" + entries));
     await().atMost(PATIENCE).until(() -> work.waiting() == 1);
     CountDownLatch scanned = new CountDownLatch(1);
@@ -163,10 +163,10 @@ final class WorkPoolsIT {
     api.put("/v1/kv/pool/a", "v");
     holdAll();
     WorkPool work = Objects.requireNonNull(pools.pools().get("work"));
-    Future<Answer> waiting = callers.submit(() -> api.get(path));
+    Future<Response> waiting = callers.submit(() -> api.get(path));
     await().atMost(PATIENCE).until(() -> work.waiting() == 1);
     assertThat(waiting.isDone()).isFalse();
-    Answer refused = api.get(path);
+    Response refused = api.get(path);
     assertThat(refused.status()).as(refused.body()).isEqualTo(429);
     assertThat(refused.header("Retry-After")).matches("[1-9][0-9]*");
     letGo.countDown();
@@ -177,7 +177,7 @@ final class WorkPoolsIT {
   void upkeep_waitsForAThreadOfItsOwn() throws Exception {
     holdAll();
     WorkPool jobs = Objects.requireNonNull(pools.pools().get("job"));
-    Future<Answer> flush = callers.submit(() -> api.post("/v1/admin/flush", ""));
+    Future<Response> flush = callers.submit(() -> api.post("/v1/admin/flush", ""));
     await().atMost(PATIENCE).until(() -> jobs.waiting() == 1);
     letGo.countDown();
     assertThat(flush.get().status()).isEqualTo(200);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.VarveServer;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
@@ -48,7 +47,7 @@ final class FlushResponseValveIT {
   @EnumSource
   void write_thatIsCommitted_getsItsAnswer(Place place) {
     Api api = new Api(server.getPort());
-    CompletableFuture<Answer> answer =
+    CompletableFuture<Api.Response> response =
         CompletableFuture.supplyAsync(() -> api.put("/v1/kv/" + place, "value"));
     assertThat(stall.reached).succeedsWithin(PATIENCE);
 
@@ -61,7 +60,7 @@ final class FlushResponseValveIT {
     await().atMost(PATIENCE).until(() -> stopped.isDone() || isShutdownWaiting());
     stall.over.complete(null);
 
-    assertThat(answer).succeedsWithin(PATIENCE).extracting(Answer::status).isEqualTo(201);
+    assertThat(response).succeedsWithin(PATIENCE).extracting(Api.Response::status).isEqualTo(201);
     assertThat(stopped).succeedsWithin(PATIENCE);
   }
 

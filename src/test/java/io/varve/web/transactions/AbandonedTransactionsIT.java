@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.RawMessage;
 import io.varve.session.StoreManager;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.OpenConnection;
 import io.varve.web.VarveServer;
 import java.io.IOException;
@@ -62,7 +62,7 @@ final class AbandonedTransactionsIT {
     List<RawMessage> begun = beginAndVanish("PT15S");
 
     List<RawMessage> refused =
-        begun.stream().filter(answer -> answer.code().equals("TOO_MANY_TRANSACTIONS")).toList();
+        begun.stream().filter(response -> response.code().equals("TOO_MANY_TRANSACTIONS")).toList();
     assertThat(refused).hasSize(CLIENTS - MAX_ACTIVE);
     for (RawMessage each : refused) {
       assertThat(each.status()).isEqualTo(429);
@@ -176,15 +176,15 @@ final class AbandonedTransactionsIT {
     awaitNothingOpen();
   }
 
-  private static void assertHeapIsFull(Answer answer) {
-    assertThat(answer.status()).isEqualTo(429);
-    assertThat(answer.json().get("code").asString()).isEqualTo("TOO_MANY_REQUESTS");
-    assertThat(answer.json().get("limit").asLong()).isEqualTo(MAX_OPEN_BYTES);
-    assertThat(answer.header("Retry-After")).isEqualTo("1");
+  private static void assertHeapIsFull(Response response) {
+    assertThat(response.status()).isEqualTo(429);
+    assertThat(response.json().get("code").asString()).isEqualTo("TOO_MANY_REQUESTS");
+    assertThat(response.json().get("limit").asLong()).isEqualTo(MAX_OPEN_BYTES);
+    assertThat(response.header("Retry-After")).isEqualTo("1");
   }
 
   private String begin(String body) {
-    Answer begun = api.post(PATH, body);
+    Response begun = api.post(PATH, body);
     assertThat(begun.status()).as(begun.body()).isEqualTo(201);
     return begun.header("Location");
   }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.time.Clock;
 import java.time.Duration;
@@ -47,21 +47,21 @@ final class TransactionsIT {
     begun.forEach(id -> api.post(PATH + "/" + id + "/rollback", ""));
   }
 
-  private Answer beginAny(String body) {
-    Answer answer = api.post(PATH, body);
-    if (answer.status() == 201) {
-      begun.add(answer.json().get("id").asString());
+  private Response beginAny(String body) {
+    Response response = api.post(PATH, body);
+    if (response.status() == 201) {
+      begun.add(response.json().get("id").asString());
     }
-    return answer;
+    return response;
   }
 
   private String begin(String body) {
-    Answer answer = beginAny(body);
-    assertThat(answer.status()).as(answer.body()).isEqualTo(201);
+    Response response = beginAny(body);
+    assertThat(response.status()).as(response.body()).isEqualTo(201);
     return PATH + "/" + begun.getLast();
   }
 
-  private Answer commit(String transaction) {
+  private Response commit(String transaction) {
     return api.post(transaction + "/commit", "");
   }
 
@@ -72,7 +72,7 @@ final class TransactionsIT {
   @Test
   void begin_tellsWhatItReadsAndUntilWhen() {
     long revision = api.put("/v1/kv/tx/begin", "v").revision();
-    Answer begun =
+    Response begun =
         beginAny("{\"isolation\":\"SNAPSHOT\",\"timeout\":\"PT20S\",\"label\":\"invoices\"}");
     JsonNode json = begun.json();
     String id = json.get("id").asString();
@@ -133,7 +133,7 @@ final class TransactionsIT {
         "[] | body"
       })
   void begin_badRequest(String body, String field) {
-    Answer refused = beginAny(body);
+    Response refused = beginAny(body);
     assertThat(refused.status()).as(refused.body()).isEqualTo(400);
     assertThat(refused.json().get("code").asString()).isEqualTo("MALFORMED_REQUEST");
     assertThat(refused.json().get("field").asString()).isEqualTo(field);
@@ -144,10 +144,10 @@ final class TransactionsIT {
     long old = api.put("/v1/kv/tx/past", "old").revision();
     api.put("/v1/kv/tx/past", "new");
     String transaction = begin("{\"readOnly\":true,\"revision\":" + old + "}");
-    Answer read = api.get(transaction + "/kv/tx/past");
+    Response read = api.get(transaction + "/kv/tx/past");
     assertThat(read.body()).isEqualTo("old");
     assertThat(read.revision()).isEqualTo(old);
-    Answer future = beginAny("{\"readOnly\":true,\"revision\":9007199254740991}");
+    Response future = beginAny("{\"readOnly\":true,\"revision\":9007199254740991}");
     assertThat(future.json().get("code").asString()).isEqualTo("REVISION_IN_FUTURE");
   }
 
@@ -166,15 +166,15 @@ final class TransactionsIT {
   void writes_areSeenInsideOnlyUntilTheCommit() {
     api.put("/v1/kv/tx/seen/old", "old", "Content-Type", "text/plain");
     String transaction = begin("{}");
-    Answer put =
+    Response put =
         api.put(transaction + "/kv/tx/seen/new", "new", "Content-Type", "application/x-thing");
     assertThat(put.body()).isEqualTo("{\"buffered\":true}");
     assertThat(put.status()).isEqualTo(202);
-    Answer delete = api.delete(transaction + "/kv/tx/seen/old");
+    Response delete = api.delete(transaction + "/kv/tx/seen/old");
     assertThat(delete.body()).isEqualTo("{\"buffered\":true}");
     assertThat(delete.status()).isEqualTo(202);
 
-    Answer own = api.get(transaction + "/kv/tx/seen/new");
+    Response own = api.get(transaction + "/kv/tx/seen/new");
     assertThat(own.body()).isEqualTo("new");
     assertThat(own.header("Content-Type")).isEqualTo("application/x-thing");
     assertThat(own.etag()).as("a write that is not committed has no tag").isEmpty();
@@ -182,7 +182,7 @@ final class TransactionsIT {
     assertThat(api.get("/v1/kv/tx/seen/new").status()).isEqualTo(404);
     assertThat(api.get("/v1/kv/tx/seen/old").body()).isEqualTo("old");
 
-    Answer committed = commit(transaction);
+    Response committed = commit(transaction);
     long revision = committed.revision();
     assertJson(
         committed,
@@ -207,7 +207,7 @@ final class TransactionsIT {
     api.put("/v1/kv/tx/still", "1");
     String transaction = begin("{}");
     api.put("/v1/kv/tx/still", "2");
-    Answer read = api.get(transaction + "/kv/tx/still");
+    Response read = api.get(transaction + "/kv/tx/still");
     assertThat(read.body()).isEqualTo("1");
     assertThat(read.etag()).endsWith("-" + read.revision() + "\"");
     assertThat(api.head(transaction + "/kv/tx/still").header("Content-Length")).isEqualTo("1");
@@ -221,7 +221,7 @@ final class TransactionsIT {
 
   @Test
   void conditions_areJudgedAtTheSnapshot() {
-    Answer put = api.put("/v1/kv/tx/judged", "1");
+    Response put = api.put("/v1/kv/tx/judged", "1");
     String transaction = begin("{}");
     assertThat(api.put(transaction + "/kv/tx/judged", "2", "If-None-Match", "*").status())
         .isEqualTo(412);
@@ -238,7 +238,7 @@ final class TransactionsIT {
     assertThat(api.get(transaction + "/kv-b64/AP8").body()).isEqualTo("v");
     assertThat(api.delete(transaction + "/kv-b64/AP8").status()).isEqualTo(202);
     assertThat(api.get(transaction + "/kv-b64/AP8").status()).isEqualTo(404);
-    Answer unsafe = api.get(transaction + "/kv/tx/a;b");
+    Response unsafe = api.get(transaction + "/kv/tx/a;b");
     assertThat(unsafe.json().get("code").asString()).isEqualTo("KEY_NOT_PATH_SAFE");
   }
 
@@ -250,7 +250,7 @@ final class TransactionsIT {
     api.put("/v1/kv/tx/range/a", "too late");
     api.put(transaction + "/kv/tx/range/c", "own");
     api.delete(transaction + "/kv/tx/range/d");
-    Answer first = api.get(transaction + "/entries?prefix=tx/range/&limit=1");
+    Response first = api.get(transaction + "/entries?prefix=tx/range/&limit=1");
     long snapshot = first.revision();
     String token = first.json().get("nextPageToken").asString();
     assertJson(
@@ -269,7 +269,7 @@ final class TransactionsIT {
                 + snapshot
                 + ",\"entries\":[{\"key\":\"tx/range/c\",\"revision\":0}]}");
     for (String elsewhere : new String[] {"/v1/entries", begin("{}") + "/entries"}) {
-      Answer refused = api.get(elsewhere + "?pageToken=" + token);
+      Response refused = api.get(elsewhere + "?pageToken=" + token);
       assertThat(refused.json().get("code").asString()).isEqualTo("INVALID_PAGE_TOKEN");
     }
     assertThat(api.get(transaction + "/entries?revision=1").json().get("field").asString())
@@ -280,7 +280,7 @@ final class TransactionsIT {
   void operations_seeEachOther() {
     api.put("/v1/kv/tx/ops/1", "5");
     String transaction = begin("{}");
-    Answer done =
+    Response done =
         api.post(
             transaction + "/operations",
             "{\"operations\":[{\"add\":{\"key\":\"tx/ops/1\",\"delta\":2}},"
@@ -303,7 +303,7 @@ final class TransactionsIT {
   void operationsThatFail_leaveWhatWasBefore() {
     String transaction = begin("{}");
     api.put(transaction + "/kv/tx/atom/n", "text");
-    Answer failed =
+    Response failed =
         api.post(
             transaction + "/operations",
             "{\"operations\":[{\"put\":{\"key\":\"tx/atom/a\",\"value\":\"1\"}},"
@@ -325,7 +325,7 @@ final class TransactionsIT {
     api.put(loser + "/kv/tx/fought", "1");
     api.put(winner + "/kv/tx/fought", "2");
     long won = commit(winner).revision();
-    Answer lost = commit(loser);
+    Response lost = commit(loser);
     assertProblem(
         lost,
         Problem.of(
@@ -378,7 +378,7 @@ final class TransactionsIT {
     String transaction = begin("{}");
     api.put(transaction + "/kv/tx/kept", "v");
     commit(transaction);
-    Answer refused = api.post(transaction + "/rollback", "");
+    Response refused = api.post(transaction + "/rollback", "");
     assertThat(refused.status()).isEqualTo(410);
     assertThat(refused.json().get("state").asString()).isEqualTo("COMMITTED");
     assertThat(api.get("/v1/kv/tx/kept").body()).isEqualTo("v");
@@ -390,8 +390,8 @@ final class TransactionsIT {
     await()
         .atMost(Duration.ofSeconds(20))
         .until(() -> api.get(transaction).json().get("state").asString().equals("EXPIRED"));
-    for (Answer late :
-        new Answer[] {
+    for (Response late :
+        new Response[] {
           api.get(transaction + "/kv/tx/k"),
           api.put(transaction + "/kv/tx/k", "v"),
           commit(transaction),
@@ -407,8 +407,8 @@ final class TransactionsIT {
   void unknown_isNotFound() {
     for (String id : new String[] {"0123456789abcdef0123456789abcdef", "x", "%20"}) {
       String transaction = PATH + "/" + id;
-      for (Answer answer :
-          new Answer[] {
+      for (Response response :
+          new Response[] {
             api.get(transaction),
             api.get(transaction + "/kv/tx/k"),
             api.put(transaction + "/kv/tx/k", "v"),
@@ -416,9 +416,9 @@ final class TransactionsIT {
             commit(transaction),
             api.post(transaction + "/rollback", "")
           }) {
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.json().get("code").asString()).isEqualTo("TRANSACTION_NOT_FOUND");
-        assertStateHeaders(answer);
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.json().get("code").asString()).isEqualTo("TRANSACTION_NOT_FOUND");
+        assertStateHeaders(response);
       }
     }
   }
@@ -427,9 +427,9 @@ final class TransactionsIT {
   void commit_withIdempotencyKey_isReplayed() {
     String transaction = begin("{}");
     api.put(transaction + "/kv/tx/once", "v");
-    Answer first = api.send("POST", transaction + "/commit", "", "Idempotency-Key", "commit-1");
+    Response first = api.send("POST", transaction + "/commit", "", "Idempotency-Key", "commit-1");
     assertThat(first.status()).isEqualTo(200);
-    Answer again = api.send("POST", transaction + "/commit", "", "Idempotency-Key", "commit-1");
+    Response again = api.send("POST", transaction + "/commit", "", "Idempotency-Key", "commit-1");
     assertThat(again.body()).isEqualTo(first.body());
     assertThat(again.header("Idempotency-Replayed")).isEqualTo("true");
     String other = begin("{}");
@@ -444,7 +444,7 @@ final class TransactionsIT {
     for (String body : new String[] {"{}", "{\"readOnly\":true}"}) {
       String transaction = begin(body);
       api.get(transaction + "/kv/tx/read-only");
-      Answer committed = commit(transaction);
+      Response committed = commit(transaction);
       assertThat(committed.json().get("revision").asLong()).isGreaterThanOrEqualTo(revision);
       assertThat(committed.json().get("state").asString()).isEqualTo("COMMITTED");
       assertThat(commit(transaction).body()).isEqualTo(committed.body());
@@ -471,7 +471,7 @@ final class TransactionsIT {
     // Its end must not come first where the machine is busy.
     String transaction = begin("{\"timeout\":\"PT2M\"}");
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-      Future<Answer> first =
+      Future<Response> first =
           executor.submit(() -> api.post("/test/hold?transaction=" + id(transaction), ""));
       await()
           .atMost(Duration.ofSeconds(20))
@@ -484,7 +484,7 @@ final class TransactionsIT {
                   "Transaction is busy",
                   "Another call to this transaction is running. Send one call at a time.",
                   transaction + "/kv/tx/k")
-              .worthARetry());
+              .asRetryable());
       assertThat(commit(transaction).status()).isEqualTo(409);
       assertThat(api.post("/test/let-go", "").status()).isEqualTo(200);
       assertThat(first.get(20, TimeUnit.SECONDS).status()).isEqualTo(200);

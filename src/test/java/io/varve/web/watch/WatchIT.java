@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.session.StoreManager;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import io.varve.web.WatchedLines;
 import java.io.BufferedReader;
@@ -49,7 +49,7 @@ final class WatchIT {
   void watch_sendsTransactionsWhole() {
     try (var watch = WatchedLines.current(port, "prefix=whole/")) {
       api.put("/v1/kv/elsewhere", "x");
-      Answer done =
+      Response done =
           api.post(
               "/v1/txn",
               """
@@ -144,7 +144,7 @@ final class WatchIT {
     api.put("/v1/kv/cut/b", "1");
     try (var watch = WatchedLines.current(port, "prefix=cut/b");
         var elsewhere = WatchedLines.current(port, "prefix=cut0/")) {
-      Answer done =
+      Response done =
           api.txn(
               """
               {"success":[{"deleteRange":{"prefix":"cut/"}},{"put":{"key":"cut/b2","value":"2"}},
@@ -227,7 +227,7 @@ final class WatchIT {
     String store = api.get("/v1/status").header("Varve-Store-Id");
     String checkpoint = api.post("/v1/admin/checkpoints", "").json().get("id").asString();
     try (var watch = WatchedLines.current(port, "key=restored")) {
-      Answer restored =
+      Response restored =
           api.send(
               "POST",
               "/v1/admin/checkpoints/" + checkpoint + "/restore",
@@ -238,7 +238,7 @@ final class WatchIT {
       assertThat(watch.event().get("goaway").asString()).isEqualTo("STORE_REPLACED");
       assertThat(watch.rest()).as("after the last line").isEmpty();
     }
-    Answer late = api.get("/v1/watch?after=" + store + "-" + made);
+    Response late = api.get("/v1/watch?after=" + store + "-" + made);
     assertThat(late.status()).isEqualTo(410);
     assertThat(late.json().get("code").asString()).isEqualTo("REVISION_LOST");
   }
@@ -250,7 +250,7 @@ final class WatchIT {
     for (int i = 0; i < MAX_WATCHERS; i++) {
       all.add(WatchedLines.current(port, "key=crowd&progress=PT5M"));
     }
-    Answer tooMany = api.get("/v1/watch?key=crowd");
+    Response tooMany = api.get("/v1/watch?key=crowd");
     assertThat(tooMany.status()).isEqualTo(429);
     assertThat(tooMany.json().get("code").asString()).isEqualTo("TOO_MANY_REQUESTS");
     all.forEach(WatchedLines::close);
@@ -317,8 +317,8 @@ final class WatchIT {
         "from=1 | 400 | MALFORMED_REQUEST"
       })
   void watch_refuses(String query, int status, String code) {
-    Answer answer = api.get("/v1/watch?" + query);
-    assertThat(answer.status()).as(answer.body()).isEqualTo(status);
-    assertThat(answer.json().get("code").asString()).isEqualTo(code);
+    Response response = api.get("/v1/watch?" + query);
+    assertThat(response.status()).as(response.body()).isEqualTo(status);
+    assertThat(response.json().get("code").asString()).isEqualTo(code);
   }
 }

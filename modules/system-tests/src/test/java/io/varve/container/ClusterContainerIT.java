@@ -128,7 +128,7 @@ final class ClusterContainerIT {
   /** All that this node has. */
   private static Map<String, String> entries(Api api) {
     Map<String, String> entries = new TreeMap<>();
-    Api.Answer answer =
+    Api.Response answer =
         api.get("/v1/entries?prefix=&consistency=local", "Accept", "application/x-ndjson");
     assertThat(answer.body()).contains("{\"done\":true,");
     for (String line : answer.body().lines().toList()) {

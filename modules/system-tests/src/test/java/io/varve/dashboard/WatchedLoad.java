@@ -6,7 +6,7 @@ import io.varve.evm.TestChain;
 import io.varve.evm.model.Data;
 import io.varve.evm.rpc.TestRpc;
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.math.BigInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -68,7 +68,7 @@ final class WatchedLoad {
   }
 
   private void put(String key) {
-    Answer answer = api.put("/v1/kv/load/" + key, VALUE);
+    Response answer = api.put("/v1/kv/load/" + key, VALUE);
     assertThat(answer.status()).isIn(200, 201);
     puts.incrementAndGet();
     committed.incrementAndGet();
@@ -101,12 +101,12 @@ final class WatchedLoad {
 
   /** Begins a transaction; its id. */
   String begin() {
-    Answer answer = api.post("/v1/transactions", "{\"timeout\":\"PT5M\"}");
+    Response answer = api.post("/v1/transactions", "{\"timeout\":\"PT5M\"}");
     assertStatus(201, answer);
     return answer.json().get("id").asString();
   }
 
-  private Answer commit(String id) {
+  private Response commit(String id) {
     return api.post("/v1/transactions/" + id + "/commit", "");
   }
 
@@ -142,7 +142,7 @@ final class WatchedLoad {
     assertStatus(201, api.post("/v1/admin/holds", "{\"ttl\":\"PT10M\"}"));
   }
 
-  private static void assertStatus(int status, Answer answer) {
+  private static void assertStatus(int status, Response answer) {
     assertThat(answer.status()).as(answer.body()).isEqualTo(status);
   }
 }

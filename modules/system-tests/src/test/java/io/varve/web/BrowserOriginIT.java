@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.varve.ServerProcess;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -64,7 +64,7 @@ final class BrowserOriginIT {
   @Test
   void pageOfANamedSite_readsWritesAndWatches() throws Exception {
     api.put(KEY, "before", "Varve-Expires", "PT1H");
-    Answer expected = api.get(KEY);
+    Response expected = api.get(KEY);
 
     JsonNode seen = visit(NAMED);
 
@@ -85,7 +85,7 @@ final class BrowserOriginIT {
   @Test
   void pageOfAnotherSite_canDoNothing() throws Exception {
     api.put(KEY, "before");
-    Answer expected = api.get(KEY);
+    Response expected = api.get(KEY);
     JsonNode status = api.get("/v1/status").json();
 
     JsonNode seen;

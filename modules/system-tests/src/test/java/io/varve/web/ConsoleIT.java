@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -338,7 +338,7 @@ final class ConsoleIT {
 
   @Test
   void files_areAskedForOnlyWhetherTheyHaveChanged() {
-    Answer first = api.get("/console/console.js");
+    Response first = api.get("/console/console.js");
     assertThat(first.header("Cache-Control")).isEqualTo("no-cache");
     assertThat(api.get("/console/console.js", "If-None-Match", first.header("ETag")).status())
         .isEqualTo(304);

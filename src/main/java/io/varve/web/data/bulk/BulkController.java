@@ -43,27 +43,27 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Accepts bulk loads of any length: one operation per line, committed in chunks as they arrive. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Batch and bulk", description = "Many writes in one request.")
 final class BulkController {
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final WebLimits limits;
   private final InstantSource clock;
-  private final Bulkheads admission;
+  private final Bulkheads bulkheads;
   private final ObjectReader reader;
   private final ObjectWriter writer;
 
   BulkController(
-      StoreManager sessions,
+      StoreManager stores,
       WebLimits limits,
-      Bulkheads admission,
+      Bulkheads bulkheads,
       JsonMapper json,
       InstantSource clock) {
-    this.sessions = sessions;
+    this.stores = stores;
     this.limits = limits;
     this.clock = clock;
-    this.admission = admission;
+    this.bulkheads = bulkheads;
     this.reader = json.readerFor(BulkLine.class);
     this.writer = NdjsonOutput.writer(json);
   }
@@ -128,7 +128,7 @@ final class BulkController {
     Caller.of(request).requireSome(Action.WRITE);
     String label = FieldValidation.label(query.text("label"));
     long expected = query.number("expected", 0);
-    sessions.transactions().requireWritable();
+    stores.transactions().requireWritable();
     ByteBudget.of(request).add(BulkLoad.OPEN_BYTES);
     load(request, response, label, expected);
   }
@@ -147,27 +147,27 @@ final class BulkController {
             limits.requestBytes(),
             growth::add);
     awaitFirst(lines);
-    var _ = admission.bulkLoad(() -> true); // a refusal here still sets the status
-    BulkResponse answer = BulkResponse.begin(NdjsonOutput.to(response, writer));
-    Outcome outcome;
-    try (answer) {
+    var _ = bulkheads.bulkLoad(() -> true); // a refusal here still sets the status
+    BulkResponse progress = BulkResponse.start(NdjsonOutput.to(response, writer));
+    LoadResult result;
+    try (progress) {
       BulkLoad load =
           new BulkLoad(
-              admission,
+              bulkheads,
               ByteBudget.of(request),
               Caller.of(request),
               clock,
               reader,
-              answer,
-              sessions.transactions().bulkWriter(expected, label, answer::add),
+              progress,
+              stores.transactions().bulkWriter(expected, label, progress::add),
               growth.bytes);
       growth.load = load;
-      outcome = run(load, lines, expected);
+      result = run(load, lines, expected);
     }
-    StoreException failure = answer.failure();
-    switch (failure == null ? outcome : new Outcome.Failed(failure, null)) {
-      case Outcome.Done done -> answer.writeDone(done.report());
-      case Outcome.Failed failed -> answer.writeProblem(problem(request, failed));
+    StoreException failure = progress.failure();
+    switch (failure == null ? result : new LoadResult.Failed(failure, null)) {
+      case LoadResult.Done done -> progress.writeDone(done.report());
+      case LoadResult.Failed failed -> progress.writeProblem(problem(request, failed));
     }
   }
 
@@ -192,9 +192,9 @@ final class BulkController {
   }
 
   /** How the reading of a body ended. */
-  private sealed interface Outcome {
+  private sealed interface LoadResult {
     /** Everything is committed. */
-    record Done(AdaptiveBatchReport report) implements Outcome {}
+    record Done(AdaptiveBatchReport report) implements LoadResult {}
 
     /**
      * It ended early.
@@ -202,28 +202,28 @@ final class BulkController {
      * @param problem why
      * @param line the line that is to blame, or null
      */
-    record Failed(StoreException problem, @Nullable Long line) implements Outcome {}
+    record Failed(StoreException problem, @Nullable Long line) implements LoadResult {}
   }
 
-  private static Outcome run(BulkLoad load, LineReader lines, long expected) {
+  private static LoadResult run(BulkLoad load, LineReader lines, long expected) {
     try {
       AdaptiveBatchReport report = load.run(lines);
       return report.entries() < expected
-          ? new Outcome.Failed(cutOff(report.entries(), expected), null)
-          : new Outcome.Done(report);
+          ? new LoadResult.Failed(truncated(report.entries(), expected), null)
+          : new LoadResult.Done(report);
     } catch (StoreException e) {
       // The chunk in the making is dropped; the answer waits for the one that is on its way.
       boolean isBadLine =
           HttpStatuses.of(e.code()).is4xxClientError() && !InflatingStream.hasRefused(e);
-      return new Outcome.Failed(e, isBadLine ? lines.number() : null);
+      return new LoadResult.Failed(e, isBadLine ? lines.number() : null);
     } catch (IOException e) {
       return stopped(load, e);
     } finally {
-      load.giveUp();
+      load.abort();
     }
   }
 
-  private static StoreException cutOff(long operations, long expected) {
+  private static StoreException truncated(long operations, long expected) {
     return StoreErrors.malformed(
         "expected",
         "The body ended after "
@@ -237,16 +237,16 @@ final class BulkController {
    * Ends a load whose body stopped. A silent client has sent whole lines, which are committed; the
    * last line of a body that was cut off may be incomplete.
    */
-  private static Outcome stopped(BulkLoad load, IOException e) {
+  private static LoadResult stopped(BulkLoad load, IOException e) {
     boolean isSilent = isTimeout(e);
     if (isSilent) {
       try {
         var _ = load.finish();
       } catch (StoreException failure) {
-        return new Outcome.Failed(failure, null);
+        return new LoadResult.Failed(failure, null);
       }
     }
-    return new Outcome.Failed(StoreErrors.loadStopped(isSilent), null);
+    return new LoadResult.Failed(StoreErrors.loadStopped(isSilent), null);
   }
 
   private static boolean isTimeout(@Nullable Throwable failure) {
@@ -254,9 +254,9 @@ final class BulkController {
         && (failure instanceof SocketTimeoutException || isTimeout(failure.getCause()));
   }
 
-  private static Map<String, Object> problem(HttpServletRequest request, Outcome.Failed failed) {
+  private static Map<String, Object> problem(HttpServletRequest request, LoadResult.Failed failed) {
     Map<String, Object> problem = ProblemWriter.body(request, failed.problem());
-    AuditLog.noteCode(request, failed.problem().code());
+    AuditLog.setErrorCode(request, failed.problem().code());
     if (failed.line() != null) {
       problem.put("line", failed.line());
     }

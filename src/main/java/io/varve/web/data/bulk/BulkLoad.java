@@ -33,12 +33,12 @@ final class BulkLoad {
   /** Chunks held at a time: one may be on its way into the log while the next is made. */
   private static final int CHUNKS_HELD = 2;
 
-  private final Bulkheads admission;
+  private final Bulkheads bulkheads;
   private final ByteBudget.Share share;
   private final Caller caller;
   private final InstantSource clock;
   private final ObjectReader reader;
-  private final BulkResponse answer;
+  private final BulkResponse response;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -49,10 +49,10 @@ final class BulkLoad {
 
   /** Whether a task waits for the chunk in the making to be due. */
   @GuardedBy("lock")
-  private boolean isArmed;
+  private boolean isTimerScheduled;
 
   @GuardedBy("lock")
-  private boolean isOver;
+  private boolean isFinished;
 
   /** Why a chunk that was due could not be committed. */
   @GuardedBy("lock")
@@ -60,20 +60,20 @@ final class BulkLoad {
 
   /** Begins a load whose lines already take {@code lineBytes} of {@code share}. */
   BulkLoad(
-      Bulkheads admission,
+      Bulkheads bulkheads,
       ByteBudget.Share share,
       Caller caller,
       InstantSource clock,
       ObjectReader reader,
-      BulkResponse answer,
+      BulkResponse response,
       AdaptiveBatchWriter writer,
       long lineBytes) {
-    this.admission = admission;
+    this.bulkheads = bulkheads;
     this.share = share;
     this.caller = caller;
     this.clock = clock;
     this.reader = reader;
-    this.answer = answer;
+    this.response = response;
     this.writer = writer;
     this.lineBytes = lineBytes;
   }
@@ -81,8 +81,8 @@ final class BulkLoad {
   /** Reads and writes all lines. Throws {@link IOException} where the body ends early. */
   AdaptiveBatchReport run(LineReader lines) throws IOException {
     while (lines.next()) {
-      answer.requireReader();
-      admission.bulkStep(() -> step(lines));
+      response.requireConnected();
+      bulkheads.bulkStep(() -> step(lines));
     }
     return finish();
   }
@@ -91,7 +91,7 @@ final class BulkLoad {
   private boolean step(LineReader lines) throws IOException {
     lock.lock();
     try {
-      requireUnbroken();
+      requireNotFailed();
       while (true) {
         if (!lines.isBlank()) {
           BulkLine.read(lines, reader, share).writeTo(writer, caller, clock);
@@ -101,8 +101,8 @@ final class BulkLoad {
         }
         var _ = lines.next();
       }
-      account();
-      arm();
+      updateShare();
+      scheduleTimer();
       return true;
     } finally {
       lock.unlock();
@@ -110,7 +110,7 @@ final class BulkLoad {
   }
 
   @GuardedBy("lock")
-  private void requireUnbroken() {
+  private void requireNotFailed() {
     if (failure != null) {
       throw failure;
     }
@@ -118,7 +118,7 @@ final class BulkLoad {
 
   /** Adjusts the share to what the load takes. If that is refused, the chunk is committed early. */
   @GuardedBy("lock")
-  private void account() {
+  private void updateShare() {
     long open = OPEN_BYTES + lineBytes;
     try {
       long more = open + CHUNKS_HELD * writer.pendingBytes() - share.bytes();
@@ -137,30 +137,30 @@ final class BulkLoad {
   }
 
   @GuardedBy("lock")
-  private void arm() {
+  private void scheduleTimer() {
     long nanos = writer.nanosLeft();
-    if (!isArmed && nanos != Long.MAX_VALUE) {
-      isArmed = true;
+    if (!isTimerScheduled && nanos != Long.MAX_VALUE) {
+      isTimerScheduled = true;
       CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
-          .execute(() -> admission.bulkStep(this::commitDue));
+          .execute(() -> bulkheads.bulkStep(this::commitIfDue));
     }
   }
 
-  private boolean commitDue() {
+  private boolean commitIfDue() {
     lock.lock();
     try {
-      isArmed = false;
-      if (!isOver) {
+      isTimerScheduled = false;
+      if (!isFinished) {
         if (writer.nanosLeft() == 0) {
           writer.commitEarly();
-          account();
+          updateShare();
         }
-        arm();
+        scheduleTimer();
       }
       return true;
     } catch (StoreException e) {
       failure = e; // for the thread of the request, once it has a line
-      isOver = true;
+      isFinished = true;
       return false;
     } finally {
       lock.unlock();
@@ -180,12 +180,12 @@ final class BulkLoad {
 
   /** Commits what was received and is not committed yet; nothing is committed after it. */
   AdaptiveBatchReport finish() {
-    return admission.bulkStep(
+    return bulkheads.bulkStep(
         () -> {
           lock.lock();
           try {
-            requireUnbroken();
-            isOver = true;
+            requireNotFailed();
+            isFinished = true;
             return writer.finish();
           } finally {
             lock.unlock();
@@ -194,10 +194,10 @@ final class BulkLoad {
   }
 
   /** Drops the chunk in the making, if there is one. */
-  void giveUp() {
+  void abort() {
     lock.lock();
     try {
-      isOver = true;
+      isFinished = true;
     } finally {
       lock.unlock();
     }

@@ -63,24 +63,24 @@ final class BulkResponse implements AutoCloseable {
   private @Nullable StoreException failure;
 
   /** Committed chunks that no line has reported yet, merged into one. Used by the thread alone. */
-  private @Nullable AdaptiveBatchChunk untold;
+  private @Nullable AdaptiveBatchChunk unreported;
 
   private int lines;
   private int chunksOfLine;
 
   /** Why nothing can be written any more. */
-  private volatile @Nullable IOException gone;
+  private volatile @Nullable IOException writeFailure;
 
   private BulkResponse(NdjsonOutput out) {
     this.out = out;
   }
 
   /** Sends the headers of the answer and starts its thread. */
-  static BulkResponse begin(NdjsonOutput out) throws IOException {
+  static BulkResponse start(NdjsonOutput out) throws IOException {
     out.flush();
-    BulkResponse answer = new BulkResponse(out);
-    answer.thread.start();
-    return answer;
+    BulkResponse response = new BulkResponse(out);
+    response.thread.start();
+    return response;
   }
 
   /** Adds a chunk that is on its way into the log; all earlier chunks are committed. */
@@ -108,8 +108,8 @@ final class BulkResponse implements AutoCloseable {
   }
 
   /** Throws if the client is known not to read the answer. */
-  void requireReader() throws IOException {
-    IOException why = gone;
+  void requireConnected() throws IOException {
+    IOException why = writeFailure;
     if (why != null) {
       throw why;
     }
@@ -125,7 +125,7 @@ final class BulkResponse implements AutoCloseable {
     } catch (RuntimeException e) {
       failure = StoreErrors.internal("answer", e);
     } finally {
-      writeUntold();
+      writeUnreported();
     }
   }
 
@@ -146,10 +146,10 @@ final class BulkResponse implements AutoCloseable {
     operations += chunk.entries();
     chunks = chunk.number();
     revision = at;
-    untold = untold == null ? chunk : merge(untold, chunk);
+    unreported = unreported == null ? chunk : merge(unreported, chunk);
     chunksOfLine++;
     if (chunksOfLine >= chunksPerLine(lines)) {
-      writeUntold();
+      writeUnreported();
     }
   }
 
@@ -159,12 +159,12 @@ final class BulkResponse implements AutoCloseable {
         : 2L << ((linesBefore - SINGLE_LINES) / LINES_PER_DOUBLING);
   }
 
-  private void writeUntold() {
-    AdaptiveBatchChunk chunk = untold;
-    if (chunk == null || gone != null) {
+  private void writeUnreported() {
+    AdaptiveBatchChunk chunk = unreported;
+    if (chunk == null || writeFailure != null) {
       return;
     }
-    untold = null;
+    unreported = null;
     chunksOfLine = 0;
     lines++;
     try {
@@ -177,7 +177,7 @@ final class BulkResponse implements AutoCloseable {
               rounded(chunk.rsd())));
       out.flush();
     } catch (IOException e) {
-      gone = e;
+      writeFailure = e;
     }
   }
 
@@ -236,7 +236,7 @@ final class BulkResponse implements AutoCloseable {
   }
 
   private void writeLast(Object line) throws IOException {
-    requireReader();
+    requireConnected();
     out.line(line);
     out.flush();
   }

@@ -33,7 +33,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reads ranges of keys, page by page or as one stream, and counts their keys. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
 final class EntriesController {
   private static final String PATH = "/v1/entries";
@@ -41,22 +41,22 @@ final class EntriesController {
   /** Keys that are counted in one turn on a pool; other scans get their turns in between. */
   private static final long STEP_KEYS = 50_000;
 
-  private final StoreManager sessions;
-  private final Bulkheads admission;
+  private final StoreManager stores;
+  private final Bulkheads bulkheads;
   private final WorkPools work;
   private final RevisionHeaders headers;
   private final EntryPageReader pages;
   private final EntryStreamWriter stream;
 
   EntriesController(
-      StoreManager sessions,
-      Bulkheads admission,
+      StoreManager stores,
+      Bulkheads bulkheads,
       WorkPools work,
       RevisionHeaders headers,
       EntryPageReader pages,
       EntryStreamWriter stream) {
-    this.sessions = sessions;
-    this.admission = admission;
+    this.stores = stores;
+    this.bulkheads = bulkheads;
     this.work = work;
     this.headers = headers;
     this.pages = pages;
@@ -88,7 +88,7 @@ final class EntriesController {
       content = {
         @Content(
             mediaType = MediaType.APPLICATION_JSON_VALUE,
-            schema = @Schema(implementation = EntryPageReader.EntriesAnswer.class)),
+            schema = @Schema(implementation = EntryPageReader.EntriesResponse.class)),
         @Content(
             mediaType = MediaType.APPLICATION_NDJSON_VALUE,
             schema =
@@ -96,11 +96,11 @@ final class EntriesController {
                     oneOf = {
                       EntryJson.class,
                       EntryStreamWriter.Done.class,
-                      EntryStreamWriter.Broken.class
+                      EntryStreamWriter.Failure.class
                     }))
       })
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  EntryPageReader.EntriesAnswer page(HttpServletRequest request, HttpServletResponse response) {
+  EntryPageReader.EntriesResponse page(HttpServletRequest request, HttpServletResponse response) {
     QueryParameters query = QueryParameters.of(request);
     int limit = pages.limit(request, query);
     Revision since = pages.changedSince(request, query);
@@ -108,16 +108,16 @@ final class EntriesController {
       return changes(request, response, query, since, limit);
     }
     ScanRequest scan = pages.scan(request, query, PageToken.NO_TRANSACTION);
-    Function<ReadView, EntryPageReader.EntriesAnswer> read =
+    Function<ReadView, EntryPageReader.EntriesResponse> read =
         view -> {
           headers.set(response, view.readRevision());
           requireState(query, scan.whole(), view.readRevision());
-          return renewed(pages.page(request, view, scan, limit, PageToken.NO_TRANSACTION));
+          return renewLease(pages.page(request, view, scan, limit, PageToken.NO_TRANSACTION));
         };
-    return admission.scan(() -> work.work(() -> pages.read(scan, read)));
+    return bulkheads.scan(() -> work.work(() -> pages.read(scan, read)));
   }
 
-  private EntryPageReader.EntriesAnswer changes(
+  private EntryPageReader.EntriesResponse changes(
       HttpServletRequest request,
       HttpServletResponse response,
       QueryParameters query,
@@ -125,23 +125,23 @@ final class EntriesController {
       int limit) {
     String scope = PageToken.changesSince(since);
     ScanRequest scan = pages.scan(request, query, scope);
-    return admission.scan(
+    return bulkheads.scan(
         () ->
             work.work(
                 () -> {
-                  EntryPageReader.EntriesAnswer page =
+                  EntryPageReader.EntriesResponse page =
                       pages.changes(request, scan, since, limit, scope);
                   Revision read = new Revision(page.revision());
                   headers.set(response, read);
                   requireState(query, scan.whole(), read);
-                  return renewed(page);
+                  return renewLease(page);
                 }));
   }
 
   /** Renews the lease on the revision of a page if another page may follow. */
-  private EntryPageReader.EntriesAnswer renewed(EntryPageReader.EntriesAnswer page) {
+  private EntryPageReader.EntriesResponse renewLease(EntryPageReader.EntriesResponse page) {
     if (page.nextPageToken() != null) {
-      sessions.leases().renew(new Revision(page.revision()));
+      stores.leases().renew(new Revision(page.revision()));
     }
     return page;
   }
@@ -150,7 +150,7 @@ final class EntriesController {
   private void requireState(QueryParameters query, KeyRange range, Revision read) {
     query.requireAtLeast(read);
     if (query.flag("whole")) {
-      sessions.transactions().mirrors().requireWhole(range, read);
+      stores.transactions().mirrors().requireWhole(range, read);
     }
   }
 
@@ -169,7 +169,7 @@ final class EntriesController {
             : Long.MAX_VALUE;
     ScanRequest scan = pages.scan(request, query, PageToken.NO_TRANSACTION);
     try {
-      admission.stream(
+      bulkheads.stream(
           () ->
               pages.read(
                   scan,
@@ -191,19 +191,19 @@ final class EntriesController {
   @ApiParams.ReadPoint
   @ApiResponse(responseCode = "200", description = "The number of keys.")
   @GetMapping(path = "/v1/count", produces = MediaType.APPLICATION_JSON_VALUE)
-  CountAnswer countKeys(HttpServletRequest request, HttpServletResponse response) {
+  CountResponse countKeys(HttpServletRequest request, HttpServletResponse response) {
     QueryParameters query = QueryParameters.of(request);
     KeyRange range = query.range();
     ReadPoint point = query.readPoint();
 
     Caller.of(request).require(Action.READ, range);
-    Function<ReadView, CountAnswer> read =
+    Function<ReadView, CountResponse> read =
         view -> {
           headers.set(response, view.readRevision());
           requireState(query, range, view.readRevision());
-          return new CountAnswer(view.readRevision().value(), count(view, range));
+          return new CountResponse(view.readRevision().value(), count(view, range));
         };
-    return admission.scan(() -> sessions.transactions().read(point, read));
+    return bulkheads.scan(() -> stores.transactions().read(point, read));
   }
 
   private long count(ReadView view, KeyRange range) {
@@ -218,7 +218,7 @@ final class EntriesController {
   }
 
   @Schema(description = "The number of keys in a range.")
-  record CountAnswer(
+  record CountResponse(
       @Schema(description = "The revision that was read.", example = "913") long revision,
       @Schema(description = "The number of keys.", example = "12") long keys) {}
 }

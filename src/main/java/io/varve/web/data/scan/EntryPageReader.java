@@ -33,12 +33,12 @@ public final class EntryPageReader {
   static final String CHANGED_SINCE = "changedSince";
 
   private final PageTokenCodec tokens;
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final WebLimits limits;
 
-  EntryPageReader(PageTokenCodec tokens, StoreManager sessions, WebLimits limits) {
+  EntryPageReader(PageTokenCodec tokens, StoreManager stores, WebLimits limits) {
     this.tokens = tokens;
-    this.sessions = sessions;
+    this.stores = stores;
     this.limits = limits;
   }
 
@@ -48,7 +48,7 @@ public final class EntryPageReader {
    */
   public ScanRequest scan(HttpServletRequest request, QueryParameters query, String scope) {
     Caller caller = Caller.of(request);
-    ScanRequest scan = ScanRequest.of(query, tokens, sessions.storeId(), scope, caller);
+    ScanRequest scan = ScanRequest.of(query, tokens, stores.storeId(), scope, caller);
     caller.require(Action.READ, scan.whole());
     if (query.has("pageToken") && query.readPoint() instanceof ReadPoint.AtTime time) {
       requireState(time, scan);
@@ -58,9 +58,9 @@ public final class EntryPageReader {
 
   /** Checks a time that is sent with a page token: it must still name the state of the scan. */
   private void requireState(ReadPoint.AtTime time, ScanRequest scan) {
-    Revision then = sessions.transactions().read(time, ReadView::readRevision);
+    Revision then = stores.transactions().read(time, ReadView::readRevision);
     if (!(scan.point() instanceof ReadPoint.AtRevision at && at.revision().equals(then))) {
-      throw ScanRequest.ofAnotherScan();
+      throw ScanRequest.tokenMismatch();
     }
   }
 
@@ -70,9 +70,9 @@ public final class EntryPageReader {
    */
   <T> T read(ScanRequest scan, Function<ReadView, T> work) {
     try {
-      return sessions.transactions().read(scan.point(), work);
+      return stores.transactions().read(scan.point(), work);
     } catch (StoreException e) {
-      if (e.code() == ErrorCode.REVISION_PRUNED && scan.goesOn()) {
+      if (e.code() == ErrorCode.REVISION_PRUNED && scan.isContinuation()) {
         throw StoreErrors.pageTooLate(e);
       }
       throw e;
@@ -104,22 +104,22 @@ public final class EntryPageReader {
   }
 
   /** Reads a page, and adds its bytes to the share of the request. */
-  public EntriesAnswer page(
+  public EntriesResponse page(
       HttpServletRequest request, ReadView view, ScanRequest scan, int limit, String scope) {
     ByteBudget.Share share = ByteBudget.of(request);
     share.add(limits.pageBytes());
     ScanPage page =
         view.scan(
-            scan.rest(),
+            scan.remaining(),
             new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly()));
     share.resize(page.heapBytes());
     List<EntryJson> entries =
         page.entries().stream().map(entry -> EntryJson.of(entry, 0, scan.keysOnly())).toList();
-    return answer(request, view.readPoint(), scan, limit, scope, page.rest(), entries);
+    return toResponse(request, view.readPoint(), scan, limit, scope, page.rest(), entries);
   }
 
   /** Reads a page of the keys that were put or deleted after {@code since}. */
-  EntriesAnswer changes(
+  EntriesResponse changes(
       HttpServletRequest request, ScanRequest scan, Revision since, int limit, String scope) {
     ByteBudget.Share share = ByteBudget.of(request);
     share.add(limits.pageBytes());
@@ -130,20 +130,20 @@ public final class EntryPageReader {
         view -> {
           ReadPoint.AtRevision read = view.readPoint();
           ChangePage page =
-              sessions
+              stores
                   .transactions()
-                  .changes(read, scan.rest(), since, options, (_, found) -> found);
+                  .changes(read, scan.remaining(), since, options, (_, found) -> found);
           share.resize(
               page.changes().stream()
                   .mapToLong(one -> Entry.heapBytes(one.key(), one.value()))
                   .sum());
           List<EntryJson> entries =
               page.changes().stream().map(one -> EntryJson.of(one, scan.keysOnly())).toList();
-          return answer(request, read, scan, limit, scope, page.rest(), entries);
+          return toResponse(request, read, scan, limit, scope, page.rest(), entries);
         });
   }
 
-  private EntriesAnswer answer(
+  private EntriesResponse toResponse(
       HttpServletRequest request,
       ReadPoint.AtRevision read,
       ScanRequest scan,
@@ -156,7 +156,7 @@ public final class EntryPageReader {
             ? null
             : tokens.encode(
                 new PageToken(
-                    sessions.storeId(),
+                    stores.storeId(),
                     read.revision(),
                     scope,
                     scan.reverse(),
@@ -166,11 +166,11 @@ public final class EntryPageReader {
                     limit,
                     read.readTimeMs()),
                 Caller.of(request).principal().id());
-    return new EntriesAnswer(read.revision().value(), entries, next);
+    return new EntriesResponse(read.revision().value(), entries, next);
   }
 
   @Schema(description = "A page of a range.")
-  public record EntriesAnswer(
+  public record EntriesResponse(
       @Schema(description = "The revision that all pages of this scan show.", example = "913")
           long revision,
       @Schema(description = "The entries, in the order of the scan.") List<EntryJson> entries,

@@ -67,7 +67,7 @@ public final class EntryStreamWriter {
           writeSteps(view, scan, limit, out, share);
         } catch (StoreException e) {
           if (response.isCommitted()) {
-            out.line(new Broken(ProblemWriter.body(request, e)));
+            out.line(new Failure(ProblemWriter.body(request, e)));
             out.flush();
           }
           throw e;
@@ -82,7 +82,7 @@ public final class EntryStreamWriter {
       ReadView view, ScanRequest scan, long limit, NdjsonOutput out, ByteBudget.Share share)
       throws IOException {
     long left = limit;
-    @Nullable KeyRange rest = scan.rest();
+    @Nullable KeyRange rest = scan.remaining();
     while (rest != null && left > 0) {
       Step step = read(view, scan, rest, left, share);
       out.write(step.lines());
@@ -129,7 +129,7 @@ public final class EntryStreamWriter {
       @Schema(description = "The number of entries in the stream.", example = "12") long entries) {}
 
   @Schema(name = "BrokenStream", description = "The last line of a stream that failed midway.")
-  record Broken(
+  record Failure(
       @Schema(
               description = "The problem that ended the stream.",
               implementation = ProblemJson.class)

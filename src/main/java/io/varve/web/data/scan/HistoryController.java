@@ -47,25 +47,25 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reads the past: the versions of a key, and the operations of a commit. */
 @RestController
-@Requires(Requires.By.OPERATION)
+@Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
 final class HistoryController {
 
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final WebLimits limits;
-  private final Bulkheads admission;
+  private final Bulkheads bulkheads;
   private final WorkPools pools;
   private final RevisionHeaders headers;
 
   HistoryController(
-      StoreManager sessions,
+      StoreManager stores,
       WebLimits limits,
-      Bulkheads admission,
+      Bulkheads bulkheads,
       WorkPools pools,
       RevisionHeaders headers) {
-    this.sessions = sessions;
+    this.stores = stores;
     this.limits = limits;
-    this.admission = admission;
+    this.bulkheads = bulkheads;
     this.pools = pools;
     this.headers = headers;
   }
@@ -93,7 +93,7 @@ final class HistoryController {
   @ApiErrors(ErrorCode.KEY_TOO_LARGE)
   @ApiResponse(responseCode = "200", description = "The retained versions.")
   @GetMapping(path = "/v1/history", produces = MediaType.APPLICATION_JSON_VALUE)
-  HistoryAnswer getHistory(HttpServletRequest request) {
+  HistoryResponse getHistory(HttpServletRequest request) {
     QueryParameters query = QueryParameters.of(request);
     Key key = query.key("key");
     if (key == null) {
@@ -106,23 +106,21 @@ final class HistoryController {
     Supplier<List<HistoryEntry>> read =
         () -> {
           var all =
-              sessions.transactions().historyBefore(before, key, limit + 1, limits.resultBytes());
+              stores.transactions().historyBefore(before, key, limit + 1, limits.resultBytes());
           share.add(all.stream().mapToLong(one -> Entry.heapBytes(key, one.value())).sum());
           return all;
         };
-    List<HistoryEntry> found = admission.read(() -> pools.work(read::get));
+    List<HistoryEntry> found = bulkheads.read(() -> pools.work(read::get));
     List<Version> versions = found.stream().limit(limit).map(Version::of).toList();
     boolean cut =
         found.size() > limit
             || (bytes(found) >= limits.resultBytes() && hasOlder(key, found.getLast()));
-    return new HistoryAnswer(Bytes.of(key), versions, cut ? true : null);
+    return new HistoryResponse(Bytes.of(key), versions, cut ? true : null);
   }
 
   private boolean hasOlder(Key key, HistoryEntry version) {
     long before = version.revision().value();
-    return !admission
-        .read(() -> sessions.transactions().historyBefore(before, key, 1, 1))
-        .isEmpty();
+    return !bulkheads.read(() -> stores.transactions().historyBefore(before, key, 1, 1)).isEmpty();
   }
 
   private static long bytes(List<HistoryEntry> versions) {
@@ -133,7 +131,7 @@ final class HistoryController {
   }
 
   @Schema(description = "The retained versions of a key.")
-  record HistoryAnswer(
+  record HistoryResponse(
       @Schema(description = "The key.", example = "users/42") Bytes key,
       @Schema(description = "The versions, newest first.") List<Version> versions,
       @Schema(
@@ -174,7 +172,7 @@ final class HistoryController {
           entry.revision().value(),
           value == null ? null : Bytes.of(value),
           value == null ? null : value.contentType(),
-          value == null ? null : ExpiryConverter.shown(value),
+          value == null ? null : ExpiryConverter.expiresAt(value),
           value == null,
           entry.time());
     }
@@ -198,27 +196,27 @@ final class HistoryController {
   })
   @ApiResponse(responseCode = "200", description = "The operations of the commit.")
   @GetMapping(path = "/v1/revisions/{revision}", produces = MediaType.APPLICATION_JSON_VALUE)
-  RevisionAnswer getRevision(
+  RevisionResponse getRevision(
       HttpServletRequest request,
       HttpServletResponse response,
       @Parameter(hidden = true) @PathVariable String revision) {
-    Revision asked = QueryParameters.revision("revision", revision);
+    Revision requested = QueryParameters.revision("revision", revision);
     Caller caller = Caller.of(request);
     caller.requireSome(Action.READ);
     KeyRanges readable = caller.principal().of(Action.READ);
     ByteBudget.Share share = ByteBudget.of(request);
     Supplier<CommitRecord> read =
         () -> {
-          CommitRecord found = sessions.store().commit(asked, readable, limits.pageEntries());
+          CommitRecord found = stores.store().commit(requested, readable, limits.pageEntries());
           share.add(found.deletedRanges().stream().mapToLong(KeyRange::heapBytes).sum());
           share.add(
               found.writes().stream().mapToLong(one -> Entry.heapBytes(one.key(), null)).sum());
           return found;
         };
-    CommitRecord commit = admission.read(() -> pools.work(read::get));
-    headers.set(response, asked);
-    return new RevisionAnswer(
-        asked.value(),
+    CommitRecord commit = bulkheads.read(() -> pools.work(read::get));
+    headers.set(response, requested);
+    return new RevisionResponse(
+        requested.value(),
         commit.time(),
         commit.transactionId(),
         commit.label(),
@@ -230,7 +228,7 @@ final class HistoryController {
   }
 
   @Schema(description = "The operations of a commit.")
-  record RevisionAnswer(
+  record RevisionResponse(
       @Schema(description = "The revision of the commit.", example = "913") long revision,
       @Schema(description = "The time of the commit.", example = "2026-11-24T12:00:00.123Z")
           Instant time,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     changedSince}, or with neither if empty
  * @param reverse whether the scan goes from the highest key down
  * @param whole the range of the whole scan, which the next request may repeat but not change
- * @param rest what is left of it
+ * @param remaining what is left of it
  * @param keysOnly whether the values are left out
  * @param limit the entries of a page, or 0 for the default
  * @param readTimeMs the time at which all pages judge expiries, or 0 to show expired keys
@@ -25,7 +25,7 @@ record PageToken(
     String scope,
     boolean reverse,
     KeyRange whole,
-    KeyRange rest,
+    KeyRange remaining,
     boolean keysOnly,
     int limit,
     long readTimeMs) {

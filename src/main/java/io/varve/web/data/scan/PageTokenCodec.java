@@ -62,7 +62,7 @@ public final class PageTokenCodec {
       out.writeLong(token.revision().value());
       out.writeUTF(token.scope());
       write(out, token.whole());
-      write(out, token.rest());
+      write(out, token.remaining());
       out.writeBoolean(token.keysOnly());
       out.writeInt(token.limit());
       out.writeLong(token.readTimeMs());

@@ -14,12 +14,12 @@ import io.varve.web.http.QueryParameters;
  *
  * @param point the state to read
  * @param whole the range of the whole scan
- * @param rest the part that is left
+ * @param remaining the part that is left
  * @param reverse whether to scan from the highest key down
  * @param keysOnly whether to leave out the values
  */
 public record ScanRequest(
-    ReadPoint point, KeyRange whole, KeyRange rest, boolean reverse, boolean keysOnly) {
+    ReadPoint point, KeyRange whole, KeyRange remaining, boolean reverse, boolean keysOnly) {
   /**
    * Reads the scan that {@code query} asks for: a new one, or the next page of the scan that its
    * page token names. The token must have been issued to {@code caller} and for {@code scope}.
@@ -37,14 +37,14 @@ public record ScanRequest(
   }
 
   /** The error for a page token that is sent with the parameters of another scan. */
-  static StoreException ofAnotherScan() {
+  static StoreException tokenMismatch() {
     return StoreErrors.invalidPageToken(
         "This page token belongs to another scan. Repeat the parameters of that scan, or none.");
   }
 
   /** Whether this is a further page of a scan. */
-  boolean goesOn() {
-    return !rest.equals(whole);
+  boolean isContinuation() {
+    return !remaining.equals(whole);
   }
 
   /**
@@ -68,10 +68,10 @@ public record ScanRequest(
             && (!query.has("reverse") || query.flag("reverse") == token.reverse())
             && (revision == null || revision.equals(token.revision()));
     if (!sameScan) {
-      throw ofAnotherScan();
+      throw tokenMismatch();
     }
     ReadPoint point = new ReadPoint.AtRevision(token.revision(), token.readTimeMs());
     boolean keysOnly = query.has("keysOnly") ? query.flag("keysOnly") : token.keysOnly();
-    return new ScanRequest(point, token.whole(), token.rest(), token.reverse(), keysOnly);
+    return new ScanRequest(point, token.whole(), token.remaining(), token.reverse(), keysOnly);
   }
 }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -54,13 +54,13 @@ final class BulkIT {
     return "{\"put\":{\"key\":\"" + key + "\",\"value\":\"v\"}}\n";
   }
 
-  private Answer load(String body) {
+  private Response load(String body) {
     return api.send("POST", "/v1/bulk", body, NDJSON);
   }
 
   /** The answer without its measurements, which must be there. */
-  private static String withoutRates(Answer answer) {
-    return answer
+  private static String withoutRates(Response response) {
+    return response
         .body()
         .replaceAll("(\"[a-zA-Z]*[oO]psPerSecond\"):[0-9]+", "$1:0")
         .replaceAll("\"rsd\":[0-9]+\\.[0-9]+", "\"rsd\":0");
@@ -81,11 +81,11 @@ final class BulkIT {
   void load_tellsOfEachChunk(boolean chunked) {
     long before = api.put("/v1/kv/before", "v").revision();
     String body = put("all/1") + put("all/2") + put("all/3") + put("all/4") + put("all/5");
-    Answer answer =
+    Response response =
         chunked
             ? api.sendChunked("POST", "/v1/bulk", body.getBytes(UTF_8), NDJSON)
             : load(body.strip());
-    assertThat(withoutRates(answer))
+    assertThat(withoutRates(response))
         .isEqualTo(
             chunk(1, 2, before + 1)
                 + chunk(2, 2, before + 2)
@@ -94,11 +94,11 @@ final class BulkIT {
                 + "\"averageOpsPerSecond\":0,\"bestOpsPerSecond\":0,\"rsd\":0,\"revision\":"
                 + (before + 3)
                 + "}\n");
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
-    assertThat(answer.header("X-Accel-Buffering")).isEqualTo("no");
-    assertThat(answer.header("Content-Length")).isEmpty();
-    assertStateHeaders(answer);
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.header("Content-Type")).isEqualTo("application/x-ndjson");
+    assertThat(response.header("X-Accel-Buffering")).isEqualTo("no");
+    assertThat(response.header("Content-Length")).isEmpty();
+    assertStateHeaders(response);
     assertThat(api.get("/v1/entries?prefix=all/").json().get("entries")).hasSize(5);
   }
 
@@ -118,8 +118,8 @@ final class BulkIT {
     String typed = "{\"put\":{\"key\":\"typed\",\"value\":\"v\",\"contentType\":\"text/csv\"}}";
     String bytes = "{\"put\":{\"value\":{\"base64\":\"/w==\"},\"key\":{\"base64\":\"/w==\"}}}";
     String delete = "  {\"delete\":{\"key\":\"gone\"}}  ";
-    Answer answer = load(typed + "\r\n\n" + bytes + "\n" + delete + "\n");
-    assertThat(answer.body()).contains("\"done\":true,\"operations\":3,\"chunks\":2,");
+    Response response = load(typed + "\r\n\n" + bytes + "\n" + delete + "\n");
+    assertThat(response.body()).contains("\"done\":true,\"operations\":3,\"chunks\":2,");
     assertThat(api.get("/v1/kv/typed").header("Content-Type")).isEqualTo("text/csv");
     assertThat(api.get("/v1/kv-b64/_w").bytes()).containsExactly((byte) 0xFF);
     assertThat(api.get("/v1/kv/gone").status()).isEqualTo(404);
@@ -128,21 +128,22 @@ final class BulkIT {
   /** Lines count, not keys: a client must know where to go on. */
   @Test
   void load_oneKeyTwiceInAChunk() {
-    Answer answer = load(put("twice") + put("twice") + put("other") + put("more"));
-    assertThat(withoutRates(answer)).contains("{\"chunk\":1,\"operations\":3,");
-    assertThat(answer.body()).contains("\"done\":true,\"operations\":4,\"chunks\":2,");
+    Response response = load(put("twice") + put("twice") + put("other") + put("more"));
+    assertThat(withoutRates(response)).contains("{\"chunk\":1,\"operations\":3,");
+    assertThat(response.body()).contains("\"done\":true,\"operations\":4,\"chunks\":2,");
   }
 
   @Test
   void label_isOnEachCommit() {
-    Answer answer = api.send("POST", "/v1/bulk?label=nightly&expected=1", put("labelled"), NDJSON);
-    long revision = lastLine(answer).get("revision").asLong();
+    Response response =
+        api.send("POST", "/v1/bulk?label=nightly&expected=1", put("labelled"), NDJSON);
+    long revision = lastLine(response).get("revision").asLong();
     assertThat(api.get("/v1/revisions/" + revision).json().get("label").asString())
         .isEqualTo("nightly");
   }
 
-  private static JsonNode lastLine(Answer answer) {
-    String body = answer.body();
+  private static JsonNode lastLine(Response response) {
+    String body = response.body();
     assertThat(body).endsWith("}\n");
     return JSON.readTree(body.substring(body.lastIndexOf('\n', body.length() - 2) + 1));
   }
@@ -152,9 +153,9 @@ final class BulkIT {
   @Test
   void badLine_endsTheLoad() {
     long before = api.put("/v1/kv/before", "v").revision();
-    Answer answer =
+    Response response =
         load(put("end/1") + "\n" + put("end/2") + put("end/3") + "{\"put\":\n" + put("end/4"));
-    assertThat(withoutRates(answer))
+    assertThat(withoutRates(response))
         .isEqualTo(
             chunk(1, 2, before + 1)
                 + "{\"done\":false,\"operations\":2,\"chunks\":1,\"revision\":"
@@ -167,7 +168,7 @@ final class BulkIT {
                     .with("\"field\":\"body\",\"line\":5")
                     .toJson()
                 + "}\n");
-    assertThat(answer.status()).isEqualTo(200);
+    assertThat(response.status()).isEqualTo(200);
     assertThat(api.get("/v1/kv/end/2").status()).isEqualTo(200);
     assertThat(api.get("/v1/kv/end/3").status()).as("dropped").isEqualTo(404);
     assertThat(api.get("/v1/kv/end/4").status()).as("never read").isEqualTo(404);
@@ -424,7 +425,7 @@ final class BulkIT {
 
   /** Whether this request is the only one. */
   private boolean isIdle() {
-    Answer answer = api.get("/actuator/metrics/http.server.requests.active");
-    return answer.json().get("measurements").get(0).get("value").asInt() == 1;
+    Response response = api.get("/actuator/metrics/http.server.requests.active");
+    return response.json().get("measurements").get(0).get("value").asInt() == 1;
   }
 }

@@ -26,7 +26,7 @@ final class BulkResponseTest {
   private final MockHttpServletResponse response = new MockHttpServletResponse();
 
   private BulkResponse begin() throws IOException {
-    return BulkResponse.begin(NdjsonOutput.to(response, NdjsonOutput.writer(JSON)));
+    return BulkResponse.start(NdjsonOutput.to(response, NdjsonOutput.writer(JSON)));
   }
 
   private static AdaptiveBatchChunk chunk(int number, long entries, Supplier<Revision> revision) {
@@ -44,9 +44,9 @@ final class BulkResponseTest {
   @Test
   void line_isThereOnceTheChunkIsCommitted() throws Exception {
     CountDownLatch committed = new CountDownLatch(1);
-    try (BulkResponse answer = begin()) {
+    try (BulkResponse progress = begin()) {
       assertThat(response.isCommitted()).isTrue();
-      answer.add(
+      progress.add(
           chunk(
               1,
               10,
@@ -70,10 +70,10 @@ final class BulkResponseTest {
   @Test
   void lines_ofLongLoad_areFew() throws Exception {
     int all = 1_000_000;
-    BulkResponse answer = begin();
-    try (answer) {
+    BulkResponse response = begin();
+    try (response) {
       for (int number = 1; number <= all; number++) {
-        answer.add(chunk(number, 1, at(number)));
+        response.add(chunk(number, 1, at(number)));
       }
     }
     String[] lines = body().split("\n", -1);
@@ -93,9 +93,9 @@ final class BulkResponseTest {
   void lines_thatWait_areBounded() throws Exception {
     int all = 10 * BulkResponse.MAX_WAITING;
     CountDownLatch stuck = new CountDownLatch(1);
-    BulkResponse answer = begin();
-    try (answer) {
-      answer.add(
+    BulkResponse response = begin();
+    try (response) {
+      response.add(
           chunk(
               1,
               1,
@@ -104,7 +104,7 @@ final class BulkResponseTest {
                 return new Revision(1);
               }));
       for (int number = 2; number <= all; number++) {
-        answer.add(chunk(number, number, at(number)));
+        response.add(chunk(number, number, at(number)));
       }
       stuck.countDown();
     }
@@ -123,7 +123,7 @@ final class BulkResponseTest {
     }
     assertThat(operations).isEqualTo(all * (all + 1L) / 2);
     assertThat(last).isEqualTo(all);
-    answer.writeProblem(Map.of("code", "X"));
+    response.writeProblem(Map.of("code", "X"));
     assertThat(body())
         .endsWith(
             "{\"done\":false,\"operations\":"
@@ -137,10 +137,10 @@ final class BulkResponseTest {
 
   @Test
   void chunk_ofUnknownFate_isNotCounted() throws Exception {
-    BulkResponse answer = begin();
-    try (answer) {
-      answer.add(chunk(1, 5, at(3)));
-      answer.add(
+    BulkResponse response = begin();
+    try (response) {
+      response.add(chunk(1, 5, at(3)));
+      response.add(
           chunk(
               2,
               5,
@@ -148,9 +148,9 @@ final class BulkResponseTest {
                 throw TransactionErrors.unknownOutcome(null);
               }));
     }
-    assertThat(answer.failure()).isNotNull();
-    assertThat(answer.failure().context()).containsEntry("outcome", "unknown");
-    answer.writeProblem(Map.of());
+    assertThat(response.failure()).isNotNull();
+    assertThat(response.failure().context()).containsEntry("outcome", "unknown");
+    response.writeProblem(Map.of());
     assertThat(body())
         .endsWith("{\"done\":false,\"operations\":5,\"chunks\":1,\"revision\":3,\"problem\":{}}\n");
   }

@@ -5,8 +5,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,15 +36,15 @@ final class EntriesIT {
       puts.append(i == 0 ? "" : ",")
           .append("{\"put\":{\"key\":\"" + prefix + i + "\",\"value\":\"v" + i + "\"}}");
     }
-    Answer answer = api.txn("{\"success\":[" + puts + "]}");
-    assertThat(answer.status()).isEqualTo(200);
-    return answer.revision();
+    Response response = api.txn("{\"success\":[" + puts + "]}");
+    assertThat(response.status()).isEqualTo(200);
+    return response.revision();
   }
 
   @Test
   void prefix_listsInOrder() {
     long revision = write("list/", 3);
-    Answer page = api.get("/v1/entries?prefix=list/");
+    Response page = api.get("/v1/entries?prefix=list/");
     assertJson(
         page,
         200,
@@ -83,7 +83,7 @@ final class EntriesIT {
   @Test
   void keysOnly_leavesValuesOut() {
     long revision = write("keys/", 1);
-    Answer page = api.get("/v1/entries?prefix=keys/&keysOnly=true");
+    Response page = api.get("/v1/entries?prefix=keys/&keysOnly=true");
     assertThat(page.body())
         .endsWith("\"entries\":[{\"key\":\"keys/0\",\"revision\":" + revision + "}]}");
   }
@@ -93,7 +93,7 @@ final class EntriesIT {
     long before = write("then/", 1);
     api.put("/v1/kv/then/0", "new");
     api.put("/v1/kv/then/1", "new");
-    Answer page = api.get("/v1/entries?prefix=then/&revision=" + before);
+    Response page = api.get("/v1/entries?prefix=then/&revision=" + before);
     assertThat(page.body()).contains("\"v0\"").doesNotContain("\"new\"");
     assertThat(page.revision()).isEqualTo(before);
   }
@@ -105,7 +105,7 @@ final class EntriesIT {
     long revision = write(prefix, 7);
     String query = "/v1/entries?prefix=" + prefix + "&limit=3&reverse=" + reverse;
     List<String> keys = new ArrayList<>();
-    Answer page = api.get(query);
+    Response page = api.get(query);
     keys.addAll(keys(page));
     for (int i = 0; i < 7; i++) {
       api.put("/v1/kv/" + prefix + i, "new");
@@ -133,8 +133,8 @@ final class EntriesIT {
   @Test
   void lastPage_hasNoToken() {
     write("exact/", 4);
-    Answer page = api.get("/v1/entries?prefix=exact/&limit=2");
-    Answer last = api.get("/v1/entries?limit=2&pageToken=" + token(page));
+    Response page = api.get("/v1/entries?prefix=exact/&limit=2");
+    Response last = api.get("/v1/entries?limit=2&pageToken=" + token(page));
     assertThat(keys(last)).containsExactly("exact/2", "exact/3");
     assertThat(token(last)).isNull();
   }
@@ -192,7 +192,7 @@ final class EntriesIT {
     api.put("/v1/kv/old-range/a", "2");
     api.post("/v1/admin/flush", "");
     api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
-    Answer page = api.get("/v1/entries?prefix=old-range/&revision=" + first);
+    Response page = api.get("/v1/entries?prefix=old-range/&revision=" + first);
     assertThat(page.status()).isEqualTo(410);
     assertThat(page.json().get("code").asString()).isEqualTo("REVISION_PRUNED");
   }
@@ -219,14 +219,14 @@ final class EntriesIT {
     assertProblem(api.get("/v1/entries?" + query), Problem.malformed(field, detail, "/v1/entries"));
   }
 
-  private static List<String> keys(Answer page) {
+  private static List<String> keys(Response page) {
     assertThat(page.status()).as(page.body()).isEqualTo(200);
     List<String> keys = new ArrayList<>();
     page.json().get("entries").forEach(entry -> keys.add(entry.get("key").asString()));
     return keys;
   }
 
-  private static @Nullable String token(Answer page) {
+  private static @Nullable String token(Response page) {
     JsonNode token = page.json().get("nextPageToken");
     return token == null ? null : token.asString();
   }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.RawHttp;
 import io.varve.web.VarveServer;
 import java.io.BufferedReader;
@@ -61,19 +61,19 @@ final class EntriesStreamIT {
     for (String key : keys(prefix, count)) {
       lines.append("{\"put\":{\"key\":\"" + key + "\",\"value\":\"" + value + "\"}}\n");
     }
-    Answer answer =
+    Response response =
         api.send("POST", "/v1/bulk", lines.toString(), "Content-Type", "application/x-ndjson");
-    assertThat(answer.body()).contains("\"done\":true");
+    assertThat(response.body()).contains("\"done\":true");
   }
 
-  private Answer stream(String query) {
-    Answer answer = api.get("/v1/entries?" + query, NDJSON);
-    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-    return answer;
+  private Response stream(String query) {
+    Response response = api.get("/v1/entries?" + query, NDJSON);
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
+    return response;
   }
 
-  private static List<String> keysOf(Answer answer) {
-    List<String> lines = answer.body().lines().toList();
+  private static List<String> keysOf(Response response) {
+    List<String> lines = response.body().lines().toList();
     int entries = lines.size() - 1;
     assertThat(lines.getLast() + "\n").isEqualTo(endMark(entries));
     return lines.stream()
@@ -93,8 +93,8 @@ final class EntriesStreamIT {
         api.send("PUT", "/v1/kv/line/b", new byte[] {(byte) 0xFF}, "Content-Type", "a/b")
             .revision();
     api.put("/v1/kv/other", "v");
-    Answer answer = stream("prefix=line/");
-    assertThat(answer.body())
+    Response response = stream("prefix=line/");
+    assertThat(response.body())
         .isEqualTo(
             "{\"key\":\"line/a\",\"value\":\"1\",\"contentType\":\"text/plain\",\"revision\":"
                 + first
@@ -103,18 +103,18 @@ final class EntriesStreamIT {
                 + second
                 + "}\n"
                 + endMark(2));
-    assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
-    assertThat(answer.header("X-Accel-Buffering")).isEqualTo("no");
-    assertThat(answer.header("Content-Length")).isEmpty();
-    assertStateHeaders(answer);
-    assertThat(answer.revision()).isEqualTo(api.get("/v1/status").revision());
+    assertThat(response.header("Content-Type")).isEqualTo("application/x-ndjson");
+    assertThat(response.header("X-Accel-Buffering")).isEqualTo("no");
+    assertThat(response.header("Content-Length")).isEmpty();
+    assertStateHeaders(response);
+    assertThat(response.revision()).isEqualTo(api.get("/v1/status").revision());
   }
 
   @Test
   void stream_ofNothing() {
-    Answer answer = stream("prefix=nothing/");
-    assertThat(answer.body()).isEqualTo(endMark(0));
-    assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
+    Response response = stream("prefix=nothing/");
+    assertThat(response.body()).isEqualTo(endMark(0));
+    assertThat(response.header("Content-Type")).isEqualTo("application/x-ndjson");
   }
 
   @Test
@@ -150,18 +150,18 @@ final class EntriesStreamIT {
   void stream_readsThePast() {
     long before = api.put("/v1/kv/past/a", "1").revision();
     api.put("/v1/kv/past/a", "2");
-    Answer answer = stream("prefix=past/&revision=" + before);
-    assertThat(answer.body()).contains("\"value\":\"1\"");
-    assertThat(answer.revision()).isEqualTo(before);
+    Response response = stream("prefix=past/&revision=" + before);
+    assertThat(response.body()).contains("\"value\":\"1\"");
+    assertThat(response.revision()).isEqualTo(before);
   }
 
   @Test
   void stream_goesOnFromAPage() {
     write("page/", 5, "v");
-    Answer page = api.get("/v1/entries?prefix=page/&limit=2");
+    Response page = api.get("/v1/entries?prefix=page/&limit=2");
     api.put("/v1/kv/page/99999", "later");
     String token = page.json().get("nextPageToken").asString();
-    Answer rest = stream("pageToken=" + token);
+    Response rest = stream("pageToken=" + token);
     assertThat(keysOf(rest)).isEqualTo(keys("page/", 5).subList(2, 5));
     assertThat(rest.revision()).isEqualTo(page.revision());
     assertThat(keysOf(stream("limit=1&pageToken=" + token)))
@@ -172,9 +172,9 @@ final class EntriesStreamIT {
   @Test
   void bulkLoad_withFewerLinesThanExpected_isNotDone() {
     String line = "{\"put\":{\"key\":\"cut/1\",\"value\":\"v\"}}\n";
-    Answer cut = api.send("POST", "/v1/bulk?expected=2", line, "Content-Type", NDJSON[1]);
+    Response cut = api.send("POST", "/v1/bulk?expected=2", line, "Content-Type", NDJSON[1]);
     assertThat(cut.body()).contains("{\"done\":false,\"operations\":1,", "after 1 of 2 operations");
-    Answer whole = api.send("POST", "/v1/bulk?expected=1", line, "Content-Type", NDJSON[1]);
+    Response whole = api.send("POST", "/v1/bulk?expected=1", line, "Content-Type", NDJSON[1]);
     assertThat(whole.body()).contains("{\"done\":true,");
   }
 
@@ -195,9 +195,9 @@ final class EntriesStreamIT {
         "application/x-ndjson, */*;q=0.5 | application/x-ndjson"
       })
   void accept_chooses(String accept, String chosen) {
-    Answer answer = api.get("/v1/entries?prefix=choice/", "Accept", accept);
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.header("Content-Type")).isEqualTo(chosen);
+    Response response = api.get("/v1/entries?prefix=choice/", "Accept", accept);
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.header("Content-Type")).isEqualTo(chosen);
   }
 
   @Test
@@ -215,7 +215,7 @@ final class EntriesStreamIT {
   @Test
   void head_hasNoBody() throws IOException {
     write("head/", MANY, "v");
-    Answer answer =
+    Response response =
         RawHttp.send(
             port,
             String.join(
@@ -226,10 +226,10 @@ final class EntriesStreamIT {
                 "Connection: close",
                 "",
                 ""));
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.bytes()).isEmpty();
-    assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
-    assertStateHeaders(answer);
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.bytes()).isEmpty();
+    assertThat(response.header("Content-Type")).isEqualTo("application/x-ndjson");
+    assertStateHeaders(response);
   }
 
   // Failures.
@@ -237,17 +237,17 @@ final class EntriesStreamIT {
   @ParameterizedTest
   @ValueSource(strings = {"revision=999999999", "pageToken=x", "limit=0", "end=a&start=b"})
   void failure_beforeTheFirstLine_isAProblem(String query) {
-    Answer answer = api.get("/v1/entries?" + query, NDJSON);
-    assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
-    assertThat(answer.json().get("status").asInt()).isEqualTo(400);
+    Response response = api.get("/v1/entries?" + query, NDJSON);
+    assertThat(response.status()).isEqualTo(400);
+    assertThat(response.header("Content-Type")).isEqualTo("application/problem+json");
+    assertThat(response.json().get("status").asInt()).isEqualTo(400);
   }
 
   /** The last line says why, and there is no end of the body. */
   @Test
   void failure_inTheMiddle_cutsTheConnection() throws IOException {
-    Answer answer = RawHttp.get(port, "/test/broken-stream");
-    assertThat(answer.status()).isEqualTo(200);
+    Response response = RawHttp.get(port, "/test/broken-stream");
+    assertThat(response.status()).isEqualTo(200);
     String problem =
         "{\"problem\":"
             + Problem.of(
@@ -256,11 +256,11 @@ final class EntriesStreamIT {
                     "Store is unavailable",
                     "The store is closed.",
                     "/test/broken-stream")
-                .worthARetry()
+                .asRetryable()
                 .toJson()
             + "}\n";
     String entry = "{\"key\":\"contested\",\"value\":\"v\",\"revision\":3}\n";
-    assertThat(answer.body()).isEqualTo(chunk(entry) + chunk(problem));
+    assertThat(response.body()).isEqualTo(chunk(entry) + chunk(problem));
   }
 
   private static String chunk(String data) {
@@ -326,7 +326,7 @@ final class EntriesStreamIT {
     write("late/", 3, "new");
     api.post("/v1/admin/flush", "");
     api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
-    Answer late = api.get("/v1/entries?pageToken=" + token);
+    Response late = api.get("/v1/entries?pageToken=" + token);
     assertThat(late.status()).isEqualTo(410);
     assertThat(late.json().get("code").asString()).isEqualTo("REVISION_PRUNED");
     assertThat(late.json().get("detail").asString())

@@ -5,8 +5,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +30,7 @@ final class HistoryIT {
     long first = api.put("/v1/kv/told", "1", "Content-Type", "text/plain").revision();
     long second = api.delete("/v1/kv/told").revision();
     long third = api.put("/v1/kv/told", "3").revision();
-    Answer history = api.get("/v1/history?key=told");
+    Response history = api.get("/v1/history?key=told");
     JsonNode versions = history.json().get("versions");
     String[] times = new String[3];
     for (int i = 0; i < times.length; i++) {
@@ -60,7 +60,7 @@ final class HistoryIT {
   void history_limit_saysThatThereIsMore() {
     api.put("/v1/kv/cut", "1");
     long second = api.put("/v1/kv/cut", "2").revision();
-    Answer history = api.get("/v1/history?key=cut&limit=1");
+    Response history = api.get("/v1/history?key=cut&limit=1");
     assertThat(history.json().get("versions")).hasSize(1);
     assertThat(history.json().get("versions").get(0).get("revision").asLong()).isEqualTo(second);
     assertThat(history.json().get("more").asBoolean()).isTrue();
@@ -75,7 +75,7 @@ final class HistoryIT {
   @Test
   void history_base64Key() {
     api.send("PUT", "/v1/kv-b64/_w", "v");
-    Answer history = api.get("/v1/history?encoding=base64url&key=_w");
+    Response history = api.get("/v1/history?encoding=base64url&key=_w");
     assertThat(history.body()).startsWith("{\"key\":{\"base64\":\"/w==\"},\"versions\":[{");
   }
 

@@ -3,7 +3,7 @@ package io.varve.web.data.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,19 +36,19 @@ final class KeysOnlyIT {
   @ParameterizedTest
   @ValueSource(strings = {"", "&reverse=true"})
   void page_isOne(String more) {
-    Answer answer = api.get("/v1/entries?prefix=large/&keysOnly=true" + more);
-    assertThat(answer.json().get("entries")).hasSize(KEYS);
-    assertThat(answer.json().has("nextPageToken")).isFalse();
-    assertThat(answer.body()).doesNotContain("value");
+    Response response = api.get("/v1/entries?prefix=large/&keysOnly=true" + more);
+    assertThat(response.json().get("entries")).hasSize(KEYS);
+    assertThat(response.json().has("nextPageToken")).isFalse();
+    assertThat(response.body()).doesNotContain("value");
   }
 
   @Test
   void txn_hasAll() {
-    Answer answer = api.txn(scans("success", KEYS));
-    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+    Response response = api.txn(scans("success", KEYS));
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
     for (int i = 0; i < KEYS; i++) {
-      assertThat(answer.json().get("results").get(i).get("scan").get("entries")).hasSize(KEYS);
-      assertThat(answer.json().get("results").get(i).get("scan").has("more")).isFalse();
+      assertThat(response.json().get("results").get(i).get("scan").get("entries")).hasSize(KEYS);
+      assertThat(response.json().get("results").get(i).get("scan").has("more")).isFalse();
     }
   }
 
@@ -56,10 +56,10 @@ final class KeysOnlyIT {
   void transaction_hasAllWithItsOwn() {
     String transaction = api.post("/v1/transactions", "{}").header("Location");
     api.put(transaction + "/kv/large/own", "v".repeat(2 << 20));
-    Answer page = api.get(transaction + "/entries?prefix=large/&keysOnly=true");
+    Response page = api.get(transaction + "/entries?prefix=large/&keysOnly=true");
     assertThat(page.json().get("entries")).hasSize(KEYS + 1);
     assertThat(page.json().has("nextPageToken")).isFalse();
-    Answer operations = api.post(transaction + "/operations", scans("operations", KEYS));
+    Response operations = api.post(transaction + "/operations", scans("operations", KEYS));
     assertThat(operations.status()).as(operations.body()).isEqualTo(200);
     assertThat(operations.json().get("results").get(KEYS - 1).get("scan").get("entries"))
         .hasSize(KEYS + 1);
@@ -68,8 +68,8 @@ final class KeysOnlyIT {
 
   @Test
   void emptyPrefix_isEveryKey() {
-    Answer page = api.get("/v1/entries?prefix=&keysOnly=true");
-    Answer scan =
+    Response page = api.get("/v1/entries?prefix=&keysOnly=true");
+    Response scan =
         api.txn("{\"success\":[{\"scan\":{\"prefix\":\"\",\"start\":\"\",\"keysOnly\":true}}]}");
     assertThat(scan.json().get("results").get(0).get("scan").get("entries"))
         .isEqualTo(page.json().get("entries"));

@@ -3,7 +3,7 @@ package io.varve.web.data.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.util.List;
 import java.util.UUID;
@@ -167,9 +167,9 @@ final class PagesIT {
   }
 
   private JsonNode read(String path) {
-    Answer answer = api.get(path);
-    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-    return answer.json();
+    Response response = api.get(path);
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
+    return response.json();
   }
 
   private List<String> keys(JsonNode page) {

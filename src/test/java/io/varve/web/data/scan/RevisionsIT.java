@@ -5,8 +5,8 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.web.Api;
-import io.varve.web.Api.Answer;
 import io.varve.web.Api.Problem;
+import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,8 +34,8 @@ final class RevisionsIT {
     api = new Api(port);
   }
 
-  private String timeOf(Answer answer) {
-    String time = answer.json().get("time").asString();
+  private String timeOf(Response response) {
+    String time = response.json().get("time").asString();
     assertThat(time).matches("2[0-9]{3}-.*Z");
     return time;
   }
@@ -48,22 +48,22 @@ final class RevisionsIT {
                     + "{\"put\":{\"key\":{\"base64\":\"/w==\"},\"value\":\"secret\"}}],"
                     + "\"label\":\"billing\"}")
             .revision();
-    Answer answer = api.get("/v1/revisions/" + revision);
-    assertThat(answer.body()).doesNotContain("secret");
-    assertThat(answer.json().get("operations")).hasSize(2);
-    assertThat(answer.json().get("label").asString()).isEqualTo("billing");
-    assertThat(answer.body())
+    Response response = api.get("/v1/revisions/" + revision);
+    assertThat(response.body()).doesNotContain("secret");
+    assertThat(response.json().get("operations")).hasSize(2);
+    assertThat(response.json().get("label").asString()).isEqualTo("billing");
+    assertThat(response.body())
         .contains("{\"put\":{\"key\":\"told\"}}", "{\"put\":{\"key\":{\"base64\":\"/w==\"}}}");
-    assertThat(answer.revision()).isEqualTo(revision);
+    assertThat(response.revision()).isEqualTo(revision);
     assertThat(api.get("/v1/history?key=told").json().get("versions").get(0).get("time"))
-        .isEqualTo(answer.json().get("time"));
+        .isEqualTo(response.json().get("time"));
   }
 
   @Test
   void revision_ofASingleKey() {
     long put = api.put("/v1/kv/single", "v").revision();
     long delete = api.delete("/v1/kv/single").revision();
-    Answer first = api.get("/v1/revisions/" + put);
+    Response first = api.get("/v1/revisions/" + put);
     assertJson(
         first,
         200,
@@ -72,7 +72,7 @@ final class RevisionsIT {
             + ",\"time\":\""
             + timeOf(first)
             + "\",\"operations\":[{\"put\":{\"key\":\"single\"}}]}");
-    Answer second = api.get("/v1/revisions/" + delete);
+    Response second = api.get("/v1/revisions/" + delete);
     assertJson(
         second,
         200,
@@ -91,9 +91,9 @@ final class RevisionsIT {
           .append("{\"put\":{\"key\":\"many" + i + "\",\"value\":\"v\"}}");
     }
     long revision = api.txn("{\"success\":[" + puts + "]}").revision();
-    Answer answer = api.get("/v1/revisions/" + revision);
-    assertThat(answer.json().get("operations")).hasSize(3);
-    assertThat(answer.body()).endsWith("],\"more\":true}");
+    Response response = api.get("/v1/revisions/" + revision);
+    assertThat(response.json().get("operations")).hasSize(3);
+    assertThat(response.body()).endsWith("],\"more\":true}");
   }
 
   /** The log is trimmed a file at a time: this needs one that is full. */

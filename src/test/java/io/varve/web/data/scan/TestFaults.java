@@ -38,7 +38,7 @@ import org.springframework.web.bind.annotation.RestController;
 /** Requests that fail in ways a test cannot bring about from outside, one a path. */
 @TestComponent
 @RestController
-@Requires(Requires.By.CALLER)
+@Requires(Requires.Permission.AUTHENTICATED)
 public final class TestFaults {
   private static final Key CONTESTED = Key.of("contested");
 
