@@ -1,8 +1,10 @@
 package io.varve.web;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.varve.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -90,20 +91,6 @@ final class ShellDocument {
     return i;
   }
 
-  /** The same document with other commands; the text and what is printed stay. */
-  ShellDocument withCommands(UnaryOperator<String> edit) {
-    ShellDocument edited = new ShellDocument();
-    for (Part part : parts) {
-      edited.parts.add(
-          switch (part) {
-            case Text text -> text;
-            case Example(String command, String printed) ->
-                new Example(edit.apply(command), printed);
-          });
-    }
-    return edited;
-  }
-
   private List<Example> examples() {
     return parts.stream().filter(Example.class::isInstance).map(Example.class::cast).toList();
   }
@@ -118,12 +105,18 @@ final class ShellDocument {
     return run(port, "");
   }
 
-  /**
-   * The same.
-   *
-   * @param prologue run in the shell before the first command
-   */
-  ShellDocument run(int port, String prologue) throws IOException, InterruptedException {
+  /** Runs like {@link #run(int)}, with the classes of this build as the command {@code varve}. */
+  ShellDocument runWithCli(int port) throws IOException, InterruptedException {
+    String command =
+        ServerProcess.commandWithoutCache(List.of("-XX:+UseSerialGC")).stream()
+            .map(word -> '\'' + word + '\'')
+            .collect(joining(" "));
+    return run(
+        port,
+        "export VARVE_URL=http://127.0.0.1:" + port + "\nvarve() { " + command + " \"$@\"; }");
+  }
+
+  private ShellDocument run(int port, String prologue) throws IOException, InterruptedException {
     StringBuilder script = new StringBuilder("exec 2>&1\n" + CURL + "\n" + prologue + "\n");
     for (Example example : examples()) {
       script
