@@ -8,7 +8,7 @@ java="${JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}"
 jar="${JAR:-$(find target -maxdepth 1 -name 'varve-*.jar' ! -name '*-client.jar' | head -n 1)}"
 [[ -f $jar ]] || { echo "Build first: ./mvnw -DskipTests package" >&2; exit 1; }
 work="$(mktemp -d)"
-first="${PORT:-18080}" # HTTP on this port and the next two, the group on the three after them
+first="${PORT:-18080}" # HTTP on this port and the next two, the cluster on the three after them
 pids=()
 
 clean_up() {
@@ -45,7 +45,7 @@ leader() {
 }
 
 until [[ "$(ask 3 GET /v1/cluster | grep -o '"id"' | wc -l)" -eq 3 ]]; do sleep 0.2; done
-echo "Three nodes are a group."
+echo "Three nodes are a cluster."
 ask 1 PUT /v1/kv/greeting hello >/dev/null
 echo "Written through n1, read at n2: $(ask 2 GET /v1/kv/greeting)"
 

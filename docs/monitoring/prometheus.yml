@@ -9,7 +9,7 @@ rule_files:
   - varve-alerts.yml
 
 scrape_configs:
-  # The alert VarveDown finds the service by "varve" in this name. Each group of nodes needs a separate job.
+  # The alert VarveDown finds the service by "varve" in this name. Each cluster of nodes needs a separate job.
   - job_name: varve
     # Keeps Varve's own label "job", which Prometheus would rename to "exported_job". The dashboard and the alerts work
     # either way, but queries in the documents use "job".

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures how much slower the writes of a group are while an empty node gets a copy of the store.
+# Measures how much slower the writes of a cluster are while an empty node gets a copy of the store.
 #
 #   ./mvnw -Pbench -DskipTests package
 #   modules/benchmarks/scripts/catch-up.sh

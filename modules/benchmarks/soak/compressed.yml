@@ -1,4 +1,4 @@
-# For a service under "soak --compress": each time is a 24th of its default, so an hour has the upkeep of a day.
+# For a service under "soak --compress": each time is a 24th of its default, so an hour has the maintenance of a day.
 varve:
   flush:
     interval: 2500ms

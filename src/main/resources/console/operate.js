@@ -1,4 +1,4 @@
-/* How the service does, and its upkeep. */
+/* How the service does, and its maintenance. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {call} from './api.js';
@@ -179,7 +179,7 @@ export function template() {
     <link rel="stylesheet" href="lib/uplot/dist/uPlot.min.css">
     ${status ? numbers() : nothing}
     <div class="charts">${charts?.map(chart => chart.element)}</div>
-    <h2>Upkeep</h2>
+    <h2>Maintenance</h2>
     <div class="bar">
       ${action('Flush', 'POST', '/v1/admin/flush')}
       ${action('Prune', 'POST', '/v1/admin/prune', {json: {}, done: ({versions}) => `${whole(versions)} versions are pruned.`})}

@@ -88,7 +88,7 @@ final class ServerCache {
     List<String> options = List.of("-XX:+UseG1GC", "-XX:AOTCacheOutput=" + AOT_CACHE);
     List<String> command = ServerProcess.commandWithoutCache(options);
     try (ServerProcess server =
-        ServerProcess.run(directory, "server", command, ServerProcess.groupOfOne())) {
+        ServerProcess.run(directory, "server", command, ServerProcess.clusterOfOne())) {
       server.awaitStarted().awaitLeader();
       Api api = server.api();
       assertThat(api.put("/v1/kv/key", "value").status()).isEqualTo(201);

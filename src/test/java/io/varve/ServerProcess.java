@@ -116,8 +116,8 @@ public final class ServerProcess implements AutoCloseable {
     return command;
   }
 
-  /** Settings of a server that is the only node of a group. It takes writes once it leads. */
-  public static String[] groupOfOne() {
+  /** Settings of a server that is the only node of a cluster. It takes writes once it leads. */
+  public static String[] clusterOfOne() {
     return new String[] {
       "--varve.cluster.enabled=true",
       "--varve.cluster.node-id=n1",
@@ -125,7 +125,7 @@ public final class ServerProcess implements AutoCloseable {
     };
   }
 
-  /** Waits until this server leads its group. */
+  /** Waits until this server leads its cluster. */
   public void awaitLeader() {
     await()
         .atMost(PATIENCE)

@@ -13,7 +13,7 @@ import org.springframework.context.SmartLifecycle;
 final class ChainLifecycle implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(ChainLifecycle.class);
 
-  /** Starts after the store and its group, and before the web server. */
+  /** Starts after the store and its cluster, and before the web server. */
   private static final int PHASE = Integer.MIN_VALUE + 3000;
 
   private final Chain chain;

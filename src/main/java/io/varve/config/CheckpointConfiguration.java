@@ -83,10 +83,10 @@ final class CheckpointConfiguration {
   StorePreparation storePreparation(
       StoreProperties store,
       CheckpointService checkpoints,
-      @Nullable LogReplication group,
-      @Value("${varve.cluster.dir:}") String groupDirectory) {
+      @Nullable LogReplication cluster,
+      @Value("${varve.cluster.dir:}") String clusterDirectory) {
     return new StorePreparation(
-        store, checkpoints, group, ClusterProperties.directory(store, groupDirectory));
+        store, checkpoints, cluster, ClusterProperties.directory(store, clusterDirectory));
   }
 
   @Bean

@@ -24,7 +24,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** Configures this node as a member of a group. Not loaded for a standalone store. */
+/** Configures this node as a member of a cluster. Not loaded for a standalone store. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty("varve.cluster.enabled")
 @EnableConfigurationProperties(ClusterProperties.class)
@@ -44,7 +44,7 @@ final class ClusterConfiguration {
     return cluster.toSettings(store, httpPort, bundles);
   }
 
-  /** Closed by the group member. */
+  /** Closed by the {@link ClusterNode}. */
   @Bean(destroyMethod = "")
   ReplicatedStore replicatedStore(StoreProperties store, ClusterSettings settings) {
     return new ReplicatedStore(store.dataDir(), settings);
@@ -52,7 +52,7 @@ final class ClusterConfiguration {
 
   /** Started and closed by {@link ClusterLifecycle}. */
   @Bean(destroyMethod = "")
-  ClusterNode groupMember(
+  ClusterNode clusterNode(
       ClusterSettings settings,
       ReplicatedStore replicated,
       StoreClock clock,
@@ -64,10 +64,10 @@ final class ClusterConfiguration {
 
   /**
    * How nodes reach each other's API. Where it is encrypted, they use their certificates of the
-   * group.
+   * cluster.
    */
   @Bean
-  ClusterHttpSettings groupHttp(
+  ClusterHttpSettings clusterHttpSettings(
       ClusterProperties cluster, ServerProperties server, SslBundles bundles) {
     if (server.getSsl() == null || !server.getSsl().isEnabled()) {
       return new ClusterHttpSettings(null);

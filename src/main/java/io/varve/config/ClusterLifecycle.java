@@ -9,7 +9,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Joins the group once the store is open, and leaves it before the store is closed. */
+/** Joins the cluster once the store is open, and leaves it before the store is closed. */
 @Order(Ordered.HIGHEST_PRECEDENCE) // before any listener begins the shutdown
 final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
   /** Starts after the store, and before the jobs and the web server. */

@@ -25,19 +25,19 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * Settings of a group of nodes that hold the same store. Not bound for a single store without a
+ * Settings of a cluster of nodes that hold the same store. Not bound for a single store without a
  * members file.
  *
- * @param enabled whether this node is a member of a group
- * @param name name of the group, the same on all members
+ * @param enabled whether this node is a member of a cluster
+ * @param name name of the cluster, the same on all members
  * @param nodeId id of this node, one of the members
- * @param members initial members of the group, each as id=host:port with its port for the other
+ * @param members initial members of the cluster, each as id=host:port with its port for the other
  *     members; followed by /port if its HTTP port differs from that of this node
  * @param membersFile file that lists the members in the same way, and is read again when it
  *     changes; the leader adds and removes nodes to match it. Replaces enabled and members
  * @param port port on which this node listens for the other members; taken from the members unless
  *     it is set, for instance if they reach this node through another address
- * @param dir directory of the group's log; "raft" in the data directory unless it is set
+ * @param dir directory of the cluster's log; "raft" in the data directory unless it is set
  * @param electionTimeout how long a node hears nothing from its leader before it starts an election
  * @param maxLag lag behind the leader above which a node is not ready
  * @param leaderLease whether the leader answers reads for 100 ms after a majority has confirmed it;
@@ -89,7 +89,8 @@ public record ClusterProperties(
       throw new InvalidConfigurationPropertyValueException(
           "varve.wal.sync",
           store.wal().sync(),
-          "In a group every commit is synced: it must be \"commit\", and varve.wal.enabled true.");
+          "In a cluster every commit is synced: it must be \"commit\", and varve.wal.enabled"
+              + " true.");
     }
     try {
       return new ClusterSettings(
@@ -144,7 +145,7 @@ public record ClusterProperties(
   private List<Member> parse(List<String> texts, int httpPort) {
     if (texts.size() % 2 == 0) {
       throw invalidMembers(
-          texts, "Their number must be odd: one more would make the group no safer.");
+          texts, "Their number must be odd: one more would make the cluster no safer.");
     }
     List<Member> all = texts.stream().map(text -> member(text, httpPort)).toList();
     if (all.stream().map(Member::id).distinct().count() < all.size()) {
@@ -165,7 +166,7 @@ public record ClusterProperties(
     return directory(store, dir == null ? "" : dir.toString());
   }
 
-  /** The directory of the group's log; {@code dir} is empty if it is not set. */
+  /** The directory of the cluster's log; {@code dir} is empty if it is not set. */
   static Path directory(StoreProperties store, String dir) {
     return dir.isEmpty() ? store.dataDir().resolve("raft") : Path.of(dir);
   }

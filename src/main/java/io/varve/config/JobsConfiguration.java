@@ -28,7 +28,7 @@ import org.springframework.core.task.TaskRejectedException;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** Configures the upkeep jobs and their schedules. */
+/** Configures the maintenance jobs and their schedules. */
 @Configuration(proxyBeanMethods = false)
 @EnableScheduling
 @Import(JobSchedules.class)

@@ -80,7 +80,7 @@ public record LimitsProperties(
    *     are processors unless it is set
    * @param writes threads that run transactions that are large or scan, and wait for their commit;
    *     as many as there are processors, and 2 at least, unless it is set
-   * @param jobs threads that run the upkeep that operators ask for
+   * @param jobs threads that run the maintenance that operators ask for
    */
   public record Threads(
       @Nullable @Min(1) @Max(MAX_THREADS) Integer work,

@@ -62,13 +62,13 @@ final class StoreConfiguration {
 
   @Bean
   MvccSettings mvccSettings(
-      StoreProperties store, LogProperties log, @Nullable LogReplication group) {
+      StoreProperties store, LogProperties log, @Nullable LogReplication cluster) {
     long diskBytes = DataDirectory.diskBytes(log.directory(store.dataDir()));
     long maxStoreBytes = store.disk().maxStoreBytes().toBytes();
     CommitLogOptions logs = log.toLogs(store.dataDir(), diskBytes, maxStoreBytes);
     return store
         .toSettings(log.toSettings(diskBytes, maxStoreBytes))
-        .with(group == null ? logs : logs.with(group));
+        .with(cluster == null ? logs : logs.with(cluster));
   }
 
   @Bean
@@ -108,8 +108,8 @@ final class StoreConfiguration {
     memory.check();
     DataDirectory.prepare(settings.directory());
     preparation.run(
-        group -> {
-          MvccSettings asMember = settings.with(settings.logs().with(group));
+        cluster -> {
+          MvccSettings asMember = settings.with(settings.logs().with(cluster));
           return open(engine, asMember, clock, MvccListener.NONE, null);
         });
     // Backing off spares the readers of a failed store. In a cluster they use other nodes, and what

@@ -16,42 +16,42 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 
 /**
  * Prepares the store before it opens: checks its format, finishes what a crash interrupted,
- * restores a checkpoint, and leaves the group that the store was in if it is started alone.
+ * restores a checkpoint, and leaves the cluster that the store was in if it is started alone.
  *
- * @param group the replication of a store in a group, or null
- * @param groupDirectory the log of the group, if the store is or was in one
+ * @param cluster the replication of a store in a cluster, or null
+ * @param clusterDirectory the log of the cluster, if the store is or was in one
  */
 record StorePreparation(
     StoreProperties store,
     CheckpointService checkpoints,
-    @Nullable LogReplication group,
-    Path groupDirectory) {
+    @Nullable LogReplication cluster,
+    Path clusterDirectory) {
   /**
-   * Prepares the store, which {@code opening} opens if it has to leave its group. Throws {@code
+   * Prepares the store, which {@code opening} opens if it has to leave its cluster. Throws {@code
    * STORE_LOCKED} if the store is open elsewhere, {@code UNKNOWN_FORMAT}, and {@code
-   * STORE_UNAVAILABLE} if it may not leave its group.
+   * STORE_UNAVAILABLE} if it may not leave its cluster.
    */
   void run(Function<LogReplication, MvccStore> opening) {
     String checkpointToRestore = store.checkpointToRestore();
-    if (group != null && checkpointToRestore != null) {
+    if (cluster != null && checkpointToRestore != null) {
       throw new InvalidConfigurationPropertyValueException(
           "varve.restore",
           checkpointToRestore,
-          "The other nodes of the group would have another store: restore it with"
+          "The other nodes of the cluster would have another store: restore it with"
               + " varve.cluster.enabled=false and varve.recovery.leave-cluster=true, and begin a"
-              + " new group with it.");
+              + " new cluster with it.");
     }
     ForceStandalone departure =
-        group == null && Files.exists(groupDirectory)
-            ? new ForceStandalone(groupDirectory, store.recovery().leaveCluster())
+        cluster == null && Files.exists(clusterDirectory)
+            ? new ForceStandalone(clusterDirectory, store.recovery().leaveCluster())
             : null;
     try (RocksDbLock _ = RocksDbLock.take(store.engineDirectory())) {
       if (checkpointToRestore == null || !checkpoints.willRestoreAtStart(checkpointToRestore)) {
         requireKnownFormat();
       }
       checkpoints.clearUnfinished();
-      if (group != null) {
-        group.prepare();
+      if (cluster != null) {
+        cluster.prepare();
       }
       if (checkpointToRestore != null) {
         checkpoints.restoreAtStart(checkpointToRestore);

@@ -247,7 +247,7 @@ public record StoreProperties(
    * @param acceptDataLoss whether to accept writes although commits that were on stable storage are
    *     missing, or the store leaves its cluster while it awaits a repair
    * @param leaveCluster whether a store that is started without varve.cluster.enabled may leave a
-   *     group that has other members
+   *     cluster that has other members
    */
   public record Recovery(
       @DefaultValue("false") boolean acceptDataLoss, @DefaultValue("false") boolean leaveCluster) {}

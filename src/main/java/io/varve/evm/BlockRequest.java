@@ -22,7 +22,7 @@ record BlockRequest(int limit, boolean evenIfEmpty, Consumer<BlockBuilder> prepa
       try {
         return attempt(sequencer, size, tried);
       } catch (StoreException e) {
-        // The log of a group bounds the size of a commit, and a busy store its duration.
+        // The log of a cluster bounds the size of a commit, and a busy store its duration.
         boolean isTooLarge = e.code() == ErrorCode.TRANSACTION_TOO_LARGE;
         if (tried.size() > 1 && (isTooLarge || e.code() == ErrorCode.TRANSACTION_CONFLICT)) {
           size = tried.size() / 2;

@@ -32,7 +32,7 @@ public final class Chain implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Chain.class);
 
   /** The time between checks of the mempool, if there is no block interval. */
-  private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
 
   private final ChainSettings settings;
   private final Supplier<StoreTransactionManager> store;
@@ -83,7 +83,8 @@ public final class Chain implements AutoCloseable {
     } catch (StoreException e) {
       log.debug("The chain begins once the store takes writes: {}", e.code());
     }
-    long periodNanos = (minesAtOnce() ? UPKEEP_INTERVAL : settings.blocks().interval()).toNanos();
+    long periodNanos =
+        (minesAtOnce() ? MAINTENANCE_INTERVAL : settings.blocks().interval()).toNanos();
     var _ =
         miner.scheduleWithFixedDelay(
             this::runMiner, periodNanos, periodNanos, TimeUnit.NANOSECONDS);

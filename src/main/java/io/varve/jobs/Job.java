@@ -1,7 +1,7 @@
 package io.varve.jobs;
 
 /**
- * An upkeep task. {@link JobRunner} ensures that it never runs twice at a time.
+ * A maintenance task. {@link JobRunner} ensures that it never runs twice at a time.
  *
  * @param <R> the result of a run
  */

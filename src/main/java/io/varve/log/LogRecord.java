@@ -80,8 +80,8 @@ public sealed interface LogRecord
   }
 
   /**
-   * Lets the stores of a group drop versions: what is read at {@code upTo} or above stays the same
-   * on all of them.
+   * Lets the stores of a cluster drop versions: what is read at {@code upTo} or above stays the
+   * same on all of them.
    *
    * @param upTo versions that were superseded at this revision or below it may go
    */

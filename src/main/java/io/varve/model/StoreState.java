@@ -4,7 +4,7 @@ package io.varve.model;
 public enum StoreState {
   /** It accepts reads and writes. */
   OPEN,
-  /** It accepts reads, and applies the commits of the leader of its group. */
+  /** It accepts reads, and applies the commits of the leader of its cluster. */
   FOLLOWING,
   /** It accepts reads; writes are refused until it is reopened or an operator intervenes. */
   READ_ONLY,

@@ -93,9 +93,9 @@ public record AccessRules(
    * Throws {@link AccessException} if callers that have a certificate could not use it.
    *
    * @param isRequested whether a server asks its clients for certificates
-   * @param isInGroup whether other nodes forward requests to this one
+   * @param isInCluster whether other nodes forward requests to this one
    */
-  public void checkCertificates(boolean isRequested, boolean isInGroup) {
+  public void checkCertificates(boolean isRequested, boolean isInCluster) {
     if (security.tokens().values().stream().allMatch(each -> each.certificateSubject() == null)) {
       return;
     }
@@ -104,7 +104,7 @@ public record AccessRules(
           "A caller has a certificate-subject, but the server asks for no client certificates.",
           "Turn on TLS with a truststore, and set server.ssl.client-auth to want or need.");
     }
-    if (isInGroup && security.forwarders().isEmpty()) {
+    if (isInCluster && security.forwarders().isEmpty()) {
       throw new AccessException(
           "A caller has a certificate-subject, but no node may forward requests of such callers.",
           "Set varve.security.forwarders.<name> to the subject of each node's certificate.");

@@ -29,7 +29,7 @@ import org.springframework.validation.annotation.Validated;
  * @param jwt the issuer and the claims of mode "jwt"
  * @param issuers further issuers of mode "jwt", below varve.security.issuers.NAME, each with the
  *     settings of varve.security.jwt
- * @param forwarders certificate subjects of the nodes of a group, as
+ * @param forwarders certificate subjects of the nodes of a cluster, as
  *     varve.security.forwarders.NAME; these may act for every caller that has a certificate-subject
  */
 @Validated

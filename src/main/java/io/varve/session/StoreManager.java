@@ -299,7 +299,8 @@ public final class StoreManager implements AutoCloseable {
 
   /**
    * Ends the session without writing anything, and reopens the store: it may hold commits that its
-   * group never agreed on. Does nothing if a reopening is under way already or the store is closed.
+   * cluster never agreed on. Does nothing if a reopening is under way already or the store is
+   * closed.
    */
   public synchronized void renew(String reason) {
     if (!closed && standing.outage() == null) {

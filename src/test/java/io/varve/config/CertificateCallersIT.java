@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Callers with client certificates get the same answers from each node of a group. */
+/** Callers with client certificates get the same answers from each node of a cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class CertificateCallersIT {
   private static final int SIZE = 3;
@@ -120,7 +120,7 @@ final class CertificateCallersIT {
       if (headers.length > 0) {
         request.headers(headers);
       }
-      // The group may choose a leader at this moment.
+      // The cluster may choose a leader at this moment.
       HttpResponse<String> answer =
           await()
               .pollDelay(Duration.ZERO)

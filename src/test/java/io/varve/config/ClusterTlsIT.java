@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Nodes that show each other certificates, for the log of their group and for their API. */
+/** Nodes that show each other certificates, for the log of their cluster and for their API. */
 @Tag("system")
 final class ClusterTlsIT {
   private static final int SIZE = 3;
@@ -241,7 +241,7 @@ final class ClusterTlsIT {
   /** Writes to one node, and waits until another one has it. */
   private void awaitCopy(TestCertificate server, int writer, int reader) {
     String key = "/v1/kv/from-" + writer;
-    // The group may choose a leader at this moment.
+    // The cluster may choose a leader at this moment.
     await()
         .atMost(PATIENCE)
         .until(
@@ -257,7 +257,7 @@ final class ClusterTlsIT {
     await().atMost(PATIENCE).until(() -> answers(node, client) == expected);
   }
 
-  /** Returns whether a node speaks HTTP/2 with a client on the port for its group. */
+  /** Returns whether a node speaks HTTP/2 with a client on the port for its cluster. */
   private boolean answers(int node, SSLContext client) throws IOException {
     try (SSLSocket socket =
         (SSLSocket)

@@ -41,7 +41,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Starts the service without a chain, in a small heap, with wrong settings, with TLS, and as a
- * group.
+ * cluster.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("system")
@@ -209,7 +209,7 @@ final class EvmStartIT {
   }
 
   @Test
-  void group_answersOnEveryNodeWhicheverLeads() {
+  void cluster_answersOnEveryNodeWhicheverLeads() {
     List<Integer> ports = FreePorts.find(9);
     try (var first = startNode(0, ports);
         var second = startNode(1, ports);

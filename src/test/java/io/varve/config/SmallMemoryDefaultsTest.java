@@ -92,7 +92,7 @@ final class SmallMemoryDefaultsTest {
    */
   @ParameterizedTest
   @CsvSource({"700", "1024", "4096", "8191", "16384"})
-  void smallDisk_hasRoomForUpkeepInItsReserve(long diskMib) {
+  void smallDisk_hasRoomForMaintenanceInItsReserve(long diskMib) {
     Map<String, Object> values =
         SmallMemoryDefaults.fitting(16_384 * MIB, 65_536 * MIB, diskMib * MIB);
     long flush = bind(StoreProperties.class, "varve", values).flush().maxBytes().toBytes();

@@ -238,7 +238,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
   }
 
   @Test
-  void upkeep_losesNone() {
+  void maintenance_losesNone() {
     MvccSettings settings =
         settings(Durability.SYNC_ON_COMMIT)
             .with(new Retention(1, Duration.ZERO))

@@ -53,7 +53,7 @@ final class PruneBesideReadersTest {
   void longReader_keepsItsVersionsWhileOthersWrite(Durability durability) throws Exception {
     MvccSettings settings = TestManager.smallSettings(directory, durability);
     Revision read;
-    try (TestManager store = TestManager.openWithUpkeep(directory, settings);
+    try (TestManager store = TestManager.openWithMaintenance(directory, settings);
         ExecutorService executor = Executors.newFixedThreadPool(WRITERS)) {
       for (int i = 0; i < KEYS; i++) {
         store.put(key(i), "first");

@@ -487,7 +487,7 @@ final class StoreTransactionManagerTest {
         });
   }
 
-  // Upkeep beside commits.
+  // Maintenance beside commits.
 
   @Test
   void flush_waitsForWhatIsNotVisible() throws Exception {

@@ -25,7 +25,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A manager on RocksDB with small limits, and the upkeep that a service would run beside it. */
+/**
+ * A manager on RocksDB with small limits, and the maintenance that a service would run beside it.
+ */
 public final class TestManager implements AutoCloseable {
   public static final int NOTHING_DUE = KeyExpiry.NOTHING_DUE;
   public static final StoreId ID = StoreId.of(0x7E57L);
@@ -33,14 +35,14 @@ public final class TestManager implements AutoCloseable {
   private final MvccStore store;
   private final StoreTransactionManager manager;
   private volatile boolean ended;
-  private final @Nullable Thread upkeep;
+  private final @Nullable Thread maintenance;
   private volatile @Nullable Throwable failure;
 
-  private TestManager(MvccStore store, boolean withUpkeep) {
+  private TestManager(MvccStore store, boolean withMaintenance) {
     this.store = store;
     this.manager =
         StoreTransactionManager.start(store, TransactionSettings.DEFAULTS, System::nanoTime);
-    this.upkeep = withUpkeep ? Thread.ofPlatform().start(this::flushAndPrune) : null;
+    this.maintenance = withMaintenance ? Thread.ofPlatform().start(this::flushAndPrune) : null;
   }
 
   /** Settings under which flushes and prunes are many and small. */
@@ -52,18 +54,18 @@ public final class TestManager implements AutoCloseable {
         .with(new LogRetention(Duration.ZERO, 0));
   }
 
-  /** A store without upkeep. */
+  /** A store without maintenance. */
   public static TestManager open(Path directory, MvccSettings settings) {
     return new TestManager(openStore(directory, settings, Clock.systemUTC()), false);
   }
 
-  /** A store without upkeep whose time the test moves. */
+  /** A store without maintenance whose time the test moves. */
   static TestManager open(Path directory, MvccSettings settings, InstantSource clock) {
     return new TestManager(openStore(directory, settings, clock), false);
   }
 
   /** A store that is flushed and pruned without a pause. */
-  public static TestManager openWithUpkeep(Path directory, MvccSettings settings) {
+  public static TestManager openWithMaintenance(Path directory, MvccSettings settings) {
     return new TestManager(openStore(directory, settings, Clock.systemUTC()), true);
   }
 
@@ -129,8 +131,8 @@ public final class TestManager implements AutoCloseable {
   public void close() {
     ended = true;
     try {
-      if (upkeep != null) {
-        upkeep.join();
+      if (maintenance != null) {
+        maintenance.join();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -138,7 +140,7 @@ public final class TestManager implements AutoCloseable {
       manager.close();
     }
     if (failure != null) {
-      throw new AssertionError("upkeep failed", failure);
+      throw new AssertionError("maintenance failed", failure);
     }
   }
 

@@ -106,7 +106,7 @@ final class ExamplesIT {
     assertThat(run("cluster.sh", ownServers(port)))
         .endsWith(
             """
-            Three nodes are a group.
+            Three nodes are a cluster.
             Written through n1, read at n2: hello
             The leader is killed.
             Another one leads.

@@ -1,8 +1,6 @@
 package io.varve.cluster.model;
 
-import io.varve.cluster.peer.Handshake;
-
-/** How far a node is on its way to a stop. The names are part of the {@link Handshake}. */
+/** How far a node is on its way to a stop. The names are part of the handshake between nodes. */
 public enum ShutdownPhase {
   /** It was not told to stop. */
   RUNNING,

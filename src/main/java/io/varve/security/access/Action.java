@@ -8,7 +8,7 @@ public enum Action {
    * Write and delete keys. The answer to a write reveals what was stored, so writers may read too.
    */
   WRITE("write"),
-  /** Run the upkeep: flush, compact, create checkpoints. Applies to the service as a whole. */
+  /** Run the maintenance: flush, compact, create checkpoints. Applies to the service as a whole. */
   OPERATE("operate"),
   /** Do what may lose or disclose data: restore, add a node. Applies to the service as a whole. */
   ADMINISTER("administer"),

@@ -11,9 +11,9 @@ public enum Role {
   READER,
   /** Reads and writes keys. */
   WRITER,
-  /** Runs the upkeep, and reads status and metrics. */
+  /** Runs the maintenance, and reads status and metrics. */
   OPERATOR,
-  /** Runs the service, including its upkeep. Reads no keys through the API. */
+  /** Runs the service, including its maintenance. Reads no keys through the API. */
   ADMIN,
   /** Reads status and metrics. */
   METRICS;

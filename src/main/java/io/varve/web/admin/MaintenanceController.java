@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Runs upkeep on demand, with the same jobs as the timers. */
+/** Runs maintenance on demand, with the same jobs as the timers. */
 @RestController
 @Requires(Requires.Permission.OPERATE)
 @Tag(name = "Admin", description = "Maintenance, statistics and limits.")

@@ -19,7 +19,7 @@ public @interface Requires {
   enum Permission {
     /** The method authorizes each operation on keys, or uses only what belongs to the caller. */
     PER_OPERATION,
-    /** The right to run the upkeep of the service. */
+    /** The right to run the maintenance of the service. */
     OPERATE,
     /** The right to administer the service. */
     ADMINISTER,

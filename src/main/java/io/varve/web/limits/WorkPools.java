@@ -68,7 +68,7 @@ public final class WorkPools implements AutoCloseable {
     return writes.run(observed(call));
   }
 
-  /** Runs upkeep that was asked for, which may take minutes. */
+  /** Runs maintenance that was asked for, which may take minutes. */
   public <T extends @Nullable Object, E extends Exception> T job(ConcurrencyLimit.Call<T, E> call)
       throws E {
     return jobs.run(observed(call));

@@ -65,7 +65,8 @@ final class IsolationTest {
   }
 
   private TestManager open(Durability durability) {
-    return TestManager.openWithUpkeep(directory, TestManager.smallSettings(directory, durability));
+    return TestManager.openWithMaintenance(
+        directory, TestManager.smallSettings(directory, durability));
   }
 
   /** Work of one thread; its number also seeds its chance. */

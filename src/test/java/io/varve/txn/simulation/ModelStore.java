@@ -27,8 +27,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store must answer: every commit ever made and not lost, and which versions of it upkeep
- * may have taken away. Slow and simple on purpose.
+ * What a store must answer: every commit ever made and not lost, and which versions of it
+ * maintenance may have taken away. Slow and simple on purpose.
  */
 final class ModelStore {
   /** What every appended key begins with, and no other. */

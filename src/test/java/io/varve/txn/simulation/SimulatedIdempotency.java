@@ -140,8 +140,8 @@ final class SimulatedIdempotency {
   }
 
   /** Once all is flushed, what is counted is what is there. */
-  void flushAndCount(SimulatedMaintenance upkeep) {
-    upkeep.flush();
+  void flushAndCount(SimulatedMaintenance maintenance) {
+    maintenance.flush();
     List<End> ends = sim.attempt(this::ends).get();
     assertThat(table().count()).as("outcomes counted").isEqualTo(ends.size());
     assertThat(table().bytes())

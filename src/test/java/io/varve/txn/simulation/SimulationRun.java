@@ -29,7 +29,7 @@ final class SimulationRun {
   private final SimulatedReads reads;
   private final SimulatedTransactions transactions;
   private final SimulatedIdempotency outcomes;
-  private final SimulatedMaintenance upkeep;
+  private final SimulatedMaintenance maintenance;
   private final List<Operation> operations = new ArrayList<>();
 
   /** Of ten times that the store asks for a flush, how often it has to ask again. */
@@ -48,7 +48,7 @@ final class SimulationRun {
     this.reads = new SimulatedReads(sim);
     this.transactions = new SimulatedTransactions(sim);
     this.outcomes = new SimulatedIdempotency(sim, transactions);
-    this.upkeep = new SimulatedMaintenance(sim, reads, transactions);
+    this.maintenance = new SimulatedMaintenance(sim, reads, transactions);
     add("begin", 24, transactions::begin);
     add("step of", 90, transactions::step);
     add("commit", 28, transactions::commit);
@@ -59,17 +59,17 @@ final class SimulationRun {
     add("send", 30, outcomes::send);
     add("look up outcomes", 10, outcomes::lookUp);
     add("expire outcomes", 8, outcomes::expire);
-    add("flush and count outcomes", 3, () -> outcomes.flushAndCount(upkeep));
+    add("flush and count outcomes", 3, () -> outcomes.flushAndCount(maintenance));
     add("bulk load", 6, transactions::bulk);
     add("read latest", 8, reads::latest);
     add("read changes", 6, reads::changes);
     add("read at", 24, reads::atRevision);
     add("read at time", 14, reads::atTime);
     add("history of", 10, reads::history);
-    add("flush", 8, upkeep::flush);
-    add("prune", 12, upkeep::prune);
-    add("compact", 1, upkeep::compact);
-    add("sync the log", 4, upkeep::syncLog);
+    add("flush", 8, maintenance::flush);
+    add("prune", 12, maintenance::prune);
+    add("compact", 1, maintenance::compact);
+    add("sync the log", 4, maintenance::syncLog);
     add("move the clock", 20, this::moveClock);
     add("reopen", 3, this::reopen);
     add("crash", 1, this::crash);
@@ -98,7 +98,7 @@ final class SimulationRun {
       at = "last comparison";
       inOneStep(reads::everything);
       inOneStep(outcomes::lookUp);
-      inOneStep(() -> outcomes.flushAndCount(upkeep));
+      inOneStep(() -> outcomes.flushAndCount(maintenance));
       at = "close";
       inOneStep(this::reopen);
       sim.open.clear();
@@ -127,7 +127,7 @@ final class SimulationRun {
     try {
       work.run();
       if (sim.store.takeFlushNeeded() && random.nextInt(10) >= laziness) {
-        upkeep.flush();
+        maintenance.flush();
       }
     } catch (Simulation.Crash _) {
       recover();
@@ -150,7 +150,7 @@ final class SimulationRun {
   // Closing and crashing.
 
   private void reopen() {
-    upkeep.mayCollapse(sim.held());
+    maintenance.mayCollapse(sim.held());
     mustSurvive = leastAfterCrash();
     boolean exact = true;
     List<Simulation.Open> left = List.copyOf(sim.open);
@@ -236,7 +236,7 @@ final class SimulationRun {
 
       try {
         int crashAt = left > 0 ? 1 + random.nextInt(30) : 0;
-        upkeep.mayCollapse(sim.holds.revisionsInForce());
+        maintenance.mayCollapse(sim.holds.revisionsInForce());
         sim.store.open(sim.settings, sim.transactionSettings(), crashAt, random.nextBoolean());
         break;
       } catch (StoreException e) {
@@ -324,7 +324,7 @@ final class SimulationRun {
       assertThat(pending).as("a commit that was announced").isNotNull();
       sim.assertRevision(logged.revision(), pending.revision());
       model.commit(pending.at(logged.revision()));
-      upkeep.mayCollapse(sim.holds.revisionsInForce()); // a flush while opening knew of it
+      maintenance.mayCollapse(sim.holds.revisionsInForce()); // a flush while opening knew of it
       sim.count("commit that was not acknowledged and is there");
     } else {
       sim.assertRevision(logged.revision(), 0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import tools.jackson.databind.JsonNode;
 
-/** Status, limits and upkeep on demand. */
+/** Status, limits and maintenance on demand. */
 @VarveServer
 final class StatusIT {
   @LocalServerPort private int port;
@@ -211,7 +211,7 @@ final class StatusIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"/v1/admin/flush", "/v1/admin/compact", "/v1/admin/checkpoints"})
-  void upkeep_refusesABodyThatItDoesNotTake(String path) {
+  void maintenance_refusesABodyThatItDoesNotTake(String path) {
     Response response =
         api.send("POST", path, "{\"dryRun\":true}", "Content-Type", "application/json");
     assertThat(response.status()).as(response.body()).isEqualTo(400);
@@ -219,7 +219,7 @@ final class StatusIT {
   }
 
   @Test
-  void upkeep_takesAnEmptyObject() {
+  void maintenance_takesAnEmptyObject() {
     assertThat(
             api.send("POST", "/v1/admin/flush", " {} ", "Content-Type", "application/json")
                 .status())

@@ -174,7 +174,7 @@ final class WorkPoolsIT {
   }
 
   @Test
-  void upkeep_waitsForAThreadOfItsOwn() throws Exception {
+  void maintenance_waitsForAThreadOfItsOwn() throws Exception {
     holdAll();
     WorkPool jobs = Objects.requireNonNull(pools.pools().get("job"));
     Future<Response> flush = callers.submit(() -> api.post("/v1/admin/flush", ""));

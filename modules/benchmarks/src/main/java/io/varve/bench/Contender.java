@@ -38,9 +38,9 @@ interface Contender extends AutoCloseable {
   /** Bytes that it may take outside the heap. */
   long nativeBudgetBytes();
 
-  /** All upkeep so far, or {@link Upkeep#NONE} where it does not tell. */
-  default Upkeep upkeep() throws Exception {
-    return Upkeep.NONE;
+  /** All maintenance so far, or {@link Maintenance#NONE} where it does not tell. */
+  default Maintenance maintenance() throws Exception {
+    return Maintenance.NONE;
   }
 
   @Override
@@ -53,7 +53,7 @@ interface Contender extends AutoCloseable {
    * @param flushSeconds that they took together
    * @param compactionSeconds that RocksDB spent in its compactions and in flushes of its memtables
    */
-  record Upkeep(long flushes, double flushSeconds, double compactionSeconds) {
-    static final Upkeep NONE = new Upkeep(0, 0, 0);
+  record Maintenance(long flushes, double flushSeconds, double compactionSeconds) {
+    static final Maintenance NONE = new Maintenance(0, 0, 0);
   }
 }

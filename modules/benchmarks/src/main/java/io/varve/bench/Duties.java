@@ -126,6 +126,6 @@ final class Duties {
   private Answer.Figures figures() throws Exception {
     System.gc();
     long used = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-    return new Answer.Figures(used, open().upkeep());
+    return new Answer.Figures(used, open().maintenance());
   }
 }

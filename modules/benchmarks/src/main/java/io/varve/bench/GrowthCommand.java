@@ -122,9 +122,9 @@ final class GrowthCommand implements Callable<Integer> {
         round,
         resident,
         after.heapUsedBytes(),
-        after.upkeep().flushes() - before.upkeep().flushes(),
-        after.upkeep().flushSeconds() - before.upkeep().flushSeconds(),
-        after.upkeep().compactionSeconds() - before.upkeep().compactionSeconds(),
+        after.maintenance().flushes() - before.maintenance().flushes(),
+        after.maintenance().flushSeconds() - before.maintenance().flushSeconds(),
+        after.maintenance().compactionSeconds() - before.maintenance().compactionSeconds(),
         disk,
         to * (long) (Data.KEY_BYTES + Data.COUNTER_VALUE_BYTES));
   }

@@ -71,9 +71,9 @@ final class HistoriesCommand implements Callable<Integer> {
   private Source source;
 
   @Option(
-      names = "--group",
+      names = "--cluster",
       description = "Starts three nodes instead of one. Faults of network and disk need root.")
-  private boolean isGroup;
+  private boolean isCluster;
 
   @Option(
       names = "--workloads",
@@ -145,7 +145,7 @@ final class HistoriesCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     checkArguments();
-    if (isGroup && source.jar != null && Sandbox.canEnter()) {
+    if (isCluster && source.jar != null && Sandbox.canEnter()) {
       return ClusterFaultsCommand.runInSandbox(spec);
     }
     boolean isValid = true;
@@ -224,7 +224,7 @@ final class HistoriesCommand implements Callable<Integer> {
     }
     List<String> server = ClusterFaultsCommand.server(source.jar, javaOptions);
     Path nodes = Files.createTempDirectory(Files.createDirectories(out), "nodes-");
-    Target target = isGroup ? Target.group(nodes, server) : Target.single(nodes, server);
+    Target target = isCluster ? Target.cluster(nodes, server) : Target.single(nodes, server);
     ClusterFaultsCommand.killNodesOnExit();
     return target;
   }

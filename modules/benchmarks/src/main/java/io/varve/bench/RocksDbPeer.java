@@ -108,9 +108,9 @@ abstract sealed class RocksDbPeer implements Contender
   }
 
   @Override
-  public final Upkeep upkeep() throws RocksDBException {
+  public final Maintenance maintenance() throws RocksDBException {
     Map<String, String> figures = db.getMapProperty("rocksdb.cfstats");
-    return new Upkeep(
+    return new Maintenance(
         0, 0, Double.parseDouble(figures.getOrDefault("compaction.Sum.CompSec", "0")));
   }
 

@@ -56,7 +56,7 @@ final class Trial implements AutoCloseable {
    * What a round gave.
    *
    * @param perSecond operations a second, up to the last answer
-   * @param cpuMicros processor time of the process for one operation, with its upkeep
+   * @param cpuMicros processor time of the process for one operation, with its maintenance
    * @param compactedBytes bytes that compactions wrote for one operation
    */
   record Result(
@@ -74,7 +74,7 @@ final class Trial implements AutoCloseable {
     return store().status().engine();
   }
 
-  /** Loads the keys of these numbers in rising order, and waits for their upkeep. */
+  /** Loads the keys of these numbers in rising order, and waits for their maintenance. */
   void load(int from, int to) throws InterruptedException {
     AdaptiveBatchWriter writer = varve.manager().bulkWriter(to - from, null, _ -> {});
     for (int i = from; i < to; i++) {

@@ -63,7 +63,7 @@ final class VarveContender implements Contender {
   private final ScheduledExecutorService pruner =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("bench-prune").daemon().factory());
-  private final AtomicReference<@Nullable Throwable> upkeepFailure = new AtomicReference<>();
+  private final AtomicReference<@Nullable Throwable> maintenanceFailure = new AtomicReference<>();
   private final StorageService storage;
   private final MvccStore store;
   private final StoreTransactionManager manager;
@@ -71,7 +71,7 @@ final class VarveContender implements Contender {
   private final Meters meters;
 
   /** Written by one flush at a time. */
-  private volatile Upkeep flushes = Upkeep.NONE;
+  private volatile Maintenance flushes = Maintenance.NONE;
 
   VarveContender(RocksDbSettings engine, MvccSettings settings, Meters meters) {
     this.durability = settings.durability();
@@ -80,7 +80,7 @@ final class VarveContender implements Contender {
         new MvccListener() {
           @Override
           public void flushNeeded() {
-            flusher.execute(() -> runUpkeep(VarveContender.this::flush));
+            flusher.execute(() -> runMaintenance(VarveContender.this::flush));
           }
         };
     this.meters = meters;
@@ -96,7 +96,7 @@ final class VarveContender implements Contender {
             store, patient(), System::nanoTime, new WriteAdmission(), meters.transactions());
     var _ =
         pruner.scheduleWithFixedDelay(
-            () -> runUpkeep(this::prune), PRUNE_SECONDS, PRUNE_SECONDS, TimeUnit.SECONDS);
+            () -> runMaintenance(this::prune), PRUNE_SECONDS, PRUNE_SECONDS, TimeUnit.SECONDS);
   }
 
   static VarveContender open(Path directory, Durability durability) {
@@ -146,17 +146,17 @@ final class VarveContender implements Contender {
         defaults.batch());
   }
 
-  /** The executor would swallow it, and what is measured would be a store without upkeep. */
-  private void runUpkeep(Runnable work) {
+  /** The executor would swallow it, and what is measured would be a store without maintenance. */
+  private void runMaintenance(Runnable work) {
     try {
       work.run();
     } catch (RuntimeException | Error e) {
-      upkeepFailure.compareAndSet(null, e);
+      maintenanceFailure.compareAndSet(null, e);
     }
   }
 
-  private void requireUpkeep() {
-    Throwable failure = upkeepFailure.get();
+  private void requireMaintenance() {
+    Throwable failure = maintenanceFailure.get();
     if (failure != null) {
       throw new IllegalStateException("flush or prune failed", failure);
     }
@@ -184,7 +184,7 @@ final class VarveContender implements Contender {
     flush();
     pruneAll();
     store.compact();
-    requireUpkeep();
+    requireMaintenance();
   }
 
   @Override
@@ -203,7 +203,7 @@ final class VarveContender implements Contender {
 
   @Override
   public long sum(int keys) {
-    requireUpkeep();
+    requireMaintenance();
     return manager.read(
         ReadPoint.LATEST,
         view -> {
@@ -239,7 +239,7 @@ final class VarveContender implements Contender {
 
   private synchronized void count(FlushResult result) {
     double seconds = result.took().toNanos() / 1e9;
-    flushes = new Upkeep(flushes.flushes() + 1, flushes.flushSeconds() + seconds, 0);
+    flushes = new Maintenance(flushes.flushes() + 1, flushes.flushSeconds() + seconds, 0);
   }
 
   @Override
@@ -248,14 +248,14 @@ final class VarveContender implements Contender {
     while (storage.stats().pendingCompactionBytes() > 0) {
       Thread.sleep(POLL_MS);
     }
-    requireUpkeep();
+    requireMaintenance();
   }
 
   @Override
-  public Upkeep upkeep() {
-    Upkeep total = flushes;
+  public Maintenance maintenance() {
+    Maintenance total = flushes;
     double compactionSeconds = storage.stats().compactionMs() / 1e3;
-    return new Upkeep(total.flushes(), total.flushSeconds(), compactionSeconds);
+    return new Maintenance(total.flushes(), total.flushSeconds(), compactionSeconds);
   }
 
   @Override

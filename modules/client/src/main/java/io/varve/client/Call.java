@@ -94,7 +94,7 @@ record Call(
     return method.equals("PUT") || method.equals("POST");
   }
 
-  /** Whether any node of a group can answer the request, not only the leader. */
+  /** Whether any node of a cluster can answer the request, not only the leader. */
   boolean isForAnyNode() {
     return target.contains("?revision=") || target.startsWith("/v1/watch");
   }

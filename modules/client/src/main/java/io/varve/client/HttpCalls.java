@@ -32,9 +32,9 @@ final class HttpCalls {
    * settle the outcome: the server may have been too busy to look, or the token may have expired.
    * Only an answer that judges the request itself does.
    *
-   * All of this holds for a group as well as for one server, since its nodes know the same keys.
+   * All of this holds for a cluster as well as for one server, since its nodes know the same keys.
    */
-  private static final Call GROUP = Call.read("/v1/cluster");
+  private static final Call CLUSTER = Call.read("/v1/cluster");
 
   private final HttpClient http;
   private final HttpShutdown shutdown;
@@ -168,7 +168,7 @@ final class HttpCalls {
       throw new VarveException(
           Problem.of(0, Problem.NO_ANSWER, detail, false), FailureKind.REFUSED, null);
     }
-    nodes.refresh(node -> group(node, call, request));
+    nodes.refresh(node -> cluster(node, call, request));
     return abortable(sender.sendAsync(request, body));
   }
 
@@ -178,28 +178,28 @@ final class HttpCalls {
   }
 
   /**
-   * Asks a node for its view of the group. Returns null if it gives none.
+   * Asks a node for its view of the cluster. Returns null if it gives none.
    *
    * @param request a request of {@code call}, whose headers identify the caller
    */
-  private @Nullable GroupView group(String node, Call call, HttpRequest request) {
+  private @Nullable ClusterView cluster(String node, Call call, HttpRequest request) {
     try {
       HttpRequest question =
           HttpRequest.newBuilder(
                   request,
                   (name, value) ->
                       !call.headers().contains(name) && !name.equalsIgnoreCase("traceparent"))
-              .uri(URI.create(node + GROUP.target()))
+              .uri(URI.create(node + CLUSTER.target()))
               .expectContinue(false)
               .GET()
               .build();
       HttpResponse<byte[]> response =
           await(
-              GROUP.name(),
+              CLUSTER.name(),
               abortable(http.sendAsync(question, BodyHandlers.ofByteArray())),
               http.connectTimeout().orElseThrow());
-      Response answer = new Response(GROUP, response, response.body());
-      return answer.isSuccess() ? answer.read(Json::group) : null;
+      Response answer = new Response(CLUSTER, response, response.body());
+      return answer.isSuccess() ? answer.read(Json::cluster) : null;
     } catch (VarveException | IllegalArgumentException e) {
       return null;
     }

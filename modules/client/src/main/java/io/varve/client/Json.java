@@ -119,21 +119,21 @@ final class Json {
   }
 
   /**
-   * Reads a node's view of its group.
+   * Reads a node's view of its cluster.
    *
    * @throws IllegalArgumentException if the node has no view yet
    */
-  static GroupView group(JsonNode answer) {
+  static ClusterView cluster(JsonNode answer) {
     Map<String, String> members = new LinkedHashMap<>();
     for (JsonNode member : answer.required("members")) {
       members.put(text(member, "id"), text(member, "http"));
     }
     if (members.isEmpty() && answer.has("group")) {
-      throw new IllegalArgumentException("The group is being formed.");
+      throw new IllegalArgumentException("The cluster is being formed.");
     }
     return members.isEmpty()
-        ? GroupView.ALONE
-        : new GroupView(
+        ? ClusterView.ALONE
+        : new ClusterView(
             text(answer, "node"), number(answer, "term"), textOrNull(answer, "leader"), members);
   }
 

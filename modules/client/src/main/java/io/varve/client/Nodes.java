@@ -19,13 +19,13 @@ final class Nodes {
    * except for requests about a single node, the choice of a node affects how fast an answer comes,
    * never what it is. No request waits for a
    * better choice: the nodes are asked in the background who leads. That happens at first, after a
-   * node has failed, and at intervals in a group, whose leader can change without a failure. A
-   * store that is in no group is not asked again. For the same reason nothing is locked: threads
+   * node has failed, and at intervals in a cluster, whose leader can change without a failure. A
+   * store that is in no cluster is not asked again. For the same reason nothing is locked: threads
    * that overwrite each other's findings cost an extra hop or attempt.
    *
    * Only nodes that answered are used. So members whose addresses cannot be reached from here, for
    * instance behind a load balancer, cost nothing. A leader is recognized by the id in its own
-   * answer, since its address here may differ from the one that the group knows.
+   * answer, since its address here may differ from the one that the cluster knows.
    */
   private static final Duration ASK_AGAIN = Duration.ofSeconds(10);
 
@@ -88,9 +88,9 @@ final class Nodes {
   /**
    * Finds the members and the leader in the background, if that is due.
    *
-   * @param ask returns a node's view of the group; null if it gave none
+   * @param ask returns a node's view of the cluster; null if it gave none
    */
-  void refresh(Function<String, @Nullable GroupView> ask) {
+  void refresh(Function<String, @Nullable ClusterView> ask) {
     long now = surroundings.nanoTime().getAsLong();
     boolean isDue = isStale || (!isAlone && now - askedNanos >= ASK_AGAIN.toNanos());
     if (isDue && isAsking.compareAndSet(false, true)) {
@@ -109,14 +109,14 @@ final class Nodes {
     }
   }
 
-  private void askAll(Function<String, @Nullable GroupView> ask) {
+  private void askAll(Function<String, @Nullable ClusterView> ask) {
     List<String> nodes = new ArrayList<>(known);
     List<String> alone = new ArrayList<>();
     Map<String, String> members = new LinkedHashMap<>();
-    GroupView newest = GroupView.ALONE;
+    ClusterView newest = ClusterView.ALONE;
     for (int i = 0; i < nodes.size(); i++) { // the list grows by the members that are found
       String node = nodes.get(i);
-      GroupView view = ask.apply(node);
+      ClusterView view = ask.apply(node);
       if (view != null && view.members().isEmpty()) {
         alone.add(node);
       } else if (view != null) {
@@ -137,7 +137,7 @@ final class Nodes {
     }
   }
 
-  private void addAddresses(GroupView view, List<String> nodes) {
+  private void addAddresses(ClusterView view, List<String> nodes) {
     view.members().values().stream()
         .map(address -> scheme + address)
         .filter(node -> !nodes.contains(node))

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A client of a Varve server, or of a group of them. Immutable; any number of threads may share
+ * A client of a Varve server, or of a cluster of them. Immutable; any number of threads may share
  * one.
  *
  * <pre>{@code
@@ -55,11 +55,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /**
-   * Starts to build a client of the server at {@code first}. In a group, that is any of its nodes:
-   * the client finds the others, sends writes to the leader, and goes to another node when one
-   * fails.
+   * Starts to build a client of the server at {@code first}. In a cluster, that is any of its
+   * nodes: the client finds the others, sends writes to the leader, and goes to another node when
+   * one fails.
    *
-   * @param others more nodes of the group, in case the first cannot be reached at the start
+   * @param others more nodes of the cluster, in case the first cannot be reached at the start
    */
   public static Builder builder(URI first, URI... others) {
     return new Builder(Stream.concat(Stream.of(first), Stream.of(others)).toList());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which node of a group gets a request. */
+/** Which node of a cluster gets a request. */
 @Timeout(60)
 final class NodesTest {
   private static final RetryPolicy POLICY =
@@ -58,7 +58,7 @@ final class NodesTest {
             .collect(Collectors.joining(","));
     for (int i = 1; i <= all.size(); i++) {
       all.get(i - 1)
-          .group(
+          .cluster(
               "{'group':'varve','node':'n%s','term':%s,'leader':%s,'members':[%s]}"
                   .formatted(i, term, leader, members));
     }
@@ -70,8 +70,8 @@ final class NodesTest {
     }
   }
 
-  /** Has the client find the group. */
-  private void findGroup() {
+  /** Has the client find the cluster. */
+  private void findCluster() {
     acceptWrites(n1, 1);
     client.put("first", "v");
     assertThat(n1.asked()).containsExactly("PUT /v1/kv/first");
@@ -79,30 +79,30 @@ final class NodesTest {
 
   /** The example of {@code docs/use/java-client.md}. */
   @Test
-  void severalAddresses_areOneGroup() {
+  void severalAddresses_areOneCluster() {
     URI first = n1.uri();
     URI second = n2.uri();
     acceptWrites(n1, 1);
-    try (var group = VarveClient.builder(first, second).build()) {
-      group.put("orders/7", "paid");
+    try (var cluster = VarveClient.builder(first, second).build()) {
+      cluster.put("orders/7", "paid");
     }
     assertThat(n1.asked()).containsExactly("PUT /v1/kv/orders/7");
   }
 
   @Test
   void writesAndNewestReads_goToTheLeader() {
-    findGroup();
+    findCluster();
     acceptWrites(n2, 1);
     n2.raw("text/plain", "v");
     client.put("k", "v");
     assertThat(client.get("k")).isPresent();
     assertThat(n2.asked()).containsExactly(PUT, "GET /v1/kv/k");
-    assertThat(all).allSatisfy(node -> assertThat(node.groupQuestions()).isEqualTo(1));
+    assertThat(all).allSatisfy(node -> assertThat(node.clusterQuestions()).isEqualTo(1));
   }
 
   @Test
   void adminCallsAboutOneNode_stayWithTheFirstUri() {
-    findGroup();
+    findCluster();
     n1.json(202, "{}").json(204, "");
     n2.json(204, "");
     client.admin().startCompaction();
@@ -114,7 +114,7 @@ final class NodesTest {
 
   @Test
   void adminCallsAboutOneNode_failWithIt() {
-    findGroup();
+    findCluster();
     n1.close();
     assertThatThrownBy(() -> client.admin().status()).hasMessageStartingWith(Problem.NO_ANSWER);
     assertThat(n2.asked()).isEmpty();
@@ -123,7 +123,7 @@ final class NodesTest {
 
   @Test
   void adminCallsAboutTheCluster_goToAnotherNode() {
-    findGroup();
+    findCluster();
     n2.problem(503, "SHUTTING_DOWN", "");
     n1.json(204, "");
     client.admin().releaseHold("h");
@@ -132,8 +132,8 @@ final class NodesTest {
   }
 
   @Test
-  void groupThatIsBeingFormed_isAskedForAgain() {
-    n1.group("{'group':'varve','node':'n1','term':0,'members':[]}");
+  void clusterThatIsBeingFormed_isAskedForAgain() {
+    n1.cluster("{'group':'varve','node':'n1','term':0,'members':[]}");
     acceptWrites(n1, 2);
     client.put("k", "1");
     leader(1, "'n2'");
@@ -146,7 +146,7 @@ final class NodesTest {
 
   @Test
   void leaderThatChanges_isFoundWithoutAFailure() {
-    findGroup();
+    findCluster();
     leader(4, "'n3'");
     acceptWrites(n2, 2);
     acceptWrites(n3, 1);
@@ -161,7 +161,7 @@ final class NodesTest {
 
   @Test
   void leaderThatDies_isReplacedByAnyNode_thenByTheNextLeader() {
-    findGroup();
+    findCluster();
     n2.close();
     acceptWrites(n1, 1);
     acceptWrites(n3, 1);
@@ -178,7 +178,7 @@ final class NodesTest {
 
   @Test
   void lostAnswer_isAskedForAtAnotherNodeUnderTheSameKey() {
-    findGroup();
+    findCluster();
     n2.lose();
     acceptWrites(n1, 1);
     client.put("k", "v");
@@ -187,8 +187,8 @@ final class NodesTest {
   }
 
   @Test
-  void groupWithoutALeader_isAskedAgainWhenItSays() {
-    findGroup();
+  void clusterWithoutALeader_isAskedAgainWhenItSays() {
+    findCluster();
     leader(4, "null");
     n2.problem(503, "STORE_UNAVAILABLE", "", "Retry-After", "1");
     acceptWrites(n1, 1);
@@ -199,7 +199,7 @@ final class NodesTest {
 
   @Test
   void writeWithoutAKey_isNotRepeatedWhereItMayBeDone() {
-    findGroup();
+    findCluster();
     String begun = "{'id':'t1','snapshotRevision':5,'expiresAt':'2026-12-18T12:00:00Z'}";
     n2.json(201, begun).problem(503, "STORE_UNAVAILABLE", ",'outcome':'unknown'");
     ClientTransaction unconfirmed = client.begin();
@@ -229,23 +229,23 @@ final class NodesTest {
 
   @Test
   void storeThatIsAlone_isAskedOnce() {
-    n1.group("{'members':[]}");
+    n1.cluster("{'members':[]}");
     acceptWrites(n1, 2);
     client.put("k", "1");
     time.pass(Duration.ofHours(1));
     client.put("k", "2");
-    assertThat(n1.groupQuestions()).isEqualTo(1);
+    assertThat(n1.clusterQuestions()).isEqualTo(1);
   }
 
   @Test
-  void serverThatKnowsNoGroups_isAskedOnce() {
+  void serverThatKnowsNoClusters_isAskedOnce() {
     try (ScriptedServer old = new ScriptedServer();
         VarveClient other = client(old.uri())) {
       acceptWrites(old, 2);
       other.put("k", "1");
       time.pass(Duration.ofHours(1));
       other.put("k", "2");
-      assertThat(old.groupQuestions()).isEqualTo(1);
+      assertThat(old.clusterQuestions()).isEqualTo(1);
     }
   }
 
@@ -264,7 +264,7 @@ final class NodesTest {
 
   @Test
   void bulkLoad_afterOneThatFailed_goesToAnotherNode() {
-    findGroup();
+    findCluster();
     n2.close();
     n1.lines("{'chunk':1,'operations':1,'revision':7}", "{'done':true}");
     assertThatThrownBy(() -> client.bulkLoad(Stream.of(VarveOperation.put("k", "v"))))
@@ -278,7 +278,7 @@ final class NodesTest {
 
   @Test
   void readsAtARevision_goToEachNodeInTurn() {
-    findGroup();
+    findCluster();
     all.forEach(node -> node.raw("text/plain", "v"));
     for (int i = 0; i < all.size(); i++) {
       assertThat(client.at(5).get(VarveKey.of("k"))).isPresent();
@@ -290,7 +290,7 @@ final class NodesTest {
   @ParameterizedTest
   @ValueSource(strings = {"{'goaway':'NOT_READY','retryMs':1000}", "{'unknown':'then silence'}"})
   void watch_leavesANodeThatIsCutOff_evenIfItIsNextInTurn(String lastLine) {
-    findGroup();
+    findCluster();
     n2.stream("{'progress':8}", lastLine);
     n1.raw("text/plain", "v");
     n3.raw("text/plain", "v");
@@ -307,7 +307,7 @@ final class NodesTest {
 
   @Test
   void watch_thatIsRefused_opensAtAnotherNode() {
-    findGroup();
+    findCluster();
     n2.problem(503, "STORE_UNAVAILABLE", "");
     List.of(n1, n3).forEach(node -> node.stream("{'progress':9}"));
     try (WatchStream events = client.watch(Scan.all()).after(8).open()) {
@@ -318,7 +318,7 @@ final class NodesTest {
 
   @Test
   void watch_goesOnAtAnotherNode() {
-    findGroup();
+    findCluster();
     n2.brokenStream("{'progress':8}\n");
     n3.stream("{'progress':9}");
     try (WatchStream events = client.watch(Scan.all()).open()) {

@@ -34,8 +34,8 @@ final class ScriptedServer implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final BlockingQueue<Step> script = new LinkedBlockingQueue<>();
   private final List<Request> requests = new CopyOnWriteArrayList<>();
-  private final AtomicInteger groupQuestions = new AtomicInteger();
-  private volatile String group = "{\"members\":[]}";
+  private final AtomicInteger clusterQuestions = new AtomicInteger();
+  private volatile String cluster = "{\"members\":[]}";
 
   /** What it does with a request whose body is not read yet. */
   interface Step {
@@ -101,8 +101,8 @@ final class ScriptedServer implements AutoCloseable {
 
   private void handle(HttpExchange exchange) throws IOException {
     if (exchange.getRequestURI().getPath().equals("/v1/cluster")) {
-      groupQuestions.incrementAndGet();
-      send(exchange, 200, "application/json", group);
+      clusterQuestions.incrementAndGet();
+      send(exchange, 200, "application/json", cluster);
       return;
     }
     Step step = script.poll();
@@ -220,16 +220,16 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /**
-   * From now on: what it tells of its group, with single quotes for double ones. Before, it is in
-   * no group. The script and the noted requests are without it.
+   * From now on: what it tells of its cluster, with single quotes for double ones. Before, it is in
+   * no cluster. The script and the noted requests are without it.
    */
-  void group(String json) {
-    group = json.replace('\'', '"');
+  void cluster(String json) {
+    cluster = json.replace('\'', '"');
   }
 
-  /** How often it was asked for its group. */
-  int groupQuestions() {
-    return groupQuestions.get();
+  /** How often it was asked for its cluster. */
+  int clusterQuestions() {
+    return clusterQuestions.get();
   }
 
   List<Request> requests() {

@@ -8,9 +8,9 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The client for a Varve server, or for a group of them.
+ * The client for a Varve server, or for a cluster of them.
  *
- * @param url where the server listens; for a group one of its nodes or more, separated by commas
+ * @param url where the server listens; for a cluster one of its nodes or more, separated by commas
  * @param token shown with every call; none where the server asks for none
  * @param sslBundle whose certificates to trust, and what to show to a server that asks
  * @param connectTimeout for a connection to be made

@@ -27,21 +27,21 @@ import tools.jackson.databind.json.JsonMapper;
 final class ClusterContainerIT {
   private static final Logger log = LoggerFactory.getLogger(ClusterContainerIT.class);
 
-  private final ContainerCluster group = new ContainerCluster();
+  private final ContainerCluster cluster = new ContainerCluster();
 
   @BeforeEach
   void start() {
-    group.start();
+    cluster.start();
   }
 
   @AfterEach
   void removeWhatWasMade() {
-    group.close();
+    cluster.close();
   }
 
   @Test
   void faultsAndUpgrade_loseNothing() throws Exception {
-    try (PersistentWriters writers = new PersistentWriters(group::uris)) {
+    try (PersistentWriters writers = new PersistentWriters(cluster::uris)) {
       writers.awaitSome();
       killLeader(writers);
       pauseLeader(writers);
@@ -55,74 +55,74 @@ final class ClusterContainerIT {
   }
 
   private void killLeader(PersistentWriters writers) {
-    String victim = group.awaitLeader();
-    group.node(victim).kill();
-    log.info("{} was killed, {} leads", victim, group.awaitLeaderOtherThan(victim));
+    String victim = cluster.awaitLeader();
+    cluster.node(victim).kill();
+    log.info("{} was killed, {} leads", victim, cluster.awaitLeaderOtherThan(victim));
     writers.awaitSome();
-    group.startAgain(victim);
-    group.awaitWhole();
+    cluster.startAgain(victim);
+    cluster.awaitWhole();
   }
 
   private void pauseLeader(PersistentWriters writers) {
-    String victim = group.awaitLeader();
-    group.node(victim).pause();
-    log.info("{} stands still, {} leads", victim, group.awaitLeaderOtherThan(victim));
+    String victim = cluster.awaitLeader();
+    cluster.node(victim).pause();
+    log.info("{} stands still, {} leads", victim, cluster.awaitLeaderOtherThan(victim));
     writers.awaitSome();
-    group.node(victim).resume();
-    group.awaitWhole();
+    cluster.node(victim).resume();
+    cluster.awaitWhole();
   }
 
   private void cutOffLeader(PersistentWriters writers) {
-    String victim = group.awaitLeader();
-    group.cutOff(victim);
-    log.info("{} is cut off, {} leads", victim, group.awaitLeaderOtherThan(victim));
+    String victim = cluster.awaitLeader();
+    cluster.cutOff(victim);
+    log.info("{} is cut off, {} leads", victim, cluster.awaitLeaderOtherThan(victim));
     writers.awaitSome();
-    group.connect(victim);
-    group.awaitWhole();
+    cluster.connect(victim);
+    cluster.awaitWhole();
   }
 
   private void slowLeaderDown(PersistentWriters writers) throws IOException {
-    Optional<SlowNetwork> slow = group.slowDown(group.awaitLeader());
+    Optional<SlowNetwork> slow = cluster.slowDown(cluster.awaitLeader());
     if (slow.isPresent()) {
       try (SlowNetwork _ = slow.get()) {
         writers.awaitSome();
       }
-      group.awaitWhole();
+      cluster.awaitWhole();
     }
   }
 
   /** As {@code docs/operate/cluster.md} has it: one node after the other. */
   private void upgrade(PersistentWriters writers) {
     String next = VarveImage.ofNextVersion();
-    for (String id : group.ids()) {
-      group.replace(id, next);
-      group.node(id).awaitReady();
-      assertThat(group.node(id).version()).isEqualTo(VarveImage.NEXT_VERSION);
+    for (String id : cluster.ids()) {
+      cluster.replace(id, next);
+      cluster.node(id).awaitReady();
+      assertThat(cluster.node(id).version()).isEqualTo(VarveImage.NEXT_VERSION);
       writers.awaitSome();
     }
-    group.awaitWhole();
+    cluster.awaitWhole();
   }
 
   /** Each node must have all of {@code written} once, and be at the same revision. */
   private void assertAllHave(Map<String, String> written) {
     Map<String, String> expected = new HashMap<>(written);
     expected.putAll(PersistentWriters.counters(written.keySet()));
-    long atLeast = revision(group.awaitLeader());
-    // Without a writer the revision still rises: the leader logs how far its group may prune.
+    long atLeast = revision(cluster.awaitLeader());
+    // Without a writer the revision still rises: the leader logs how far its cluster may prune.
     await()
         .atMost(HardenedContainer.PATIENCE)
         .untilAsserted(
             () ->
-                assertThat(group.ids().stream().map(this::revision).distinct())
+                assertThat(cluster.ids().stream().map(this::revision).distinct())
                     .singleElement(LONG)
                     .isGreaterThanOrEqualTo(atLeast));
-    for (String id : group.ids()) {
-      assertThat(entries(group.node(id).api())).as(id).isEqualTo(new TreeMap<>(expected));
+    for (String id : cluster.ids()) {
+      assertThat(entries(cluster.node(id).api())).as(id).isEqualTo(new TreeMap<>(expected));
     }
   }
 
   private long revision(String id) {
-    return group.node(id).api().get("/v1/status").json().get("revision").asLong();
+    return cluster.node(id).api().get("/v1/status").json().get("revision").asLong();
   }
 
   /** All that this node has. */

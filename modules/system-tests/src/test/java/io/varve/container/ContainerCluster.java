@@ -25,12 +25,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Three containers that hold the same store, with the settings of {@code docker/compose-group.yml}.
- * They talk to each other on a network of their own. Clients reach them by another network, so a
- * node that is cut off from the group still answers.
+ * Three containers that hold the same store, with the settings of {@code
+ * docker/compose-cluster.yml}. They talk to each other on a network of their own. Clients reach
+ * them by another network, so a node that is cut off from the cluster still answers.
  */
 final class ContainerCluster implements AutoCloseable {
-  private static final Path COMPOSE_FILE = Path.of("docker", "compose-group.yml");
+  private static final Path COMPOSE_FILE = Path.of("docker", "compose-cluster.yml");
 
   /** The engine's own network, which has a way to this machine. */
   private static final String NETWORK_OF_CLIENTS = "bridge";
@@ -67,7 +67,7 @@ final class ContainerCluster implements AutoCloseable {
     return settings;
   }
 
-  /** Starts all nodes with empty volumes, and waits until they are a group. */
+  /** Starts all nodes with empty volumes, and waits until they are a cluster. */
   void start() {
     for (String id : ids()) {
       volumes.put(id, DataVolume.create());

@@ -28,9 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Clients that write to any node of a group, one write after the other, and repeat each until it is
- * acknowledged. Every write puts a key of its own and adds one to a counter, so that a write that
- * is lost or done twice shows.
+ * Clients that write to any node of a cluster, one write after the other, and repeat each until it
+ * is acknowledged. Every write puts a key of its own and adds one to a counter, so that a write
+ * that is lost or done twice shows.
  */
 final class PersistentWriters implements AutoCloseable {
   private static final String PREFIX = "writes/";
@@ -42,7 +42,7 @@ final class PersistentWriters implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  /** Writes that show that a group goes on. */
+  /** Writes that show that a cluster goes on. */
   private static final int SOME = 40;
 
   private static final int OK = 200;

@@ -49,7 +49,10 @@ final class ExportedMetricsIT {
   void scrape(@TempDir Path directory) throws Exception {
     try (ServerProcess server =
         ServerProcess.start(
-            directory, "server", List.of("-Dvarve.evm.enabled=true"), ServerProcess.groupOfOne())) {
+            directory,
+            "server",
+            List.of("-Dvarve.evm.enabled=true"),
+            ServerProcess.clusterOfOne())) {
       server.awaitLeader();
       Api api = server.api();
       assertThat(api.put("/v1/kv/" + SECRET, SECRET).status()).isEqualTo(201);

@@ -59,7 +59,7 @@ final class PrometheusIT {
     assumeThat(there)
         .as("prometheus is not on the path, so no query is tried against a real one")
         .isTrue();
-    List<String> settings = new ArrayList<>(List.of(ServerProcess.groupOfOne()));
+    List<String> settings = new ArrayList<>(List.of(ServerProcess.clusterOfOne()));
     settings.add("--varve.flush.interval=1h");
     settings.add("--varve.prune.interval=1h");
     settings.add("--varve.disk.max-store-bytes=10GB");

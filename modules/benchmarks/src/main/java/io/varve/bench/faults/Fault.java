@@ -103,10 +103,10 @@ public enum Fault {
   }
 
   /** Returns the nodes that must accept writes while this fault of a node lasts. */
-  List<Node> soundNodes(Group group, Node hit) {
+  List<Node> soundNodes(Cluster cluster, Node hit) {
     return switch (serving) {
-      case ALL -> group.nodes();
-      case OTHERS -> group.allBut(hit);
+      case ALL -> cluster.nodes();
+      case OTHERS -> cluster.allBut(hit);
       case VICTIM -> List.of(hit);
       case NONE -> List.of();
     };

@@ -1,7 +1,7 @@
 package io.varve.bench.faults;
 
+import io.varve.bench.faults.Cluster.Leader;
 import io.varve.bench.faults.FaultReport.Round;
-import io.varve.bench.faults.Group.Leader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +28,7 @@ public final class FaultRun {
       List<Fault> faults, int rounds, Duration hold, Duration giveUp, int pace, long seed) {}
 
   private final Plan plan;
-  private final Group group;
+  private final Cluster cluster;
   private final @Nullable Work work;
   private final Consumer<String> progress;
   private final SplittableRandom random;
@@ -36,9 +36,9 @@ public final class FaultRun {
   private final List<String> wrong = new ArrayList<>();
   private final List<String> outages = new ArrayList<>();
 
-  private FaultRun(Plan plan, Group group, @Nullable Work work, Consumer<String> progress) {
+  private FaultRun(Plan plan, Cluster cluster, @Nullable Work work, Consumer<String> progress) {
     this.plan = plan;
-    this.group = group;
+    this.cluster = cluster;
     this.work = work;
     this.progress = progress;
     random = new SplittableRandom(plan.seed);
@@ -53,13 +53,13 @@ public final class FaultRun {
    */
   public static FaultReport run(
       Plan plan, ClusterSetup setup, Path directory, Consumer<String> progress) throws IOException {
-    try (Group group = new Group(directory, setup, plan.faults)) {
-      group.awaitWhole();
+    try (Cluster cluster = new Cluster(directory, setup, plan.faults)) {
+      cluster.awaitWhole();
       try (Work work =
           setup.product() == ClusterSetup.Product.VARVE
-              ? new Work(group, plan.pace, new SplittableRandom(plan.seed))
+              ? new Work(cluster, plan.pace, new SplittableRandom(plan.seed))
               : null) {
-        return new FaultRun(plan, group, work, progress).runRounds();
+        return new FaultRun(plan, cluster, work, progress).runRounds();
       }
     }
   }
@@ -93,13 +93,13 @@ public final class FaultRun {
   }
 
   private Round runRound(Fault fault, String stage) throws IOException {
-    Leader before = group.awaitLeader();
+    Leader before = cluster.awaitLeader();
     Nemesis nemesis = inject(fault, before.node(), stage);
-    try (Probes probes = new Probes(group)) {
+    try (Probes probes = new Probes(cluster)) {
       Waits.sleep(plan.hold);
       Duration writesBack = awaitWrites(probes, nemesis.soundNodes(), stage);
       Recovery recovery = repair(nemesis);
-      long terms = group.awaitLeader().term() - before.term();
+      long terms = cluster.awaitLeader().term() - before.term();
       return new Round(
           fault, writesBack, recovery.allServe, recovery.start, probes.finish(), terms);
     }
@@ -116,9 +116,9 @@ public final class FaultRun {
   }
 
   private Round runQuietRound(Fault fault, String stage) throws IOException {
-    try (QuietPhase quiet = new QuietPhase(group, Objects.requireNonNull(work))) {
-      quiet.hiccup(group.awaitLeader().node());
-      Leader before = group.awaitLeader();
+    try (QuietPhase quiet = new QuietPhase(cluster, Objects.requireNonNull(work))) {
+      quiet.hiccup(cluster.awaitLeader().node());
+      Leader before = cluster.awaitLeader();
       Nemesis nemesis = inject(fault, before.node(), stage);
       Duration writesBack = quiet.writeOnce(nemesis.soundNodes(), plan.giveUp).orElse(null);
       if (writesBack == null) {
@@ -126,13 +126,13 @@ public final class FaultRun {
       }
       quiet.readAt(before.node());
       Recovery recovery = repair(nemesis);
-      long terms = group.awaitLeader().term() - before.term();
+      long terms = cluster.awaitLeader().term() - before.term();
       return new Round(fault, writesBack, recovery.allServe, recovery.start, null, terms);
     }
   }
 
   private Nemesis inject(Fault fault, Node leader, String stage) throws IOException {
-    Nemesis nemesis = new Nemesis(group, fault, leader, random.split());
+    Nemesis nemesis = new Nemesis(cluster, fault, leader, random.split());
     nemesis.inject();
     progress.accept(
         stage + ": injected; leader " + leader.id() + ", sound " + idsOf(nemesis.soundNodes()));
@@ -149,7 +149,7 @@ public final class FaultRun {
     nemesis.finish();
     long beganNanos = System.nanoTime();
     Duration start = nemesis.repair();
-    group.awaitWhole();
+    cluster.awaitWhole();
     return new Recovery(Waits.since(beganNanos), start);
   }
 

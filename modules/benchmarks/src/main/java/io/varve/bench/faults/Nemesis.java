@@ -14,7 +14,7 @@ final class Nemesis {
   private static final String EVERY_FIFTH_PACKET = "numgen random mod 100 < 20";
   private static final long FILE_LIMIT_BYTES = 4096;
 
-  private final Group group;
+  private final Cluster cluster;
   private final Fault fault;
   private final SplittableRandom random;
   private final Node leader;
@@ -31,18 +31,18 @@ final class Nemesis {
   }
 
   /** Chooses the victim of a fault that is not injected yet. */
-  Nemesis(Group group, Fault fault, Node leader, SplittableRandom random) {
-    this.group = group;
+  Nemesis(Cluster cluster, Fault fault, Node leader, SplittableRandom random) {
+    this.cluster = cluster;
     this.fault = fault;
     this.random = random;
     this.leader = leader;
-    victim = fault.hitsLeader() ? leader : anyOf(group.allBut(leader));
-    others = group.allBut(victim);
+    victim = fault.hitsLeader() ? leader : anyOf(cluster.allBut(leader));
+    others = cluster.allBut(victim);
   }
 
   /** Returns the nodes that must accept writes while the fault lasts. */
   List<Node> soundNodes() {
-    return fault.soundNodes(group, victim);
+    return fault.soundNodes(cluster, victim);
   }
 
   /** Injects the fault, which lasts until {@link #repair}. */
@@ -54,7 +54,7 @@ final class Nemesis {
         victim.kill();
         victim.deleteData();
       }
-      case KILL_ALL -> group.nodes().parallelStream().forEach(Node::kill);
+      case KILL_ALL -> cluster.nodes().parallelStream().forEach(Node::kill);
       case STOP_LEADER -> victim.stop();
       case PAUSE_LEADER, PAUSE_FOLLOWER -> victim.pause();
       case FAIL_LEADER_WRITES, FAIL_FOLLOWER_WRITES -> victim.limitFiles(FILE_LIMIT_BYTES);
@@ -72,10 +72,10 @@ final class Nemesis {
         victim.pause();
         cut(victim, others, ALL_PACKETS);
       }
-      case STALL_LEADER_DISK, STALL_FOLLOWER_DISK -> group.disk(victim).stall();
-      case FREEZE_LEADER_DISK -> group.disk(victim).freeze();
+      case STALL_LEADER_DISK, STALL_FOLLOWER_DISK -> cluster.disk(victim).stall();
+      case FREEZE_LEADER_DISK -> cluster.disk(victim).freeze();
       case SLOW_LEADER_DISK -> repeat(this::stallForOneSecond);
-      case FILL_LEADER_DISK -> group.disk(victim).fill();
+      case FILL_LEADER_DISK -> cluster.disk(victim).fill();
     }
   }
 
@@ -88,9 +88,9 @@ final class Nemesis {
   /** Repairs the fault, and returns how much of that time it took processes to start. */
   Duration repair() throws IOException {
     finish();
-    group.heal();
+    cluster.heal();
     switch (fault) {
-      case MOVE_LEADER, MOVE_FOLLOWER -> group.network().move(victim.id());
+      case MOVE_LEADER, MOVE_FOLLOWER -> cluster.network().move(victim.id());
       case FAIL_LEADER_WRITES, FAIL_FOLLOWER_WRITES -> {
         if (victim.isAlive()) {
           victim.limitFiles(null);
@@ -101,14 +101,14 @@ final class Nemesis {
       }
       default -> {}
     }
-    return group.restartEnded();
+    return cluster.restartEnded();
   }
 
   private Duration replace() throws IOException {
     Node member = anyOf(others);
-    group.database().beforeEmptyStart(victim, member);
-    Duration start = group.restartEnded();
-    group.database().afterEmptyStart(victim, member);
+    cluster.database().beforeEmptyStart(victim, member);
+    Duration start = cluster.restartEnded();
+    cluster.database().afterEmptyStart(victim, member);
     return start;
   }
 
@@ -118,14 +118,14 @@ final class Nemesis {
   }
 
   private void dropEverywhere(String match) throws IOException {
-    for (Node node : group.nodes()) {
-      drop(List.of(node), group.allBut(node), match);
+    for (Node node : cluster.nodes()) {
+      drop(List.of(node), cluster.allBut(node), match);
     }
   }
 
   private void drop(List<Node> receivers, List<Node> senders, String match) throws IOException {
     for (Node receiver : receivers) {
-      group.network().drop(receiver.id(), senders.stream().map(Node::id).toList(), match);
+      cluster.network().drop(receiver.id(), senders.stream().map(Node::id).toList(), match);
     }
   }
 
@@ -146,7 +146,7 @@ final class Nemesis {
 
   private void transfer() {
     Node current = currentLeader();
-    group.database().transfer(current, anyOf(group.allBut(current)));
+    cluster.database().transfer(current, anyOf(cluster.allBut(current)));
     sleepBetween(0, 1500);
   }
 
@@ -155,29 +155,29 @@ final class Nemesis {
     sleepBetween(0, 1000);
     Node current = currentLeader();
     if (random.nextBoolean()) {
-      Node successor = anyOf(group.allBut(current));
-      Thread.startVirtualThread(() -> group.database().transfer(current, successor));
+      Node successor = anyOf(cluster.allBut(current));
+      Thread.startVirtualThread(() -> cluster.database().transfer(current, successor));
       sleepBetween(0, 50);
     }
-    Node node = random.nextBoolean() ? current : anyOf(group.allBut(current));
+    Node node = random.nextBoolean() ? current : anyOf(cluster.allBut(current));
     if (random.nextBoolean()) {
       node.pause();
     } else {
-      cut(node, group.allBut(node), ALL_PACKETS);
+      cut(node, cluster.allBut(node), ALL_PACKETS);
     }
     sleepBetween(500, 3000);
-    group.heal();
+    cluster.heal();
   }
 
   private void stallForOneSecond() throws IOException {
-    group.disk(victim).stall();
+    cluster.disk(victim).stall();
     Waits.sleep(Duration.ofSeconds(1));
-    group.disk(victim).repair();
+    cluster.disk(victim).repair();
     Waits.sleep(Duration.ofMillis(20));
   }
 
   private Node currentLeader() {
-    return group.leaderAmong(group.nodes()).map(Group.Leader::node).orElse(leader);
+    return cluster.leaderAmong(cluster.nodes()).map(Cluster.Leader::node).orElse(leader);
   }
 
   private Node anyOf(List<Node> nodes) {

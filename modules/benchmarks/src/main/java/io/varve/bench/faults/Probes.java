@@ -21,17 +21,17 @@ final class Probes implements AutoCloseable {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(250);
   private static final int WRITES_PER_READ = 4;
 
-  private final Group group;
+  private final Cluster cluster;
   private final long beganNanos = System.nanoTime();
   private final Map<Node, Acknowledgments> writes = new HashMap<>();
   private final AtomicLong longestWaitNanos = new AtomicLong();
   private final ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor();
   private volatile boolean isOver;
 
-  Probes(Group group) {
-    this.group = group;
-    group.nodes().forEach(node -> writes.put(node, new Acknowledgments()));
-    group.nodes().forEach(node -> senders.execute(() -> probe(node)));
+  Probes(Cluster cluster) {
+    this.cluster = cluster;
+    cluster.nodes().forEach(node -> writes.put(node, new Acknowledgments()));
+    cluster.nodes().forEach(node -> senders.execute(() -> probe(node)));
   }
 
   private void probe(Node node) {
@@ -40,7 +40,7 @@ final class Probes implements AutoCloseable {
         if (node.isRunning()) {
           requests.execute(() -> timed(() -> write(node)));
           if (tick % WRITES_PER_READ == 0) {
-            requests.execute(() -> timed(() -> group.database().read(node, TIMEOUT)));
+            requests.execute(() -> timed(() -> cluster.database().read(node, TIMEOUT)));
           }
         }
         Waits.sleep(WRITE_INTERVAL);
@@ -49,7 +49,7 @@ final class Probes implements AutoCloseable {
   }
 
   private void write(Node node) {
-    if (group.database().write(node, TIMEOUT)) {
+    if (cluster.database().write(node, TIMEOUT)) {
       writesOf(node).add(Waits.since(beganNanos));
     }
   }

@@ -23,13 +23,13 @@ final class QuietPhase implements AutoCloseable {
   private static final Duration SETTLING = Duration.ofSeconds(1);
   private static final int READS = 8;
 
-  private final Group group;
+  private final Cluster cluster;
   private final Work work;
   private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
 
   /** Suspends the clients that write, until {@link #close}. */
-  QuietPhase(Group group, Work work) {
-    this.group = group;
+  QuietPhase(Cluster cluster, Work work) {
+    this.cluster = cluster;
     this.work = work;
     work.suspendWrites();
   }
@@ -37,13 +37,13 @@ final class QuietPhase implements AutoCloseable {
   /** Pauses all followers for a moment, during which the leader gets a read. */
   void hiccup(Node leader) throws IOException {
     Waits.sleep(SETTLING);
-    for (Node follower : group.allBut(leader)) {
+    for (Node follower : cluster.allBut(leader)) {
       follower.pause();
     }
     Waits.sleep(HICCUP);
     readers.execute(() -> work.readAt(leader));
     Waits.sleep(DELIVERY);
-    group.heal();
+    cluster.heal();
     Waits.sleep(SETTLING);
   }
 
@@ -53,7 +53,7 @@ final class QuietPhase implements AutoCloseable {
     boolean isWritten =
         Waits.holdsWithin(
             limit,
-            () -> group.leaderAmong(nodes).filter(each -> work.writeAt(each.node())).isPresent());
+            () -> cluster.leaderAmong(nodes).filter(each -> work.writeAt(each.node())).isPresent());
     return isWritten ? Optional.of(Waits.since(beganNanos)) : Optional.empty();
   }
 

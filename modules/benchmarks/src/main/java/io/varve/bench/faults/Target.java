@@ -20,7 +20,7 @@ public interface Target extends Closeable {
   }
 
   /** Starts three nodes below {@code directory}. Only in a {@link Sandbox} they have all faults. */
-  static Target group(Path directory, List<String> server) throws IOException {
+  static Target cluster(Path directory, List<String> server) throws IOException {
     return new Three(directory, server);
   }
 
@@ -89,19 +89,19 @@ public interface Target extends Closeable {
 
   /** A cluster of three nodes. */
   final class Three implements Target {
-    private final Group group;
+    private final Cluster cluster;
     private final List<Fault> faults;
     private final SplittableRandom random = new SplittableRandom(0);
     private @Nullable Nemesis nemesis;
 
     private Three(Path directory, List<String> server) throws IOException {
       faults = Fault.available().stream().filter(fault -> !fault.isQuiet()).toList();
-      group = new Group(directory, ClusterSetup.threeNodes(server), faults);
+      cluster = new Cluster(directory, ClusterSetup.threeNodes(server), faults);
     }
 
     @Override
     public List<URI> uris() {
-      return group.nodes().stream().map(node -> node.uri("/")).toList();
+      return cluster.nodes().stream().map(node -> node.uri("/")).toList();
     }
 
     @Override
@@ -111,7 +111,7 @@ public interface Target extends Closeable {
 
     @Override
     public void cause(String fault) throws IOException {
-      nemesis = new Nemesis(group, Fault.of(fault), group.awaitLeader().node(), random.split());
+      nemesis = new Nemesis(cluster, Fault.of(fault), cluster.awaitLeader().node(), random.split());
       nemesis.inject();
     }
 
@@ -122,12 +122,12 @@ public interface Target extends Closeable {
 
     @Override
     public boolean isWhole() {
-      return group.isWhole();
+      return cluster.isWhole();
     }
 
     @Override
     public void close() throws IOException {
-      group.close();
+      cluster.close();
     }
   }
 

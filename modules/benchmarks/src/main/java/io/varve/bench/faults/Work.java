@@ -32,7 +32,7 @@ final class Work implements AutoCloseable {
   private static final int NOT_FOUND = 404;
   private static final int FAILED = 500;
 
-  private final Group group;
+  private final Cluster cluster;
   private final Duration meanPause;
   private final Lists lists = new Lists();
   private final Bank bank = new Bank();
@@ -66,7 +66,7 @@ final class Work implements AutoCloseable {
 
     /** Returns a client of a random node, for use in the same thread. */
     Client atAnyNode() {
-      return new Client(group.nodes().get(nextInt(group.nodes().size())), random, timeout);
+      return new Client(cluster.nodes().get(nextInt(cluster.nodes().size())), random, timeout);
     }
 
     int nextInt(int bound) {
@@ -79,7 +79,7 @@ final class Work implements AutoCloseable {
 
     HttpResponse<String> send(HttpRequest.Builder request, String path) throws IOException {
       long knownRevision = newestRevision.get();
-      HttpResponse<String> response = group.http().send(node, path, request, timeout);
+      HttpResponse<String> response = cluster.http().send(node, path, request, timeout);
       if (response.statusCode() == BAD_REQUEST || response.statusCode() == FAILED) {
         wrong("A valid request got " + response.body());
       }
@@ -127,11 +127,12 @@ final class Work implements AutoCloseable {
   }
 
   /** Starts the clients, which together take at most {@code pace} steps per second. */
-  Work(Group group, int pace, SplittableRandom random) {
-    this.group = group;
-    meanPause = Duration.ofSeconds((long) CLIENTS_PER_NODE * group.nodes().size()).dividedBy(pace);
-    bank.open(patientClient(group.nodes().getFirst()));
-    for (Node node : group.nodes()) {
+  Work(Cluster cluster, int pace, SplittableRandom random) {
+    this.cluster = cluster;
+    meanPause =
+        Duration.ofSeconds((long) CLIENTS_PER_NODE * cluster.nodes().size()).dividedBy(pace);
+    bank.open(patientClient(cluster.nodes().getFirst()));
+    for (Node node : cluster.nodes()) {
       for (Step step :
           List.<Step>of(
               writer(lists::append),
@@ -226,7 +227,7 @@ final class Work implements AutoCloseable {
   /** Ends the clients, and compares the data of each node with what was acknowledged. */
   void finish() throws IOException {
     close();
-    Client last = patientClient(group.nodes().getFirst());
+    Client last = patientClient(cluster.nodes().getFirst());
     lists.check(last);
     bank.audit(last);
     counter.check(last);
@@ -238,10 +239,10 @@ final class Work implements AutoCloseable {
   private boolean nodesHaveSameData() {
     String page = "/v1/entries?prefix=&limit=10000&consistency=local";
     List<String> pages =
-        group.nodes().stream()
-            .flatMap(node -> group.http().get(node, page, Probes.TIMEOUT).stream())
+        cluster.nodes().stream()
+            .flatMap(node -> cluster.http().get(node, page, Probes.TIMEOUT).stream())
             .toList();
-    return pages.size() == group.nodes().size() && pages.stream().distinct().count() == 1;
+    return pages.size() == cluster.nodes().size() && pages.stream().distinct().count() == 1;
   }
 
   @Override

@@ -72,7 +72,7 @@ public final class HistoryRun {
     List<String> faults = new ArrayList<>(target.faults());
     if (!faults.isEmpty()) {
       faults.addAll(List.of("flush", "prune"));
-      if (target.uris().size() == 1) { // a group is restored while it is stopped
+      if (target.uris().size() == 1) { // a cluster is restored while it is stopped
         faults.add("restore");
       }
     }

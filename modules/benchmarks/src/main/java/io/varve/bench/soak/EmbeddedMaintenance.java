@@ -68,12 +68,12 @@ final class EmbeddedMaintenance implements AutoCloseable {
       PruneJob pruneJob,
       IntSupplier expireOverdue,
       FlushSignal signal) {
-    EmbeddedMaintenance upkeep = new EmbeddedMaintenance(flushJob, pruneJob, expireOverdue);
-    repeat(upkeep.flusher, upkeep.flush, plan.flush());
-    repeat(upkeep.pruner, upkeep.prune, plan.prune());
-    repeat(upkeep.expirer, upkeep.expire, EXPIRE);
-    signal.connect(upkeep::wakeFlusher);
-    return upkeep;
+    EmbeddedMaintenance maintenance = new EmbeddedMaintenance(flushJob, pruneJob, expireOverdue);
+    repeat(maintenance.flusher, maintenance.flush, plan.flush());
+    repeat(maintenance.pruner, maintenance.prune, plan.prune());
+    repeat(maintenance.expirer, maintenance.expire, EXPIRE);
+    signal.connect(maintenance::wakeFlusher);
+    return maintenance;
   }
 
   private static void repeat(ScheduledExecutorService thread, JobRunner<?> job, Duration pause) {

@@ -29,7 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A store in this process, with all of its upkeep, which is closed and opened again at will. */
+/**
+ * A store in this process, with all of its maintenance, which is closed and opened again at will.
+ */
 final class EmbeddedTarget implements SoakTarget {
   private static final int KEEP_VERSIONS = 10;
   private static final long MEBIBYTE = 1L << 20;
@@ -48,14 +50,14 @@ final class EmbeddedTarget implements SoakTarget {
 
   private volatile @Nullable Opened open;
   private volatile long epoch;
-  private volatile MaintenanceCounts closedUpkeep = MaintenanceCounts.NONE;
+  private volatile MaintenanceCounts closedMaintenance = MaintenanceCounts.NONE;
 
   /** One life of the store. */
   private record Opened(
       MvccStore engine,
       StoreTransactionManager manager,
       EmbeddedStore store,
-      EmbeddedMaintenance upkeep) {}
+      EmbeddedMaintenance maintenance) {}
 
   private EmbeddedTarget(Path directory, Durability durability, SoakPlan plan) {
     this.directory = directory;
@@ -96,14 +98,14 @@ final class EmbeddedTarget implements SoakTarget {
                 TransactionSettings.DEFAULTS.commitTimeout()),
             new SecureRandom(),
             InstantSource.system());
-    EmbeddedMaintenance upkeep =
+    EmbeddedMaintenance maintenance =
         EmbeddedMaintenance.start(
             plan,
             new FlushJob(() -> store, 0),
             new PruneJob(() -> store, PRUNE_BUDGET),
             () -> registry.expireOverdue() + manager.expireOverdue() + store.expireOutcomes(),
             signal);
-    return new Opened(store, manager, new EmbeddedStore(manager, registry), upkeep);
+    return new Opened(store, manager, new EmbeddedStore(manager, registry), maintenance);
   }
 
   /** Those of the service, but for how long the past is kept, and a flush comes sooner. */
@@ -170,10 +172,10 @@ final class EmbeddedTarget implements SoakTarget {
   }
 
   @Override
-  public MaintenanceCounts upkeep() {
+  public MaintenanceCounts maintenance() {
     synchronized (lock) {
       Opened now = open;
-      return now == null ? closedUpkeep : closedUpkeep.plus(now.upkeep().counts());
+      return now == null ? closedMaintenance : closedMaintenance.plus(now.maintenance().counts());
     }
   }
 
@@ -214,16 +216,16 @@ final class EmbeddedTarget implements SoakTarget {
     }
   }
 
-  /** Upkeep ends first, as in the service; the workers go on until they are refused. */
+  /** Maintenance ends first, as in the service; the workers go on until they are refused. */
   private void closeStore() {
     Opened closing = opened();
-    closing.upkeep().close();
+    closing.maintenance().close();
     try {
       closing.manager().close();
     } finally {
       synchronized (lock) {
         open = null;
-        closedUpkeep = closedUpkeep.plus(closing.upkeep().counts());
+        closedMaintenance = closedMaintenance.plus(closing.maintenance().counts());
       }
     }
   }

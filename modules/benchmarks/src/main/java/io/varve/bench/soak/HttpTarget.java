@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A service that runs somewhere. It is not restarted, and does its upkeep itself. */
+/** A service that runs somewhere. It is not restarted, and does its maintenance itself. */
 final class HttpTarget implements SoakTarget {
   private static final Duration FIRST_COPY = Duration.ofMinutes(1);
 
@@ -27,8 +27,8 @@ final class HttpTarget implements SoakTarget {
   private final List<VarveClient> followers;
   private final List<RangeCache> mirrors = new CopyOnWriteArrayList<>();
 
-  /** What upkeep had done when the run began. */
-  private final MaintenanceCounts upkeepBefore;
+  /** What maintenance had done when the run began. */
+  private final MaintenanceCounts maintenanceBefore;
 
   private HttpTarget(URI url, String token, boolean watches, List<URI> followers, Promise promise) {
     this.followers = followers.stream().map(follower -> client(follower, token)).toList();
@@ -39,7 +39,7 @@ final class HttpTarget implements SoakTarget {
     this.store = new HttpStore(client);
     this.calls = new ServiceCalls(url, token);
     this.hasCheckpoints = calls.hasCheckpoints();
-    this.upkeepBefore = calls.upkeep();
+    this.maintenanceBefore = calls.maintenance();
   }
 
   /** Connects with a bearer token, which may be empty; throws if the service does not serve. */
@@ -98,8 +98,8 @@ final class HttpTarget implements SoakTarget {
   }
 
   @Override
-  public MaintenanceCounts upkeep() {
-    return calls.upkeep().minus(upkeepBefore);
+  public MaintenanceCounts maintenance() {
+    return calls.maintenance().minus(maintenanceBefore);
   }
 
   @Override

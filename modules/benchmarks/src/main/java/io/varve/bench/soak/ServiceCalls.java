@@ -84,8 +84,8 @@ final class ServiceCalls implements SoakCheckpoints, AutoCloseable {
     return value.isIntegralNumber() ? (Long) value.asLong() : null;
   }
 
-  /** What upkeep has done since the service was started. */
-  MaintenanceCounts upkeep() {
+  /** What maintenance has done since the service was started. */
+  MaintenanceCounts maintenance() {
     JsonNode status = ask("GET", "/v1/status");
     JsonNode flush = status.path("flush");
     JsonNode prune = status.path("prune");

@@ -118,7 +118,7 @@ public final class SoakCommand implements Callable<Integer> {
   @CommandLine.Option(
       names = "--compress",
       description =
-          "The upkeep of a day in each hour. Start a service with"
+          "The maintenance of a day in each hour. Start a service with"
               + " modules/benchmarks/soak/compressed.yml for it.")
   private boolean compress;
 

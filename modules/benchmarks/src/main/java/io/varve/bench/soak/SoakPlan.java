@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param outcomes how long the outcome of a transaction is kept
  * @param checkpoint between checkpoints
  * @param restart between restarts
- * @param compressed whether an hour has the upkeep of a day
+ * @param compressed whether an hour has the maintenance of a day
  */
 record SoakPlan(
     Duration sampling,
@@ -43,7 +43,7 @@ record SoakPlan(
         false);
   }
 
-  /** The same with the upkeep of a day in each hour. Samples and restarts stay as they are. */
+  /** The same with the maintenance of a day in each hour. Samples and restarts stay as they are. */
   SoakPlan compress() {
     SoakPlan day = of(Duration.ofDays(1));
     return new SoakPlan(

@@ -95,8 +95,8 @@ final class SoakReport {
             SoakResult::operations,
             each -> each.ended() ? 0 : 1,
             SoakResult::restarts,
-            each -> each.upkeep().flushes(),
-            each -> each.upkeep().prunes(),
+            each -> each.maintenance().flushes(),
+            each -> each.maintenance().prunes(),
             SoakResult::wrongAnswers,
             SoakResult::errorCount);
     for (ToLongFunction<SoakResult> column : columns) {
@@ -116,7 +116,7 @@ final class SoakReport {
     }
     appendRun(result, part.environment());
     appendWork(result);
-    appendUpkeep(result);
+    appendMaintenance(result);
     appendMemory(result.samples());
     appendDetails("Wrong answers", result.wrongAnswers(), result.wrongDetails());
     appendDetails("Errors", result.errorCount(), result.errorDetails());
@@ -174,7 +174,9 @@ final class SoakReport {
             ? "full speed"
             : number(Math.round(settings.pace())) + " operations a second");
     if (settings.plan().compressed()) {
-      row("upkeep", "compressed: 24 times as often as by default; the run is no longer for that");
+      row(
+          "maintenance",
+          "compressed: 24 times as often as by default; the run is no longer for that");
     }
     row("threads", Integer.toString(settings.threads()));
     row("shared keys", number(settings.keys()));
@@ -209,16 +211,16 @@ final class SoakReport {
         latency.maxMicros() / MICROS_PER_MS);
   }
 
-  private void appendUpkeep(SoakResult result) {
-    MaintenanceCounts upkeep = result.upkeep();
+  private void appendMaintenance(SoakResult result) {
+    MaintenanceCounts maintenance = result.maintenance();
     CheckpointCounts checkpoints = result.checkpoints();
     add("%s Beside the work\n\n| | |\n|---|---|\n", section);
     row("restarts under load", number(result.restarts()));
     row("calls refused meanwhile", number(result.refusals()));
-    row("flushes", number(upkeep.flushes()));
-    row("prunes", number(upkeep.prunes()));
-    row("versions pruned", number(upkeep.prunedVersions()));
-    row("failed flushes and prunes", number(upkeep.failures()));
+    row("flushes", number(maintenance.flushes()));
+    row("prunes", number(maintenance.prunes()));
+    row("versions pruned", number(maintenance.prunedVersions()));
+    row("failed flushes and prunes", number(maintenance.failures()));
     row(
         "checkpoints",
         checkpoints == null

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param wrongAnswers how many were proven
  * @param wrongDetails the first of them
  * @param restarts of the store under load
- * @param upkeep what the store did beside
+ * @param maintenance what the store did beside
  * @param checkpoints what became of them; null where the target can make none
  * @param copyAudits how often each copy was checked
  * @param acknowledged increments of each counter, which the store must keep whatever happens
@@ -38,7 +38,7 @@ record SoakResult(
     long wrongAnswers,
     List<String> wrongDetails,
     long restarts,
-    MaintenanceCounts upkeep,
+    MaintenanceCounts maintenance,
     @Nullable CheckpointCounts checkpoints,
     SortedMap<String, Long> copyAudits,
     List<Long> acknowledged,

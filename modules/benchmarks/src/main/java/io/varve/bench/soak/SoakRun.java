@@ -33,7 +33,7 @@ final class SoakRun {
   /** Opens when the run is over, or cannot go on. */
   private final CountDownLatch over = new CountDownLatch(1);
 
-  private MaintenanceCounts upkeep = MaintenanceCounts.NONE;
+  private MaintenanceCounts maintenance = MaintenanceCounts.NONE;
   private long startedNanos;
   private long sampledNanos;
   private long sampledConflicts;
@@ -203,7 +203,7 @@ final class SoakRun {
     sampledConflicts = conflicts;
     sampledErrors = errors;
     samples.add(sample);
-    upkeep = upkeepOrError();
+    maintenance = maintenanceOrError();
     onSample.accept(result(false));
   }
 
@@ -247,19 +247,19 @@ final class SoakRun {
     if (chores.restart()) {
       workers.forEach(SoakWorker::checkAtRest);
     }
-    upkeep = upkeepOrError();
-    if (upkeep.failures() > 0) {
-      String what = upkeep.failures() + " jobs failed";
-      tally.error("upkeep", new Trouble("JOB_FAILED", false, what));
+    maintenance = maintenanceOrError();
+    if (maintenance.failures() > 0) {
+      String what = maintenance.failures() + " jobs failed";
+      tally.error("maintenance", new Trouble("JOB_FAILED", false, what));
     }
   }
 
-  private MaintenanceCounts upkeepOrError() {
+  private MaintenanceCounts maintenanceOrError() {
     try {
-      return target.upkeep();
+      return target.maintenance();
     } catch (RuntimeException e) {
-      tally.error("upkeep", target.explain(e));
-      return upkeep;
+      tally.error("maintenance", target.explain(e));
+      return maintenance;
     }
   }
 
@@ -277,7 +277,7 @@ final class SoakRun {
         tally.wrong().count(),
         tally.wrong().first(),
         chores.restarts(),
-        upkeep,
+        maintenance,
         checkpoints.orElse(null),
         copies.audits(),
         Arrays.stream(shared.counters().acknowledged()).boxed().toList(),

@@ -20,8 +20,8 @@ interface SoakTarget extends AutoCloseable {
   /** What the process takes now. */
   Figures figures();
 
-  /** What upkeep has done so far. */
-  MaintenanceCounts upkeep();
+  /** What maintenance has done so far. */
+  MaintenanceCounts maintenance();
 
   /** Its checkpoints, if it can make any. */
   Optional<SoakCheckpoints> checkpoints();

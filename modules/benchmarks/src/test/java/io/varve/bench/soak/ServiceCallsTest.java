@@ -79,15 +79,15 @@ final class ServiceCallsTest {
   }
 
   @Test
-  void upkeep_isWhatTheServiceCounts() {
+  void maintenance_isWhatTheServiceCounts() {
     answer(
         "/v1/status",
         200,
         """
         {"flush":{"runs":5,"failures":1},"prune":{"runs":3,"failures":2,"versions":90}}\
         """);
-    assertThat(calls.upkeep()).isEqualTo(new MaintenanceCounts(5, 3, 90, 3));
-    assertThat(calls.upkeep().minus(new MaintenanceCounts(4, 1, 80, 3)))
+    assertThat(calls.maintenance()).isEqualTo(new MaintenanceCounts(5, 3, 90, 3));
+    assertThat(calls.maintenance().minus(new MaintenanceCounts(4, 1, 80, 3)))
         .isEqualTo(new MaintenanceCounts(1, 2, 10, 0));
   }
 

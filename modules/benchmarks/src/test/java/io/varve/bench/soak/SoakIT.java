@@ -52,8 +52,8 @@ final class SoakIT {
         .allSatisfy((_, done) -> assertThat(done.count()).isPositive());
     assertThat(result.conflicts()).as("conflicts").isPositive();
     assertThat(result.restarts()).as("restarts").isGreaterThan(1);
-    assertThat(result.upkeep().flushes()).as("flushes").isPositive();
-    assertThat(result.upkeep().prunedVersions()).as("pruned versions").isPositive();
+    assertThat(result.maintenance().flushes()).as("flushes").isPositive();
+    assertThat(result.maintenance().prunedVersions()).as("pruned versions").isPositive();
     output.save(0, new SoakPart(Map.of(), result));
     assertThat(output.write()).content().startsWith("# Soak test: PASS");
   }

@@ -67,7 +67,7 @@ final class SoakReportTest {
         .startsWith(
             "# Soak test: PASS; not judged: RSS slope, p99 drift, growth of native handles\n")
         .contains(
-            "| duration | 00:00:02 |", "| upkeep | compressed", "| audits of follower 1 | 6 |")
+            "| duration | 00:00:02 |", "| maintenance | compressed", "| audits of follower 1 | 6 |")
         .contains("| block cache | | 0.5 | | 0.5 |", "allocator | | 1.5 | | 1.5 |")
         .contains("| wrong answers | 0 | 0 | PASS |")
         .contains("| RSS slope | 0.00 MB/h | none | NOT JUDGED |")

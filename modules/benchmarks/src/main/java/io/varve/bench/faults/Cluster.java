@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The nodes of a cluster. In a {@link Sandbox} each node is a host of a {@link Network}, and may
  * have a {@link Disk}; elsewhere they share the loopback interface.
  */
-final class Group implements AutoCloseable {
+final class Cluster implements AutoCloseable {
   private static final int HTTP_PORT = 8080;
   private static final int PEER_PORT = 9600;
 
@@ -34,7 +34,7 @@ final class Group implements AutoCloseable {
   record Leader(Node node, long term) {}
 
   /** Starts the nodes in a directory, with what these faults need, and does not wait for them. */
-  Group(Path directory, ClusterSetup setup, List<Fault> faults) throws IOException {
+  Cluster(Path directory, ClusterSetup setup, List<Fault> faults) throws IOException {
     Path home = Files.createDirectories(directory).toAbsolutePath();
     List<String> ids = IntStream.rangeClosed(1, setup.size()).mapToObj(i -> "n" + i).toList();
     network = Sandbox.isInside() ? new Network(ids) : null;

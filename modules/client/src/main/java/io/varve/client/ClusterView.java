@@ -4,18 +4,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The group of nodes that hold the same store, as one of them sees it.
+ * The cluster of nodes that hold the same store, as one of them sees it.
  *
- * @param node the id of the node that answered; empty where it is in no group
+ * @param node the id of the node that answered; empty where it is in no cluster
  * @param term the election that chose the leader; the highest one counts
  * @param leader the id of the leader; null if the node knows none
  * @param members host and port of each node, by its id
  */
-record GroupView(String node, long term, @Nullable String leader, Map<String, String> members) {
-  /** A store that is in no group. */
-  static final GroupView ALONE = new GroupView("", 0, null, Map.of());
+record ClusterView(String node, long term, @Nullable String leader, Map<String, String> members) {
+  /** A store that is in no cluster. */
+  static final ClusterView ALONE = new ClusterView("", 0, null, Map.of());
 
-  GroupView {
+  ClusterView {
     members = Map.copyOf(members);
   }
 
@@ -23,7 +23,7 @@ record GroupView(String node, long term, @Nullable String leader, Map<String, St
    * Whether this view is of a later election than the other, or of the same one while the other
    * knows no leader.
    */
-  boolean isNewerThan(GroupView other) {
+  boolean isNewerThan(ClusterView other) {
     return term > other.term || (term == other.term && other.leader == null);
   }
 }

@@ -1,10 +1,11 @@
-# Three nodes that hold the same store, to try a group out; see docs/operate/deployment.md.
+# Three nodes that hold the same store, to try a cluster out; see docs/operate/deployment.md.
 #
 #   ./mvnw -DskipTests package && docker build -t varve .
-#   docker compose -f docker/compose-group.yml up -d
+#   docker compose -f docker/compose-cluster.yml up -d
 #
 # Every node answers every request: http://localhost:8081, 8082 and 8083. There is no authentication, so the ports are
 # published on loopback only.
+# The name of the project is part of the names of its volumes, so it stays as in version 0.2.0.
 name: varve-group
 
 x-node: &node
@@ -16,14 +17,14 @@ x-node: &node
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  networks: [group]
+  networks: [cluster]
 
 x-settings: &settings
   VARVE_SECURITY_ALLOWANONYMOUS: "true"
   VARVE_CLUSTER_ENABLED: "true"
   # Only the nodes are on their network.
   VARVE_CLUSTER_ALLOWUNENCRYPTED: "true"
-  # The same on all nodes. The first one begins the group.
+  # The same on all nodes. The first one bootstraps the cluster.
   VARVE_CLUSTER_MEMBERS: n1=n1:9600,n2=n2:9600,n3=n3:9600
 
 services:
@@ -50,7 +51,7 @@ services:
     volumes: ["n3:/var/lib/varve"]
 
 networks:
-  group:
+  cluster:
 
 volumes:
   n1:

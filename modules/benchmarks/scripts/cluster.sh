@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Compares get-and-put transactions over HTTP with groups of three nodes: Varve, and etcd where it is
+# Compares get-and-put transactions over HTTP with clusters of three nodes: Varve, and etcd where it is
 # installed; beside them one Varve that is alone.
 #
 #   ./mvnw -Pbench -DskipTests package
-#   modules/benchmarks/scripts/group.sh [file.csv]
+#   modules/benchmarks/scripts/cluster.sh [file.csv]
 #
 # All nodes run on this machine, on loopback, with an fsync on most of them before each answer, and
-# with new data in a temporary directory. The leader of each group is asked. Rounds go in turn; while
-# one group is measured the others are stopped (SIGSTOP). Stopped groups have no leader when they go
+# with new data in a temporary directory. The leader of each cluster is asked. Rounds go in turn; while
+# one cluster is measured the others are stopped (SIGSTOP). Stopped clusters have no leader when they go
 # on, so each is given ten seconds to find one.
 #
 # Environment: ROUNDS (3), SECONDS_EACH (10), WARMUP (5), CONNECTIONS (1,32,128), KEYS (100000),
-# GROUPS_MEASURED (varve3 etcd3 varve), and those of servers.sh.
+# CLUSTERS_MEASURED (varve3 etcd3 varve), and those of servers.sh.
 set -euo pipefail
 
 rounds=${ROUNDS:-3}
@@ -19,12 +19,12 @@ seconds=${SECONDS_EACH:-10}
 warmup=${WARMUP:-5}
 connections=${CONNECTIONS:-1,32,128}
 keys=${KEYS:-100000}
-read -r -a groups <<< "${GROUPS_MEASURED:-varve3 etcd3 varve}"
+read -r -a clusters <<< "${CLUSTERS_MEASURED:-varve3 etcd3 varve}"
 # shellcheck source=modules/benchmarks/scripts/servers.sh
 source "$(dirname "$0")/servers.sh"
 csv=${1:-$work/results.csv}
 
-start_varve_group() {
+start_varve_cluster() {
   local i members= raft=() http=()
   for i in 1 2 3; do
     raft[i]=$(free_port)
@@ -38,7 +38,7 @@ start_varve_group() {
   await "${pids[varve3-1]}" "$work/varve3-1.log" grep -q "has all of its members" "$work/varve3-1.log"
 }
 
-start_etcd_group() {
+start_etcd_cluster() {
   local i cluster= peer=() client=()
   for i in 1 2 3; do
     peer[i]=http://127.0.0.1:$(free_port)
@@ -55,7 +55,7 @@ start_etcd_group() {
   done
 }
 
-# Prints the node of a group that leads, as this file names it.
+# Prints the node of a cluster that leads, as this file names it.
 leader() {
   local i
   for i in 1 2 3; do
@@ -70,8 +70,8 @@ leader() {
   return 1
 }
 
-# Lets the nodes of one group run, and the others stand still.
-let_group_run() {
+# Lets the nodes of one cluster run, and the others stand still.
+let_cluster_run() {
   local node
   for node in "${!pids[@]}"; do
     if [[ ${node%-*} == "$1" ]]; then kill -CONT "${pids[$node]}"; else kill -STOP "${pids[$node]}"; fi
@@ -79,38 +79,38 @@ let_group_run() {
 }
 
 measure() {
-  local group=$1 node=$1 kind=${1%3}
+  local cluster=$1 node=$1 kind=${1%3}
   shift
-  let_group_run "$group"
-  if [[ $group == *3 ]]; then
+  let_cluster_run "$cluster"
+  if [[ $cluster == *3 ]]; then
     sleep 10
-    until node=$(leader "$group"); do sleep 0.5; done
+    until node=$(leader "$cluster"); do sleep 0.5; done
   fi
   "$java" -XX:+UseSerialGC -jar "$target/benchmarks.jar" http \
-    --url "${urls[$node]}" --target "$kind" --name "$group" --server-pid "${pids[$node]}" \
+    --url "${urls[$node]}" --target "$kind" --name "$cluster" --server-pid "${pids[$node]}" \
     --workload get-put --connections "$connections" --keys "$keys" --csv "$csv" "$@"
   echo
 }
 
 main() {
-  local group round
+  local cluster round
   find_jar
   [[ ! -s $csv ]] || fail "$csv exists; name a new file"
-  for group in "${groups[@]}"; do
-    case $group in
-      varve3) start_varve_group ;;
+  for cluster in "${clusters[@]}"; do
+    case $cluster in
+      varve3) start_varve_cluster ;;
       varve) start_varve varve "$jar" ;;
-      etcd3) start_etcd_group ;;
-      *) fail "GROUPS_MEASURED names $group, which is none of varve3, etcd3, varve" ;;
+      etcd3) start_etcd_cluster ;;
+      *) fail "CLUSTERS_MEASURED names $cluster, which is none of varve3, etcd3, varve" ;;
     esac
   done
   for ((round = 1; round <= rounds; round++)); do
-    for group in "${groups[@]}"; do
+    for cluster in "${clusters[@]}"; do
       echo "Round $round of $rounds"
       if ((round == 1)); then
-        measure "$group" --seconds "$seconds" --warmup "$((warmup * 2))"
+        measure "$cluster" --seconds "$seconds" --warmup "$((warmup * 2))"
       else
-        measure "$group" --seconds "$seconds" --warmup "$warmup" --skip-load
+        measure "$cluster" --seconds "$seconds" --warmup "$warmup" --skip-load
       fi
     done
   done
