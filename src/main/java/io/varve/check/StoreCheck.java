@@ -6,13 +6,13 @@ import io.varve.log.file.LogDirectory;
 import io.varve.log.file.LogFiles;
 import io.varve.log.segment.LogSettings;
 import io.varve.model.ErrorCode;
-import io.varve.model.ScrubTask;
-import io.varve.model.ServerPaths;
+import io.varve.model.PathRedactor;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.ScrubTask;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.StorageFile;
@@ -154,7 +154,7 @@ final class StoreCheck {
       findings.add(
           new Finding(
               "db/" + file.name(),
-              ServerPaths.removeFrom(problem),
+              PathRedactor.removeFrom(problem),
               refusal == null ? effect : effect + " The store does not open.",
               remedies.ofSst(database.resolve(file.name()), storeId(storage), refusal == null)));
     }

@@ -1,9 +1,9 @@
 package io.varve.commit;
 
-import io.varve.model.ServerPaths;
+import io.varve.model.PathRedactor;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 
 /** The state of a store, which decides whether reads and writes are allowed. Thread-safe. */
 public final class StoreStateMachine {
@@ -23,7 +23,7 @@ public final class StoreStateMachine {
 
   /** Why the store is not open, for clients; empty while it is. */
   public String reason() {
-    return ServerPaths.removeFrom(standing.reason());
+    return PathRedactor.removeFrom(standing.reason());
   }
 
   public boolean isOpen() {

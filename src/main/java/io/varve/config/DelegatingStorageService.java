@@ -1,7 +1,7 @@
 package io.varve.config;
 
-import io.varve.model.StorageStats;
 import io.varve.model.StoreException;
+import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.StorageBatch;

@@ -1,7 +1,7 @@
 package io.varve.config;
 
-import io.varve.model.StoreState;
-import io.varve.model.StoreStatus;
+import io.varve.model.status.StoreState;
+import io.varve.model.status.StoreStatus;
 import io.varve.session.StoreManager;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;

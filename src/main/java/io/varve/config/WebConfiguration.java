@@ -1,7 +1,7 @@
 package io.varve.config;
 
-import io.varve.model.HoldLimits;
 import io.varve.model.Retention;
+import io.varve.model.history.HoldLimits;
 import io.varve.mvcc.MvccSettings;
 import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;

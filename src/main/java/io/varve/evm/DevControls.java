@@ -6,11 +6,11 @@ import static io.varve.evm.ChainException.Kind.REFUSED;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.evm.model.Word;
-import io.varve.model.Change;
-import io.varve.model.ChangePage;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
+import io.varve.model.history.Change;
+import io.varve.model.history.ChangePage;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.varve.health;
 import io.varve.admission.WriteAdmission.Admitted;
 import io.varve.admission.WriteMonitorStats;
 import io.varve.jobs.WriteMonitor;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.session.StoreManager;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;

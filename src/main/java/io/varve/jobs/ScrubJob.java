@@ -3,11 +3,11 @@ package io.varve.jobs;
 import static java.util.stream.Collectors.toSet;
 
 import io.varve.model.ErrorCode;
-import io.varve.model.ScrubTask;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.ScrubTask;
 import io.varve.session.StoreManager;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.varve.log;
 
-import io.varve.model.Hold;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import io.varve.model.Retention;
+import io.varve.model.history.Hold;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import io.varve.admission.WriteAdmission.Ruling;
 import io.varve.admission.WriteMonitorStats;
 import io.varve.admission.WriteRules.Alarm;
 import io.varve.jobs.WriteMonitor;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.session.StoreManager;
 import java.util.EnumSet;
 import java.util.Locale;

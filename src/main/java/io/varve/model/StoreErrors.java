@@ -408,7 +408,7 @@ public final class StoreErrors {
     return new StoreException(
         ErrorCode.STORAGE_IO,
         "The store failed to " + operation + ": " + reason,
-        Map.of("operation", ServerPaths.removeFrom(operation)),
+        Map.of("operation", PathRedactor.removeFrom(operation)),
         cause);
   }
 

@@ -45,7 +45,7 @@ public final class StoreException extends RuntimeException {
 
   /** The message for a client. Unlike {@link #getMessage}, it names no directory of the server. */
   public String detail() {
-    return ABOUT_FILES.contains(code) ? ServerPaths.removeFrom(message()) : message();
+    return ABOUT_FILES.contains(code) ? PathRedactor.removeFrom(message()) : message();
   }
 
   private String message() {

@@ -6,7 +6,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.ReopenState;

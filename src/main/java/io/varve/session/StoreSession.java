@@ -2,7 +2,7 @@ package io.varve.session;
 
 import io.varve.feed.Feed;
 import io.varve.feed.FeedEnd;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.PageSnapshots;

@@ -1,9 +1,9 @@
 package io.varve.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.model.StorageStats;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.varve.txn;
 
 import io.varve.model.ErrorCode;
-import io.varve.model.Expiry;
 import io.varve.model.MirroredRange;
 import io.varve.model.StoreException;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.LatestVersionCheck;
+import io.varve.mvcc.schema.Expiry;
 import io.varve.txn.options.TransactionOptions;
 import java.time.Duration;
 import java.util.ArrayList;

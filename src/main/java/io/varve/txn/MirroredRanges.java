@@ -7,7 +7,7 @@ import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.varve.txn;
 
-import io.varve.model.ChangePage;
-import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
+import io.varve.model.history.ChangePage;
+import io.varve.model.history.HistoryEntry;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.options.TransactionOptions;

@@ -1,10 +1,10 @@
 package io.varve.txn;
 
 import io.varve.log.WriteSet;
-import io.varve.model.ChangePage;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
+import io.varve.model.history.ChangePage;
 import io.varve.mvcc.read.Snapshot;
 import java.util.function.Supplier;
 

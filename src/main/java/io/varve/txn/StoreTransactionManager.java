@@ -1,8 +1,6 @@
 package io.varve.txn;
 
 import io.varve.admission.WriteAdmission;
-import io.varve.model.ChangePage;
-import io.varve.model.HistoryEntry;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -10,6 +8,8 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
+import io.varve.model.history.ChangePage;
+import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.txn.Reservations.Reservation;

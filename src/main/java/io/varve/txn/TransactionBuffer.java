@@ -1,13 +1,13 @@
 package io.varve.txn;
 
 import io.varve.log.Write;
-import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.RevisionKey;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.Expiry;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.HashMap;

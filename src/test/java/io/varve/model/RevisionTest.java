@@ -3,10 +3,11 @@ package io.varve.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.varve.model.status.LostRevisions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests for {@link Revision}, {@link LostRange}, {@link StoreId} and {@link Retention}. */
+/** Tests for {@link Revision}, {@link LostRevisions}, {@link StoreId} and {@link Retention}. */
 final class RevisionTest {
   @Test
   void new_outsideOfWhatJsonHolds() {
@@ -22,7 +23,7 @@ final class RevisionTest {
 
   @Test
   void contains_edgesOfALostRange() {
-    LostRange range = new LostRange(new Revision(5), new Revision(7));
+    LostRevisions range = new LostRevisions(new Revision(5), new Revision(7));
 
     assertThat(range.contains(5)).isFalse();
     assertThat(range.contains(6)).isTrue();

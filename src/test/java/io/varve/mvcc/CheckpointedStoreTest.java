@@ -11,14 +11,14 @@ import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.LostRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
-import io.varve.model.StoreState;
-import io.varve.model.StoreStatus;
 import io.varve.model.Value;
+import io.varve.model.status.LostRevisions;
+import io.varve.model.status.StoreState;
+import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.CommitLogOptions;
@@ -118,7 +118,8 @@ final class CheckpointedStoreTest {
     StoreStatus status = restored.status();
     assertThat(status.state()).isEqualTo(StoreState.OPEN);
     assertThat(status.storeId()).isEqualTo(NEW_ID);
-    assertThat(status.revisions().lost()).containsExactly(new LostRange(made.revision(), ceiling));
+    assertThat(status.revisions().lost())
+        .containsExactly(new LostRevisions(made.revision(), ceiling));
     assertThat(ceiling.value()).isGreaterThanOrEqualTo(handedOut);
     StoreFailure.expect(
         ErrorCode.REVISION_LOST, () -> restored.snapshotAt(new Revision(revision + 1)));
@@ -224,8 +225,8 @@ final class CheckpointedStoreTest {
     model.checkNewest(third);
     assertThat(third.status().revisions().lost())
         .containsExactly(
-            new LostRange(new Revision(1), firstCeiling),
-            new LostRange(new Revision(101), ceiling));
+            new LostRevisions(new Revision(1), firstCeiling),
+            new LostRevisions(new Revision(101), ceiling));
     third.close();
   }
 

@@ -12,14 +12,14 @@ import io.varve.log.segment.HookedLogs;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRanges;
-import io.varve.model.LostRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
-import io.varve.model.StoreState;
+import io.varve.model.status.LostRevisions;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.recovery.LogOpener;
 import io.varve.mvcc.recovery.ReopenState;
@@ -131,7 +131,7 @@ final class LogRecoveryTest {
     model.loseAbove(1);
     model.checkNewest(store());
     assertThat(store().status().revisions().lost())
-        .containsExactly(new LostRange(rev(1), rev(BLOCK)));
+        .containsExactly(new LostRevisions(rev(1), rev(BLOCK)));
   }
 
   /** The machine ends at any change to the files of the log. */
@@ -206,7 +206,7 @@ final class LogRecoveryTest {
     model.checkNewest(store());
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     assertThat(store().status().revisions().lost())
-        .containsExactly(new LostRange(rev(2), rev(BLOCK)));
+        .containsExactly(new LostRevisions(rev(2), rev(BLOCK)));
     assertThat(logs.names()).contains(LOG + 2);
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(1), KeyRanges.ALL, 1));
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(2), KeyRanges.ALL, 1));

@@ -11,24 +11,24 @@ import io.varve.log.file.LogDirectory;
 import io.varve.log.file.MemoryLogs;
 import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTableLimits;
-import io.varve.model.CommitRecord;
-import io.varve.model.CommitRecord.KeyWrite;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
-import io.varve.model.HistoryEntry;
-import io.varve.model.Hold;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
-import io.varve.model.LostRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
-import io.varve.model.StoreState;
-import io.varve.model.StoreStatus;
+import io.varve.model.history.CommitRecord;
+import io.varve.model.history.CommitRecord.KeyWrite;
+import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.Hold;
+import io.varve.model.status.LostRevisions;
+import io.varve.model.status.StoreState;
+import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.mvcc.read.LogPins;
@@ -145,7 +145,7 @@ abstract class MvccStoreContract extends CrashFixture {
     model.checkFrom(store(), 0);
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     assertThat(store().status().revisions().lost())
-        .containsExactly(new LostRange(new Revision(2), new Revision(BLOCK)));
+        .containsExactly(new LostRevisions(new Revision(2), new Revision(BLOCK)));
     StoreException failure =
         StoreFailure.expect(ErrorCode.REVISION_LOST, () -> store().snapshotAt(new Revision(3)));
     assertThat(failure.context()).containsEntry("requested", 3L);
@@ -168,7 +168,7 @@ abstract class MvccStoreContract extends CrashFixture {
 
     model.checkNewest(store());
     assertThat(store().status().revisions().lost())
-        .containsExactly(new LostRange(Revision.ZERO, new Revision(BLOCK)));
+        .containsExactly(new LostRevisions(Revision.ZERO, new Revision(BLOCK)));
   }
 
   @Test
@@ -188,7 +188,7 @@ abstract class MvccStoreContract extends CrashFixture {
     model.checkNewest(store());
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     assertThat(store().status().revisions().lost())
-        .containsExactly(new LostRange(new Revision(recovered), new Revision(BLOCK)));
+        .containsExactly(new LostRevisions(new Revision(recovered), new Revision(BLOCK)));
   }
 
   @Test
@@ -277,7 +277,7 @@ abstract class MvccStoreContract extends CrashFixture {
     reopen(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     assertThat(store().status().revisions().lost())
-        .containsExactly(new LostRange(new Revision(1), new Revision(BLOCK)));
+        .containsExactly(new LostRevisions(new Revision(1), new Revision(BLOCK)));
     model.checkNewest(store());
     assertThat(commit(put("a", "2"))).isEqualTo(BLOCK + 1);
     reopen(settings(Durability.SYNC_ON_COMMIT));
@@ -361,7 +361,7 @@ abstract class MvccStoreContract extends CrashFixture {
     reopen(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     assertThat(store().status().revisions().lost())
-        .containsExactly(new LostRange(new Revision(1), new Revision(BLOCK)));
+        .containsExactly(new LostRevisions(new Revision(1), new Revision(BLOCK)));
     assertThat(commit(put("a", "4"))).isEqualTo(BLOCK + 1);
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);

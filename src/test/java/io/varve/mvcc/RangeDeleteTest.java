@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
 import io.varve.model.Durability;
-import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
+import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.VersionedKeyCodec;

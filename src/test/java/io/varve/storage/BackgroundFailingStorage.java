@@ -1,6 +1,6 @@
 package io.varve.storage;
 
-import io.varve.model.StorageStats;
+import io.varve.model.status.StorageStats;
 import org.jspecify.annotations.NullMarked;
 
 /** Can be told to have failed in the background, as an engine does in a compaction. */

@@ -1,7 +1,7 @@
 package io.varve.storage;
 
-import io.varve.model.StorageStats;
 import io.varve.model.StoreException;
+import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

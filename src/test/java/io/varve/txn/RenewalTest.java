@@ -2,16 +2,16 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.Change;
 import io.varve.model.Entry;
-import io.varve.model.HistoryEntry;
-import io.varve.model.Hold;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
+import io.varve.model.history.Change;
+import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.Hold;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneRequest;

@@ -3,7 +3,7 @@ package io.varve.cluster.consistency;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.cluster.model.Member;
-import io.varve.model.ServerPaths;
+import io.varve.model.PathRedactor;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -219,7 +219,7 @@ final class ConsistencyRpc {
       case StoreException ours -> ours.detail();
       case UncheckedIOException _, ExecutionException _ ->
           reason(requireNonNull(failure.getCause()));
-      case IOException io -> ServerPaths.removeFrom(String.valueOf(io.getMessage()));
+      case IOException io -> PathRedactor.removeFrom(String.valueOf(io.getMessage()));
       default -> failure.toString();
     };
   }

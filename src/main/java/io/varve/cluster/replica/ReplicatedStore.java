@@ -10,7 +10,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Replica;
 import io.varve.session.StoreManager;

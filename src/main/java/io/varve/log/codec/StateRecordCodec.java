@@ -2,9 +2,9 @@ package io.varve.log.codec;
 
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
-import io.varve.model.Hold;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
+import io.varve.model.history.Hold;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

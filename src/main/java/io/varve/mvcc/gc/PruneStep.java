@@ -1,10 +1,10 @@
 package io.varve.mvcc.gc;
 
 import io.varve.log.codec.VersionValueCodec;
-import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;

@@ -1,10 +1,10 @@
 package io.varve.mvcc.read;
 
 import io.varve.model.Entry;
-import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.Expiry;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.varve.mvcc.read;
 
 import io.varve.memtable.MemTableView;
 import io.varve.memtable.VersionNode;
-import io.varve.model.Expiry;
+import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
 import java.util.Arrays;

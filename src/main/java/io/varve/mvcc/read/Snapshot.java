@@ -1,10 +1,6 @@
 package io.varve.mvcc.read;
 
-import io.varve.model.Change;
-import io.varve.model.ChangePage;
 import io.varve.model.Entry;
-import io.varve.model.Expiry;
-import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
@@ -13,6 +9,10 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.history.Change;
+import io.varve.model.history.ChangePage;
+import io.varve.model.history.HistoryEntry;
+import io.varve.mvcc.schema.Expiry;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -8,7 +8,6 @@ import io.varve.log.CommitLog;
 import io.varve.memtable.MemTables;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
-import io.varve.model.FirstDamage;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -16,6 +15,7 @@ import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreFormat;
+import io.varve.storage.FirstCorruption;
 import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +35,7 @@ public final class SnapshotManager {
   private final LostRevisionTable lost;
   private final CommitTimes times;
   private final StoreFormat format;
-  private final FirstDamage damage;
+  private final FirstCorruption damage;
   private final InstantSource clock;
   private final VersionReader reader;
   private final VersionScan scan;
@@ -54,7 +54,7 @@ public final class SnapshotManager {
       LostRevisionTable lost,
       CommitTimes times,
       StoreFormat format,
-      FirstDamage damage,
+      FirstCorruption damage,
       InstantSource clock) {
     this.registry = registry;
     this.visibility = visibility;
@@ -93,7 +93,7 @@ public final class SnapshotManager {
     return recent;
   }
 
-  FirstDamage damage() {
+  FirstCorruption damage() {
     return damage;
   }
 

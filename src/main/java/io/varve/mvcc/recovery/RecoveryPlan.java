@@ -1,8 +1,8 @@
 package io.varve.mvcc.recovery;
 
-import io.varve.model.LostRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.schema.StoreMeta;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public record RecoveryPlan(
     long onDisk,
     long handedOut,
     @Nullable String readOnlyReason,
-    @Nullable LostRange lost,
+    @Nullable LostRevisions lost,
     boolean isDamaged) {
 
   /**
@@ -58,9 +58,9 @@ public record RecoveryPlan(
       return new RecoveryPlan(recovered, onDisk, handedOut, reason(found), null, true);
     }
     boolean wasSeen = missing || found.ceiling().visibleEarly();
-    LostRange lost =
+    LostRevisions lost =
         wasSeen && handedOut > recovered
-            ? new LostRange(new Revision(recovered), new Revision(handedOut))
+            ? new LostRevisions(new Revision(recovered), new Revision(handedOut))
             : null;
     return new RecoveryPlan(recovered, onDisk, handedOut, null, lost, missing);
   }

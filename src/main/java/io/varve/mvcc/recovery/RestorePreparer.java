@@ -1,9 +1,9 @@
 package io.varve.mvcc.recovery;
 
-import io.varve.model.LostRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -54,7 +54,7 @@ public final class RestorePreparer {
     long ceiling =
         LongStream.of(handedOut, meta.ceiling().revision(), revision.value()).max().getAsLong();
     Revision upTo = new Revision(Math.min(ceiling, Revision.MAX_VALUE));
-    meta.beginAnew(newId, new LostRange(revision, upTo), madeAt.toEpochMilli(), replacedLog);
+    meta.beginAnew(newId, new LostRevisions(revision, upTo), madeAt.toEpochMilli(), replacedLog);
     return upTo;
   }
 

@@ -5,7 +5,6 @@ import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
-import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;

@@ -1,8 +1,8 @@
 package io.varve.mvcc.schema;
 
-import io.varve.model.Hold;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.Hold;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import java.nio.ByteBuffer;

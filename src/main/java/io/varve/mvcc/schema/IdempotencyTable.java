@@ -7,9 +7,9 @@ import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
-import io.varve.model.LostRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
+import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
@@ -77,7 +77,7 @@ public final class IdempotencyTable {
   private volatile Total total;
 
   /** The ranges of lost commits, whose outcomes are ignored. */
-  private volatile List<LostRange> lostRanges = List.of();
+  private volatile List<LostRevisions> lostRanges = List.of();
 
   private record Total(long count, long bytes) {
     static final Total NONE = new Total(0, 0);
@@ -103,7 +103,7 @@ public final class IdempotencyTable {
     return new Total(fields.getLong(), fields.getLong());
   }
 
-  public void noteLost(List<LostRange> ranges) {
+  public void noteLost(List<LostRevisions> ranges) {
     lostRanges = List.copyOf(ranges);
   }
 

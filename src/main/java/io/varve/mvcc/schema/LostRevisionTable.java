@@ -1,8 +1,8 @@
 package io.varve.mvcc.schema;
 
-import io.varve.model.LostRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
@@ -42,7 +42,7 @@ public final class LostRevisionTable {
    * @param sinceMs up to here nothing is missing, in ms since 1970
    * @param untilMs when the store was first opened without it, or {@link #NEVER_OPENED}
    */
-  private record Loss(LostRange range, long sinceMs, long untilMs) {}
+  private record Loss(LostRevisions range, long sinceMs, long untilMs) {}
 
   private final StorageService storage;
   private final InstantSource clock;
@@ -59,13 +59,13 @@ public final class LostRevisionTable {
       for (rows.seek(PREFIX); StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         Revision above = StoreMeta.revision("lost", StoreMeta.numberAfter(PREFIX, rows.key()));
         long upTo = StoreMeta.fields("lost", rows.value(), Long.BYTES).getLong();
-        found.add(read(new LostRange(above, StoreMeta.revision("lost", upTo))));
+        found.add(read(new LostRevisions(above, StoreMeta.revision("lost", upTo))));
       }
     }
     losses = List.copyOf(found);
   }
 
-  private Loss read(LostRange range) {
+  private Loss read(LostRevisions range) {
     byte[] row =
         storage.get(ColumnFamily.META, StoreMeta.numbered(TIMES_PREFIX, range.above().value()));
     if (row == null) {
@@ -79,14 +79,14 @@ public final class LostRevisionTable {
    * Notes a loss; {@link #settle} must follow. One that is loaded already stays as it is; that
    * happens if nothing was committed after it.
    */
-  public void add(LostRange range) {
+  public void add(LostRevisions range) {
     if (!ranges().contains(range)) {
       storage.write(put(new StorageBatch(), range, 0));
     }
   }
 
   /** Adds the rows of a loss. Nothing is missing up to {@code sinceMs}. */
-  static StorageBatch put(StorageBatch rows, LostRange range, long sinceMs) {
+  static StorageBatch put(StorageBatch rows, LostRevisions range, long sinceMs) {
     putTimes(rows, new Loss(range, sinceMs, NEVER_OPENED));
     return rows.put(
         ColumnFamily.META,
@@ -118,7 +118,7 @@ public final class LostRevisionTable {
     }
   }
 
-  public List<LostRange> ranges() {
+  public List<LostRevisions> ranges() {
     return losses.stream().map(Loss::range).toList();
   }
 

@@ -3,11 +3,11 @@ package io.varve.mvcc.schema;
 import io.varve.log.Commit;
 import io.varve.log.LogIdentity;
 import io.varve.log.LogRecord;
-import io.varve.model.LostRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
@@ -275,7 +275,8 @@ public record StoreMeta(StorageService storage) {
    * Makes these the rows of another store, which continues from an older state. The store before
    * has committed revisions in {@code gone}, or may have. Writes one batch.
    */
-  public void beginAnew(StoreId id, LostRange gone, long sinceMs, @Nullable String replacedLog) {
+  public void beginAnew(
+      StoreId id, LostRevisions gone, long sinceMs, @Nullable String replacedLog) {
     StorageBatch rows = putLog(new StorageBatch(), LogRow.FIRST);
     if (replacedLog == null) {
       rows.delete(ColumnFamily.META, REPLACED_LOG_KEY);

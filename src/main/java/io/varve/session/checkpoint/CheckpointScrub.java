@@ -1,7 +1,7 @@
 package io.varve.session.checkpoint;
 
-import io.varve.model.ScrubTask;
 import io.varve.model.StoreException;
+import io.varve.mvcc.ScrubTask;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

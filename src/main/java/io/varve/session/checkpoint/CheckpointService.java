@@ -2,12 +2,12 @@ package io.varve.session.checkpoint;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
-import io.varve.model.ScrubTask;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.mvcc.CheckpointDescriptor;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.ScrubTask;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.schema.StoreFormat;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.varve.session.checkpoint;
 
 import io.varve.model.ErrorCode;
+import io.varve.model.PathRedactor;
 import io.varve.model.Revision;
-import io.varve.model.ServerPaths;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.mvcc.read.StateDigest;
@@ -153,7 +153,8 @@ final class CheckpointVerifier {
       return digest;
     } catch (StoreException e) {
       throwIfStopping(e);
-      problems.add("Its database cannot be read: " + ServerPaths.removeFrom(StoreErrors.damage(e)));
+      problems.add(
+          "Its database cannot be read: " + PathRedactor.removeFrom(StoreErrors.damage(e)));
     } catch (IllegalArgumentException _) {
       problems.add("The manifest names no revision.");
     }

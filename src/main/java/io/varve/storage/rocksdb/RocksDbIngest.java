@@ -1,6 +1,6 @@
 package io.varve.storage.rocksdb;
 
-import io.varve.model.FirstDamage;
+import io.varve.storage.FirstCorruption;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.SortedRows;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ final class RocksDbIngest implements SortedIngest {
   private final Target target;
   private final OperationGate gate;
   private final int entry;
-  private final FirstDamage damage;
+  private final FirstCorruption damage;
   private final SstWriter rows;
   private final SstWriter rest;
   private boolean closed;
@@ -39,7 +39,7 @@ final class RocksDbIngest implements SortedIngest {
    * ingestion.
    */
   RocksDbIngest(
-      Target target, String filePrefix, OperationGate gate, int entry, FirstDamage damage) {
+      Target target, String filePrefix, OperationGate gate, int entry, FirstCorruption damage) {
     this.damage = damage;
     this.target = target;
     this.gate = gate;

@@ -1,6 +1,6 @@
 package io.varve.storage.rocksdb;
 
-import io.varve.model.FirstDamage;
+import io.varve.storage.FirstCorruption;
 import io.varve.storage.StorageIterator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -14,7 +14,7 @@ import org.rocksdb.RocksIterator;
 final class RocksDbIterator implements StorageIterator {
   private final OperationGate gate;
   private final int entry;
-  private final FirstDamage damage;
+  private final FirstCorruption damage;
   private final ReadOptions options;
   private final RocksIterator cursor;
 
@@ -30,7 +30,7 @@ final class RocksDbIterator implements StorageIterator {
       ReadOptions options,
       OperationGate gate,
       int entry,
-      FirstDamage damage) {
+      FirstCorruption damage) {
     this.damage = damage;
     this.gate = gate;
     this.entry = entry;

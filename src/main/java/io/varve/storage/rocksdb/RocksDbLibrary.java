@@ -1,8 +1,8 @@
 package io.varve.storage.rocksdb;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.model.OwnDirectory;
 import io.varve.model.StoreErrors;
+import io.varve.model.UserTempDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,8 +60,10 @@ public final class RocksDbLibrary {
     if (!carried && !isOnLibraryPath()) {
       throw StoreErrors.libraryNotIncluded(IN_JAR);
     }
-    if (carried && OwnDirectory.isSupported() && System.getenv("ROCKSDB_SHAREDLIB_DIR") == null) {
-      load(OwnDirectory.path());
+    if (carried
+        && UserTempDirectory.isSupported()
+        && System.getenv("ROCKSDB_SHAREDLIB_DIR") == null) {
+      load(UserTempDirectory.path());
     } else {
       RocksDB.loadLibrary();
     }
@@ -81,7 +83,7 @@ public final class RocksDbLibrary {
   /** Unpacks the library into a directory unless it is there, and loads it. */
   static void load(Path directory) {
     try {
-      OwnDirectory.make(directory);
+      UserTempDirectory.make(directory);
       try (FileChannel channel =
               FileChannel.open(
                   directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -1,6 +1,6 @@
 package io.varve.storage.rocksdb;
 
-import io.varve.model.EngineTickers;
+import io.varve.model.status.EngineTickers;
 import java.util.EnumSet;
 import org.rocksdb.HistogramType;
 import org.rocksdb.Statistics;

@@ -2,11 +2,11 @@ package io.varve.storage.rocksdb;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.ErrorCode;
-import io.varve.model.FirstDamage;
-import io.varve.model.StorageStats;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.FirstCorruption;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageFile;
@@ -55,7 +55,7 @@ public final class RocksDbStorageService implements StorageService {
   private final Manifest manifest;
   private final RocksDbOptionsFactory options;
   private final OperationGate gate = new OperationGate();
-  private final FirstDamage damage = new FirstDamage();
+  private final FirstCorruption damage = new FirstCorruption();
   private final AtomicBoolean isDamageMarked = new AtomicBoolean();
   private final RocksDbDatabase database;
   private final RocksDB db;

@@ -1,10 +1,10 @@
 package io.varve.txn.conflict;
 
-import io.varve.model.Expiry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.mvcc.schema.Expiry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

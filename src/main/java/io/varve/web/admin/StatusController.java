@@ -7,10 +7,10 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
-import io.varve.model.HoldLimits;
-import io.varve.model.LostRange;
-import io.varve.model.StoreState;
-import io.varve.model.StoreStatus;
+import io.varve.model.history.HoldLimits;
+import io.varve.model.status.LostRevisions;
+import io.varve.model.status.StoreState;
+import io.varve.model.status.StoreStatus;
 import io.varve.session.StoreManager;
 import io.varve.txn.event.TransactionRates;
 import io.varve.txn.options.TransactionOptions;
@@ -149,7 +149,7 @@ final class StatusController {
   record LostRangeJson(
       @Schema(description = "The last revision before the range.", example = "700") long above,
       @Schema(description = "The last revision of the range.", example = "710") long upTo) {
-    static LostRangeJson of(LostRange range) {
+    static LostRangeJson of(LostRevisions range) {
       return new LostRangeJson(range.above().value(), range.upTo().value());
     }
   }

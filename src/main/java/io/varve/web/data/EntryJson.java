@@ -1,9 +1,9 @@
 package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.Change;
 import io.varve.model.Entry;
 import io.varve.model.Value;
+import io.varve.model.history.Change;
 import io.varve.web.http.ExpiryConverter;
 import io.varve.web.json.Bytes;
 import java.time.Instant;

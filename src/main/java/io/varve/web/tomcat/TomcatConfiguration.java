@@ -1,6 +1,6 @@
 package io.varve.web.tomcat;
 
-import io.varve.model.OwnDirectory;
+import io.varve.model.UserTempDirectory;
 import io.varve.web.http.SecurityHeaders;
 import io.varve.web.problem.ProblemWriter;
 import java.io.IOException;
@@ -63,12 +63,12 @@ public final class TomcatConfiguration
    * start, and leave them behind when it is killed.
    */
   private static void setDirectories(TomcatServletWebServerFactory server) {
-    if (!OwnDirectory.isSupported() || server.getBaseDirectory() != null) {
+    if (!UserTempDirectory.isSupported() || server.getBaseDirectory() != null) {
       return;
     }
-    Path base = OwnDirectory.path().resolve("tomcat");
+    Path base = UserTempDirectory.path().resolve("tomcat");
     try {
-      OwnDirectory.make(OwnDirectory.path());
+      UserTempDirectory.make(UserTempDirectory.path());
       Path documents = Files.createDirectories(base.resolve("documents"));
       server.setBaseDirectory(base.toFile());
       server.setDocumentRoot(documents.toFile());

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
 import io.varve.model.ErrorCode;
-import io.varve.model.Hold;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.history.Hold;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

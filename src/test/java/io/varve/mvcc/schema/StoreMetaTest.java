@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
 import io.varve.model.ErrorCode;
-import io.varve.model.LostRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
@@ -100,7 +100,7 @@ final class StoreMetaTest {
   @Test
   void beginAnew_keepsTheFirstId() {
     meta.openOrCreate(ID);
-    LostRange gone = new LostRange(new Revision(1), new Revision(1));
+    LostRevisions gone = new LostRevisions(new Revision(1), new Revision(1));
     assertThat(meta.lineageId()).isEqualTo(ID);
 
     meta.beginAnew(StoreId.of(1), gone, 0, null);
@@ -114,7 +114,7 @@ final class StoreMetaTest {
   void beginAnew_namesTheLogThatGoes() {
     meta.openOrCreate(ID);
     meta.logWasMade(new StoreMeta.LogRow(7, false), null);
-    LostRange gone = new LostRange(new Revision(5), new Revision(5));
+    LostRevisions gone = new LostRevisions(new Revision(5), new Revision(5));
 
     meta.beginAnew(StoreId.of(1), gone, 0, "0000000000abcdef-0000000000000007");
 
@@ -180,8 +180,8 @@ final class StoreMetaTest {
 
   @Test
   void lostRanges_goldenBytes() {
-    LostRange first = new LostRange(new Revision(5), new Revision(16));
-    LostRange second = new LostRange(new Revision(20), new Revision(32));
+    LostRevisions first = new LostRevisions(new Revision(5), new Revision(16));
+    LostRevisions second = new LostRevisions(new Revision(20), new Revision(32));
     storage.write(LostRevisionTable.put(new StorageBatch(), first, 1_000));
     losses.settle();
     losses.add(second);

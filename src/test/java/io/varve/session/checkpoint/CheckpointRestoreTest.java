@@ -6,7 +6,7 @@ import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
-import io.varve.model.StoreState;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.rocksdb.NoLeaks;
 import java.nio.file.Files;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.model.ErrorCode;
-import io.varve.model.StorageStats;
 import io.varve.model.StoreException;
+import io.varve.model.status.StorageStats;
 import io.varve.storage.BitRot;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;

@@ -5,8 +5,8 @@ import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.varve.model.FirstDamage;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.FirstCorruption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -186,7 +186,7 @@ final class RocksDbOptionsFactoryTest {
     String prefix = directory.resolve("test-").toString();
     try (var ingest =
         new RocksDbIngest(
-            database.ingestTarget(VERSIONS), prefix, gate, gate.enter(), new FirstDamage())) {
+            database.ingestTarget(VERSIONS), prefix, gate, gate.enter(), new FirstCorruption())) {
       ingest.put(RocksDbTestStore.key(1), new byte[10_000]); // compresses
       ingest.put(RocksDbTestStore.key(2), new byte[10_000]);
       ingest.commit();

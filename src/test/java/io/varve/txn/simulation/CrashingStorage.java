@@ -2,9 +2,9 @@ package io.varve.txn.simulation;
 
 import io.varve.log.file.LogDirectory;
 import io.varve.log.segment.HookedLogs;
-import io.varve.model.StorageStats;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedIngest;
 import io.varve.storage.SortedRows;

@@ -7,12 +7,12 @@ import io.varve.log.LogRetention;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.LostRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
-import io.varve.model.StoreState;
 import io.varve.model.Value;
+import io.varve.model.status.LostRevisions;
+import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
@@ -205,7 +205,7 @@ final class DamagedStoreTest {
       store.put(keys.getFirst(), "new");
       assertThat(store.store().visible().value()).isGreaterThan(COMMITS);
       assertThat(store.store().status().revisions().lost())
-          .extracting(LostRange::above)
+          .extracting(LostRevisions::above)
           .containsExactly(new Revision(recovered));
       ReadPoint lost = new ReadPoint.AtRevision(new Revision(COMMITS));
       assertThatExceptionOfType(StoreException.class)

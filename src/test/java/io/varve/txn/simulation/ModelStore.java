@@ -1,7 +1,6 @@
 package io.varve.txn.simulation;
 
 import io.varve.log.Write;
-import io.varve.model.Change;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Entry;
 import io.varve.model.IdempotencyId;
@@ -12,6 +11,7 @@ import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.RevisionKey;
 import io.varve.model.Value;
+import io.varve.model.history.Change;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
 import io.varve.model.ErrorCode;
-import io.varve.model.Hold;
 import io.varve.model.Revision;
+import io.varve.model.history.Hold;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

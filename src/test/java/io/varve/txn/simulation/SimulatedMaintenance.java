@@ -2,9 +2,9 @@ package io.varve.txn.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
 import io.varve.model.Retention;
+import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.LogTrimPolicy;
 import io.varve.mvcc.gc.PruneRequest;

@@ -10,11 +10,11 @@ import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.LostRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.MvccSettings;
 import io.varve.txn.Transaction;
 import io.varve.txn.TransactionSettings;
@@ -241,7 +241,7 @@ final class Simulation {
     return held;
   }
 
-  List<LostRange> lostRanges() {
+  List<LostRevisions> lostRanges() {
     return store.store().status().revisions().lost();
   }
 

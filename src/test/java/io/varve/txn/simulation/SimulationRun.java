@@ -6,10 +6,10 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
-import io.varve.model.LostRange;
 import io.varve.model.StoreException;
-import io.varve.model.StoreState;
-import io.varve.model.StoreStatus;
+import io.varve.model.status.LostRevisions;
+import io.varve.model.status.StoreState;
+import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.StoreCommits;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class SimulationRun {
   /** The revision that a crash must leave at least. */
   private long mustSurvive;
 
-  private List<LostRange> lostRanges = List.of();
+  private List<LostRevisions> lostRanges = List.of();
 
   SimulationRun(Simulation sim) {
     this.sim = sim;
@@ -292,7 +292,7 @@ final class SimulationRun {
     mustSurvive = recovered;
     sim.clockStepsBack = sim.store.store().status().clockStepsBack();
     assertThat(sim.clockStepsBack).isLessThanOrEqualTo(added.size());
-    List<LostRange> ranges = sim.lostRanges();
+    List<LostRevisions> ranges = sim.lostRanges();
     assertThat(model.lostRevisions())
         .as("revisions that were lost, in %s", ranges)
         .allMatch(revision -> isIn(ranges, revision));
@@ -302,7 +302,7 @@ final class SimulationRun {
     assertThat(lostRanges)
         .as("ranges that were lost before, now %s", ranges)
         .allMatch(range -> covers(ranges, range));
-    for (LostRange range : ranges) {
+    for (LostRevisions range : ranges) {
       if (!lostRanges.contains(range)) {
         model.lostUntil(range.above().value(), sim.clock.millis());
       }
@@ -338,11 +338,11 @@ final class SimulationRun {
     return revisions;
   }
 
-  private static boolean isIn(List<LostRange> ranges, long revision) {
+  private static boolean isIn(List<LostRevisions> ranges, long revision) {
     return ranges.stream().anyMatch(range -> range.contains(revision));
   }
 
-  private static boolean covers(List<LostRange> ranges, LostRange lost) {
+  private static boolean covers(List<LostRevisions> ranges, LostRevisions lost) {
     return ranges.stream()
         .anyMatch(
             range ->

@@ -2,8 +2,8 @@ package io.varve.bench;
 
 import io.varve.model.Entry;
 import io.varve.model.Key;
-import io.varve.model.StorageStats;
 import io.varve.model.Value;
+import io.varve.model.status.StorageStats;
 import io.varve.mvcc.MvccStore;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.bulk.AdaptiveBatchWriter;

@@ -1,7 +1,6 @@
 package io.varve.web.data.scan;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.ChangePage;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
@@ -10,6 +9,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.model.history.ChangePage;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.ReadPoint;

@@ -1,13 +1,13 @@
 package io.varve.bench.soak;
 
 import io.varve.model.Entry;
-import io.varve.model.HistoryEntry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.model.history.HistoryEntry;
 import io.varve.txn.Executed;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;

@@ -10,7 +10,7 @@ import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
-import io.varve.model.StoreStatus;
+import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.StorageService;

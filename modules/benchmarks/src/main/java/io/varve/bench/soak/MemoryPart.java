@@ -1,6 +1,6 @@
 package io.varve.bench.soak;
 
-import io.varve.model.StorageStats;
+import io.varve.model.status.StorageStats;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;

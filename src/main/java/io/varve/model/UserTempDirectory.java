@@ -15,11 +15,11 @@ import java.util.Set;
  * The directory {@code varve-<user>} for temporary files that all processes of a user share. Files
  * of a single process would be left behind each time one is killed.
  */
-public final class OwnDirectory {
+public final class UserTempDirectory {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
 
-  private OwnDirectory() {}
+  private UserTempDirectory() {}
 
   /** Whether the file system supports owners, which this directory requires. */
   public static boolean isSupported() {

@@ -3,7 +3,7 @@ package io.varve.model;
 import java.util.regex.Pattern;
 
 /** Keeps the directories of the server out of responses. Its log has the full paths. */
-public final class ServerPaths {
+public final class PathRedactor {
 
   /**
    * The directories of a path that is absolute or begins with a dot, but not those of the API, and
@@ -18,7 +18,7 @@ public final class ServerPaths {
   private static final Pattern RELATIVE_DIRECTORIES =
       Pattern.compile("(?<![^\\s'\"(\\[=])(?:[\\w.-]+/)+(?=(?:db|log|checkpoints)/[0-9A-Za-f])");
 
-  private ServerPaths() {}
+  private PathRedactor() {}
 
   /** Shortens each path in {@code text} to the name of its file, such as {@code db/000012.sst}. */
   public static String removeFrom(String text) {

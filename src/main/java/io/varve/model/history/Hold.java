@@ -1,5 +1,6 @@
-package io.varve.model;
+package io.varve.model.history;
 
+import io.varve.model.Revision;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.varve.model;
+package io.varve.model.status;
 
 /** The state of a store. */
 public enum StoreState {

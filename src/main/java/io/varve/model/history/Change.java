@@ -1,5 +1,8 @@
-package io.varve.model;
+package io.varve.model.history;
 
+import io.varve.model.Key;
+import io.varve.model.Revision;
+import io.varve.model.Value;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,7 @@
-package io.varve.model;
+package io.varve.model.history;
 
+import io.varve.model.Revision;
+import io.varve.model.Value;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,12 @@
-package io.varve.model;
+package io.varve.storage;
 
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers the first {@code STORAGE_CORRUPTED} error of an open store. Thread-safe. */
-public final class FirstDamage {
+public final class FirstCorruption {
   private final AtomicReference<@Nullable StoreException> first = new AtomicReference<>();
 
   /** Remembers {@code error} if it is the first that reports damage, and returns it. */

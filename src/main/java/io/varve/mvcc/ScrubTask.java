@@ -1,4 +1,4 @@
-package io.varve.model;
+package io.varve.mvcc;
 
 import java.util.function.LongSupplier;
 

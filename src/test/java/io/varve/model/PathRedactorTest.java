@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests for {@link ServerPaths}. */
-final class ServerPathsTest {
+/** Tests for {@link PathRedactor}. */
+final class PathRedactorTest {
 
   @ParameterizedTest
   @CsvSource(
@@ -25,7 +25,7 @@ final class ServerPathsTest {
           Try https://n2:8080/v1/kv                         | Try https://n2:8080/v1/kv
           """)
   void directories_areRemoved(String text, String expected) {
-    assertThat(ServerPaths.removeFrom(text)).isEqualTo(expected);
+    assertThat(PathRedactor.removeFrom(text)).isEqualTo(expected);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.varve.model;
+package io.varve.model.status;
 
 /**
  * The counters of a storage engine since it was opened. Zero for those that an engine does not

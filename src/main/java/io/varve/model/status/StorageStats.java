@@ -1,4 +1,4 @@
-package io.varve.model;
+package io.varve.model.status;
 
 /**
  * The statistics of a storage engine at one moment, for status, health and metrics. Zero for those

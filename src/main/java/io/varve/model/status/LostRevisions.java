@@ -1,4 +1,6 @@
-package io.varve.model;
+package io.varve.model.status;
+
+import io.varve.model.Revision;
 
 /**
  * Revisions that may have been visible and were lost in a crash or replaced by a restore.
@@ -6,7 +8,7 @@ package io.varve.model;
  * @param above the last revision that was recovered
  * @param upTo the last revision that may have been lost
  */
-public record LostRange(Revision above, Revision upTo) {
+public record LostRevisions(Revision above, Revision upTo) {
   public boolean contains(long revision) {
     return revision > above.value() && revision <= upTo.value();
   }

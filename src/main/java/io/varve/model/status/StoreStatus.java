@@ -1,5 +1,8 @@
-package io.varve.model;
+package io.varve.model.status;
 
+import io.varve.model.Durability;
+import io.varve.model.Revision;
+import io.varve.model.StoreId;
 import java.util.List;
 
 /**
@@ -41,7 +44,7 @@ public record StoreStatus(
       Revision durable,
       Revision flushed,
       Revision prunedTo,
-      List<LostRange> lost) {}
+      List<LostRevisions> lost) {}
 
   /**
    * Commits that are not in sorted files yet.

@@ -1,5 +1,6 @@
-package io.varve.model;
+package io.varve.model.history;
 
+import io.varve.model.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

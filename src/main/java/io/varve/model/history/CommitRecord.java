@@ -1,5 +1,8 @@
-package io.varve.model;
+package io.varve.model.history;
 
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

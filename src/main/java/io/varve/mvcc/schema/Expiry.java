@@ -1,4 +1,7 @@
-package io.varve.model;
+package io.varve.mvcc.schema;
+
+import io.varve.model.Key;
+import io.varve.model.Revision;
 
 /**
  * The expiry of a version of a key.

@@ -1,0 +1,5 @@
+/** The past of a store: versions of a key, changes since a revision, commits, and holds. */
+@NullMarked
+package io.varve.model.history;
+
+import org.jspecify.annotations.NullMarked;
