@@ -80,7 +80,7 @@ start $((port + 1)) --varve.mirrors.token.url="$VARVE_URL" \
   --varve.mirrors.token.prefix="b64:$(key evm/dev/s "$token")" --varve.mirrors.token.into=token/
 pay_ben 25
 paid="$(rpc eth_getBlockByNumber '"latest",false' | field revision)"
-until [[ "$(curl -sSf "$mirror/v1/admin/sync" | field revision)" -ge $paid ]]; do sleep 0.2; done
+until [[ "$(curl -sSf "$mirror/v1/admin/mirrors" | field revision)" -ge $paid ]]; do sleep 0.2; done
 # Solidity keeps balanceOf[ben] in the slot keccak256(ben, 0). Its key ends in the length of the slot (0x20) and the slot.
 slot="$(rpc web3_sha3 "\"0x$(word $ben)$(word 0)\"" | field result)"
 value="$(curl -sSf "$mirror/v1/kv-b64/$(key token/ "20${slot#0x}")" | od -An -tx1 | tr -d ' \n')"

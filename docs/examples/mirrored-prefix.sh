@@ -1,27 +1,27 @@
 #!/usr/bin/env bash
-# A prefix of one store, mirrored by another one. That one is at VARVE_FOLLOWER_URL and has the settings
+# A prefix of one store, mirrored by another one. That one is at VARVE_MIRROR_URL and has the settings
 #   varve.mirrors.settings.url=<VARVE_URL>
 #   varve.mirrors.settings.prefix=settings/
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-VARVE_FOLLOWER_URL="${VARVE_FOLLOWER_URL:-http://127.0.0.1:8081}"
+VARVE_MIRROR_URL="${VARVE_MIRROR_URL:-http://127.0.0.1:8081}"
 
-# follower METHOD PATH [BODY]: as call, but asks the follower.
-follower() {
-  VARVE_URL="$VARVE_FOLLOWER_URL" call "$@"
+# mirror METHOD PATH [BODY]: as call, but asks the mirror.
+mirror() {
+  VARVE_URL="$VARVE_MIRROR_URL" call "$@"
 }
 
-before="$(follower GET /v1/status | field revision)"
+before="$(mirror GET /v1/status | field revision)"
 
 say "One transaction at the source"
 call POST /v1/txn '{"success":[
   {"put":{"key":"settings/limit","value":"10"}},{"put":{"key":"settings/color","value":"red"}}]}'
 
-say "The follower applies it as one commit"
+say "The mirror applies it as one commit"
 grep -m 1 '"changes"' \
-  < <(curl -sfN -m 30 "$VARVE_FOLLOWER_URL/v1/watch?prefix=settings/&after=$before&progress=PT1S")
+  < <(curl -sfN -m 30 "$VARVE_MIRROR_URL/v1/watch?prefix=settings/&after=$before&progress=PT1S")
 
-say "How far the follower is: everything up to this revision of the source has been applied"
-follower GET /v1/admin/sync
+say "How far the mirror is: everything up to this revision of the source has been applied"
+mirror GET /v1/admin/mirrors
 
 say "The range can only be written at its source"
-follower PUT /v1/kv/settings/limit 20 || true
+mirror PUT /v1/kv/settings/limit 20 || true

@@ -71,10 +71,10 @@ async function draw() {
 /** What not every caller may see, or not every store has, is left out. */
 async function readLists() {
   const read = path => call('GET', path).catch(() => null);
-  const [checkpoints, holds, sync, cluster, caller] = await Promise.all(
-    ['/v1/admin/checkpoints', '/v1/admin/holds', '/v1/admin/sync', '/v1/cluster', '/v1/caller'].map(read));
+  const [checkpoints, holds, mirrors, cluster, caller] = await Promise.all(
+    ['/v1/admin/checkpoints', '/v1/admin/holds', '/v1/admin/mirrors', '/v1/cluster', '/v1/caller'].map(read));
   const isAdmin = caller?.actions.some(each => each.action === 'administer');
-  lists = {checkpoints: checkpoints?.checkpoints, holds: holds?.holds, followers: sync?.followers, cluster, isAdmin};
+  lists = {checkpoints: checkpoints?.checkpoints, holds: holds?.holds, mirrors: mirrors?.mirrors, cluster, isAdmin};
 }
 
 /** A button that sends a request, and tells of its end. */
@@ -149,9 +149,9 @@ function holds() {
     </form>`;
 }
 
-function followers() {
-  const path = each => `/v1/admin/sync/${encodeURIComponent(each.name)}`;
-  return table('Followed stores', ['Name', 'State', 'Applied up to', 'Actions'], lists.followers.map(each => [
+function mirrors() {
+  const path = each => `/v1/admin/mirrors/${encodeURIComponent(each.name)}`;
+  return table('Mirrors', ['Name', 'State', 'Applied up to', 'Actions'], lists.mirrors.map(each => [
     each.name, each.state, each.revision,
     each.state === 'PAUSED' ? action('Go on', 'POST', `${path(each)}/resume`) : action('Pause', 'POST', `${path(each)}/pause`),
   ]));
@@ -187,6 +187,6 @@ export function template() {
     </div>
     ${lists.checkpoints ? checkpoints() : nothing}
     ${lists.holds ? holds() : nothing}
-    ${lists.followers?.length ? followers() : nothing}
+    ${lists.mirrors?.length ? mirrors() : nothing}
     ${lists.cluster ? cluster() : nothing}`;
 }

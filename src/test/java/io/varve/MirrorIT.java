@@ -46,7 +46,7 @@ final class MirrorIT {
 
   /** Money that moves from account to account: whoever sees half of a transfer sees another sum. */
   @Test
-  void follower_seesTransactionsWhole_whateverFails() throws IOException, InterruptedException {
+  void mirror_seesTransactionsWhole_whateverFails() throws IOException, InterruptedException {
     int port = FreePorts.find(1).getFirst();
     BreakingNetwork network = new BreakingNetwork(port);
     String[] following = {
@@ -57,29 +57,29 @@ final class MirrorIT {
     Random random = new Random(11);
     AtomicBoolean isDone = new AtomicBoolean();
     ServerProcess source = start("source", port);
-    ServerProcess follower = start("follower", 0, following);
+    ServerProcess mirror = start("mirror", 0, following);
     CompletableFuture<Void> transfers =
         CompletableFuture.runAsync(() -> transfer(new Api(port), isDone));
     try {
       for (int fault = 0; fault < FAULTS; fault++) {
-        awaitCommits(follower.api());
+        awaitCommits(mirror.api());
         switch (random.nextInt(3)) {
           case 0 -> {
             source.kill();
             source = start("source", port);
           }
           case 1 -> {
-            follower.kill();
-            follower = start("follower", 0, following);
+            mirror.kill();
+            mirror = start("mirror", 0, following);
           }
           default -> network.breakAll();
         }
       }
-      awaitCommits(follower.api());
+      awaitCommits(mirror.api());
       isDone.set(true);
       transfers.join();
       Api there = source.api();
-      Api here = follower.api();
+      Api here = mirror.api();
       await()
           .atMost(ServerProcess.PATIENCE)
           .untilAsserted(
@@ -91,7 +91,7 @@ final class MirrorIT {
     } finally {
       isDone.set(true);
       source.close();
-      follower.close();
+      mirror.close();
       network.close();
     }
   }
@@ -121,25 +121,25 @@ final class MirrorIT {
   }
 
   /** Waits until more transfers have come through, and looks at the sum all the while. */
-  private static void awaitCommits(Api follower) {
-    long before = applied(follower);
+  private static void awaitCommits(Api mirror) {
+    long before = applied(mirror);
     await()
         .atMost(ServerProcess.PATIENCE)
         .until(
             () -> {
               long sum =
-                  entries(follower, "mirror/").values().stream().mapToLong(Long::parseLong).sum();
+                  entries(mirror, "mirror/").values().stream().mapToLong(Long::parseLong).sum();
               assertThat(sum).as("money there is").isZero();
-              return applied(follower) - before >= COMMITS;
+              return applied(mirror) - before >= COMMITS;
             });
   }
 
-  private static long applied(Api follower) {
-    return status(follower).get("commits").asLong();
+  private static long applied(Api mirror) {
+    return status(mirror).get("commits").asLong();
   }
 
-  private static JsonNode status(Api follower) {
-    return follower.get("/v1/admin/sync").json().get("followers").get(0);
+  private static JsonNode status(Api mirror) {
+    return mirror.get("/v1/admin/mirrors").json().get("mirrors").get(0);
   }
 
   /** Values by what follows the prefix. */
@@ -152,9 +152,9 @@ final class MirrorIT {
     return entries;
   }
 
-  /** What a follower has applied can be followed in turn. */
+  /** What a mirror has applied can be followed in turn. */
   @Test
-  void followers_canFollowEachOther() throws IOException {
+  void mirrors_canFollowEachOther() throws IOException {
     int port = FreePorts.find(1).getFirst();
     try (ServerProcess one = start("one", 0)) {
       one.api().put("/v1/kv/a/x", "1");
@@ -190,7 +190,7 @@ final class MirrorIT {
 
   /** Keys would come back to the store where they are written, here over another one. */
   @Test
-  void followers_inACircleAreBlocked() throws IOException, InterruptedException {
+  void mirrors_inACycleAreBlocked() throws IOException, InterruptedException {
     int first = FreePorts.find(1).getFirst();
     ServerProcess one = start("one", first);
     int second = FreePorts.find(1).getFirst();
@@ -215,7 +215,7 @@ final class MirrorIT {
       awaitState(two.api(), "CONNECTING");
       one = start("one", first, back);
       awaitState(one.api(), "BLOCKED");
-      assertThat(status(one.api()).get("reason").asString()).contains("circle");
+      assertThat(status(one.api()).get("reason").asString()).contains("cycle");
       assertThat(one.api().get("/v1/kv/a/x").body()).isEqualTo("1");
     } finally {
       one.close();
@@ -223,47 +223,51 @@ final class MirrorIT {
   }
 
   @Test
-  void follower_restsAndComparesAsItIsTold() throws IOException {
+  void mirror_restsAndComparesAsItIsTold() throws IOException {
     try (ServerProcess source = start("source", 0);
-        ServerProcess follower =
+        ServerProcess mirror =
             start(
-                "follower",
+                "mirror",
                 0,
                 // The first node of the source is down.
                 "--varve.mirrors.all.url=http://127.0.0.1:1,http://127.0.0.1:" + source.port(),
                 "--varve.mirrors.all.prefix=a/")) {
       source.api().put("/v1/kv/a/x", "1");
-      awaitState(follower.api(), "FOLLOWING");
-      tell(follower.api(), "pause");
-      awaitState(follower.api(), "PAUSED");
+      awaitState(mirror.api(), "FOLLOWING");
+      tell(mirror.api(), "pause");
+      awaitState(mirror.api(), "PAUSED");
       source.api().put("/v1/kv/a/x", "2");
-      tell(follower.api(), "resume");
+      tell(mirror.api(), "resume");
       await()
           .atMost(ServerProcess.PATIENCE)
-          .until(() -> entries(follower.api(), "a/").equals(Map.of("x", "2")));
-      long copies = status(follower.api()).get("copies").asLong();
-      tell(follower.api(), "resync");
+          .until(() -> entries(mirror.api(), "a/").equals(Map.of("x", "2")));
+      long copies = status(mirror.api()).get("copies").asLong();
+      tell(mirror.api(), "resync");
       await()
           .atMost(ServerProcess.PATIENCE)
-          .until(() -> status(follower.api()).get("copies").asLong() == copies + 1);
-      awaitState(follower.api(), "FOLLOWING");
-      assertThat(follower.api().get("/v1/kv/a/x?whole=true").status()).isEqualTo(200);
-      assertThat(follower.api().get("/v1/entries?prefix=a/&whole=true").status()).isEqualTo(200);
-      tell(follower.api(), "detach");
-      assertThat(follower.api().put("/v1/kv/a/x", "mine").status()).isEqualTo(200);
+          .until(() -> status(mirror.api()).get("copies").asLong() == copies + 1);
+      awaitState(mirror.api(), "FOLLOWING");
+      assertThat(mirror.api().get("/v1/kv/a/x?whole=true").status()).isEqualTo(200);
+      assertThat(mirror.api().get("/v1/entries?prefix=a/&whole=true").status()).isEqualTo(200);
+      var refusal = mirror.api().put("/v1/kv/a/x", "mine").json();
+      assertThat(refusal.get("mirror").asString()).isEqualTo("all");
+      assertThat(refusal.get("follower").asString()).as("the deprecated field").isEqualTo("all");
+      tell(mirror.api(), "detach");
+      assertThat(mirror.api().put("/v1/kv/a/x", "mine").status()).isEqualTo(200);
+      assertDeprecatedPathWorks(mirror.api());
     }
   }
 
   @Test
-  void follower_survivesTheReplacementOfEitherStore() throws IOException, InterruptedException {
+  void mirror_survivesTheReplacementOfEitherStore() throws IOException, InterruptedException {
     int port = FreePorts.find(1).getFirst();
     String url = "--varve.mirrors.all.url=http://127.0.0.1:" + port;
     String[] settings = {
       url, "--varve.mirrors.all.prefix=a/", "--varve.mirrors.all.overwrite=true"
     };
     ServerProcess source = start("source", port);
-    try (ServerProcess follower = start("follower", 0, settings)) {
-      Api here = follower.api();
+    try (ServerProcess mirror = start("mirror", 0, settings)) {
+      Api here = mirror.api();
       source.api().put("/v1/kv/a/x", "1", "Content-Type", "application/octet-stream");
       awaitEqual(source.api(), here);
       Response made = here.post("/v1/admin/checkpoints", "");
@@ -295,22 +299,32 @@ final class MirrorIT {
   }
 
   /** Waits until both stores have the same entries, with all their attributes. */
-  private static void awaitEqual(Api source, Api follower) {
+  private static void awaitEqual(Api source, Api mirror) {
     Function<Api, String> entries =
         api -> api.get("/v1/entries?prefix=a/").body().replaceAll("\"revision\":\\d+", "");
     await()
         .atMost(ServerProcess.PATIENCE)
-        .untilAsserted(() -> assertThat(entries.apply(follower)).isEqualTo(entries.apply(source)));
+        .untilAsserted(() -> assertThat(entries.apply(mirror)).isEqualTo(entries.apply(source)));
   }
 
-  private static void tell(Api follower, String what) {
-    Response answer = follower.post("/v1/admin/sync/all/" + what, "");
+  private static void tell(Api mirror, String what) {
+    Response answer = mirror.post("/v1/admin/mirrors/all/" + what, "");
     assertThat(answer.status()).as(what).isEqualTo(204);
   }
 
-  private static void awaitState(Api follower, String state) {
+  private static void assertDeprecatedPathWorks(Api mirror) {
+    var list = mirror.get("/v1/admin/sync");
+    assertThat(list.json().get("followers").get(0).get("state").asString()).isEqualTo("PAUSED");
+    assertThat(list.header("Deprecation")).matches("@[0-9]+");
+    var resumed = mirror.post("/v1/admin/sync/all/resume", "");
+    assertThat(resumed.status()).isEqualTo(204);
+    assertThat(resumed.header("Deprecation")).matches("@[0-9]+");
+    assertThat(status(mirror).get("state").asString()).isNotEqualTo("PAUSED");
+  }
+
+  private static void awaitState(Api mirror, String state) {
     await()
         .atMost(ServerProcess.PATIENCE)
-        .until(() -> status(follower).get("state").asString().equals(state));
+        .until(() -> status(mirror).get("state").asString().equals(state));
   }
 }

@@ -58,7 +58,7 @@ final class EvmConfiguration {
     return new EvmPools(callThreads, limits, admission, shared);
   }
 
-  /** Reserves the keys of the chain, before the web server or a follower can write. */
+  /** Reserves the keys of the chain, before the web server or a mirror can write. */
   @Bean
   Chain chain(
       EvmProperties evm,

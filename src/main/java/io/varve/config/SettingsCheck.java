@@ -44,7 +44,7 @@ final class SettingsCheck implements EnvironmentPostProcessor {
       Set.of(
           "VARVE_CACHE_DIR",
           "VARVE_CURL_OPTIONS",
-          "VARVE_FOLLOWER_URL",
+          "VARVE_MIRROR_URL",
           "VARVE_JAR",
           "VARVE_JAVA_OPTIONS",
           "VARVE_RPC_URL",

@@ -44,9 +44,9 @@ import org.slf4j.LoggerFactory;
 public final class Mirror implements AutoCloseable {
   /*
    * Each commit of the source becomes one commit here, which also holds the position of the
-   * follower. So it is applied exactly once, whatever crashes when, and readers see transactions
+   * mirror. So it is applied exactly once, whatever crashes when, and readers see transactions
    * whole. It is ordered only if the position is still that of the previous commit, so two
-   * followers of one name cannot both apply it.
+   * mirrors of one name cannot both apply it.
    *
    * If the source has trimmed its log past that position, the range is compared with a snapshot and
    * the differences are written. Until that is done, the position says that the range is not whole.
@@ -76,8 +76,7 @@ public final class Mirror implements AutoCloseable {
   private static final int MAX_PENDING = 1_000;
 
   /**
-   * How many copies in a row the source's log may be trimmed behind, before the follower is
-   * blocked.
+   * How many copies in a row the source's log may be trimmed behind, before the mirror is blocked.
    */
   private static final int MAX_OVERTAKEN = 3;
 
@@ -100,7 +99,8 @@ public final class Mirror implements AutoCloseable {
   private static final Set<String> OTHER_HISTORY =
       Set.of(ErrorCode.REVISION_LOST.name(), ErrorCode.REVISION_IN_FUTURE.name());
 
-  private static final String STORE_REPLACED = "This store was reopened or restored.";
+  private static final String STORE_REPLACED =
+      "This store was reopened or restored; reconnecting to the source.";
 
   private final MirrorSettings settings;
   private final StoreManager sessions;
@@ -109,7 +109,7 @@ public final class Mirror implements AutoCloseable {
   private final Thread thread;
 
   private volatile MirrorState state = MirrorState.CONNECTING;
-  private volatile String reason = "It has not begun yet.";
+  private volatile String reason = "The mirror has not started yet.";
   private volatile boolean isPaused;
   private volatile boolean isClosed;
   private volatile @Nullable WatchStream stream;
@@ -120,10 +120,10 @@ public final class Mirror implements AutoCloseable {
   /** How often an operator has asked for a copy of the range. */
   private final AtomicInteger copiesAsked = new AtomicInteger();
 
-  /** How many of those are complete or dropped. Used by the thread of the follower. */
+  /** How many of those are complete or dropped. Used by the thread of the mirror. */
   private int copiesDone;
 
-  /** The request for a copy that has met its source. Used by the thread of the follower. */
+  /** The request for a copy that has met its source. Used by the thread of the mirror. */
   private int copiesBegun;
 
   /** The source that this request has met: the consent does not extend to its successor. */
@@ -147,7 +147,7 @@ public final class Mirror implements AutoCloseable {
     this.clock = clock;
     this.currentMs = clock.millis();
     this.thread =
-        Thread.ofPlatform().name("varve-sync-" + settings.name()).daemon().unstarted(this::run);
+        Thread.ofPlatform().name("varve-mirror-" + settings.name()).daemon().unstarted(this::run);
   }
 
   public void start() {
@@ -167,8 +167,8 @@ public final class Mirror implements AutoCloseable {
       }
       int asked = copiesAsked.get();
       if (sessions.state() == StoreState.FOLLOWING) {
-        dropResync(asked, "this node no longer leads");
-        reason = "This node does not lead its cluster; the leader applies the commits.";
+        dropResync(asked, "this node is no longer the leader");
+        reason = "This node is not the leader of its cluster; the leader runs the mirror.";
         state = MirrorState.CONNECTING;
         currentMs = clock.millis(); // the leader reports the lag
         LockSupport.parkNanos(this, RETRY.toNanos());
@@ -186,7 +186,7 @@ public final class Mirror implements AutoCloseable {
       new Session(sessions.current(), asked).follow();
     } catch (VarveException e) {
       if (copiesBegun != asked) {
-        dropResync(asked, "its source does not answer");
+        dropResync(asked, "its source does not respond");
       }
       if (OTHER_HISTORY.contains(e.code())) {
         rest(MirrorErrors.sourceReplaced(settings.name()));
@@ -196,16 +196,20 @@ public final class Mirror implements AutoCloseable {
     } catch (StoreException e) {
       rest(e);
     } catch (RuntimeException | Error e) { // such as a lack of memory, which may pass
-      log.error("The follower {} has failed, and tries again", settings.name(), e);
-      rest("", "It has failed: the log of the service says why.");
+      log.error(
+          "Mirror {} failed unexpectedly; retrying in {} s", settings.name(), RETRY.toSeconds(), e);
+      rest("", "The mirror failed unexpectedly and is retrying. See the log of the service.");
     }
   }
 
-  /** A resync accepts the source that answers now, not whichever store comes next. */
+  /** A resync accepts the source that responds now, not whichever store comes next. */
   private void dropResync(int asked, String why) {
     if (copiesDone != asked) {
       copiesDone = asked;
-      log.warn("The resync of {} is dropped, since {}. Call it again.", settings.name(), why);
+      log.warn(
+          "The resync of mirror {} was canceled because {}. Request the resync again.",
+          settings.name(),
+          why);
     }
   }
 
@@ -219,7 +223,7 @@ public final class Mirror implements AutoCloseable {
     }
     reason = why;
     if (BLOCKING.contains(code)) {
-      log.warn("The follower {} is blocked: {}", settings.name(), why);
+      log.warn("Mirror {} is blocked until it is resumed or resynced: {}", settings.name(), why);
       state = MirrorState.BLOCKED;
     } else {
       state = MirrorState.CONNECTING;
@@ -227,7 +231,7 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
-  /** One session of the store, and one stream. Used by the thread of the follower. */
+  /** One session of the store, and one stream. Used by the thread of the mirror. */
   private final class Session {
     private final StoreSession store;
     private final Mirrors mirrors;
@@ -263,7 +267,7 @@ public final class Mirror implements AutoCloseable {
               .snapshot()
               .maxCommitBytes(MAX_COMMIT_BYTES)
               .progress(PROGRESS)
-              .follower(self.text());
+              .mirror(self.text());
       if (at != null && at.whole() && asked == copiesDone) {
         watch.after(at.storeId() + "-" + at.revision());
       }
@@ -303,7 +307,7 @@ public final class Mirror implements AutoCloseable {
       if (overtaken == MAX_OVERTAKEN) {
         throw MirrorErrors.overtaken(settings.name());
       }
-      reason = "The range is compared with its source.";
+      reason = "Comparing the range with its source and writing the differences.";
       state = MirrorState.COPYING;
       copies.incrementAndGet();
       copy = null;
@@ -399,7 +403,7 @@ public final class Mirror implements AutoCloseable {
     state = MirrorState.FOLLOWING;
   }
 
-  /** The key under which a key of the source is kept. */
+  /** The key under which a key of the source is stored. */
   private Key here(VarveKey there) {
     byte[] from = there.bytes();
     int cut = settings.prefix().length();
@@ -410,7 +414,7 @@ public final class Mirror implements AutoCloseable {
     return Key.wrap(key);
   }
 
-  /** The range under which keys of the source are kept; all of them are in the followed range. */
+  /** The range under which keys of the source are stored; all of them are in the followed range. */
   private KeyRange here(WatchEvent.DeletedRange there) {
     KeyRange all = KeyRange.prefix(settings.into());
     return new KeyRange(
@@ -452,7 +456,7 @@ public final class Mirror implements AutoCloseable {
   private String reason() {
     VarveException broken = brokenFor();
     if (isPaused) {
-      return "It was paused by an operator.";
+      return "The mirror was paused by an operator.";
     }
     if (broken != null) {
       return broken.problem().detail();
@@ -502,9 +506,9 @@ public final class Mirror implements AutoCloseable {
     interruptStream();
   }
 
-  /** Continues from the current position, also after the follower was blocked. */
+  /** Continues from the current position, also after the mirror was blocked. */
   public void resume() {
-    reason = "It connects.";
+    reason = "Connecting to the source.";
     state = MirrorState.CONNECTING;
     isPaused = false;
     LockSupport.unpark(thread);
@@ -525,7 +529,7 @@ public final class Mirror implements AutoCloseable {
     LockSupport.unpark(thread);
   }
 
-  /** Stops; what was applied stays, and the next start goes on there. */
+  /** Stops; what was applied stays, and the next start resumes there. */
   @Override
   public void close() {
     isClosed = true;

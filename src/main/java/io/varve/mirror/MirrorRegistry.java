@@ -12,47 +12,47 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The followers of this store, by name. Thread-safe. */
+/** The mirrors of this store, by name. Thread-safe. */
 public final class MirrorRegistry implements AutoCloseable {
   private final StoreManager sessions;
   private final Map<String, Mirror> byName = new TreeMap<>();
 
-  /** Creates the collection; {@link #start} starts the followers. */
+  /** Creates the collection; {@link #start} starts the mirrors. */
   public MirrorRegistry(StoreManager sessions, Collection<Mirror> all) {
     this.sessions = sessions;
-    all.forEach(follower -> byName.put(follower.settings().name(), follower));
+    all.forEach(mirror -> byName.put(mirror.settings().name(), mirror));
   }
 
   public void start() {
     byName.values().forEach(Mirror::start);
   }
 
-  /** All followers that are enabled, in the order of their names. */
+  /** All mirrors that are enabled, in the order of their names. */
   public Collection<Mirror> all() {
     return Collections.unmodifiableCollection(byName.values());
   }
 
-  /** The ranges whose followers are not enabled in the settings. */
+  /** The ranges whose mirrors are not enabled in the settings. */
   public List<MirroredRange> disabled() {
     return sessions.latest().transactions().mirrors().ranges().stream()
-        .filter(range -> !byName.containsKey(range.follower()))
+        .filter(range -> !byName.containsKey(range.mirror()))
         .toList();
   }
 
-  /** Returns the status of each follower, disabled ones last. May read the disk. */
+  /** Returns the status of each mirror, disabled ones last. May read the disk. */
   public List<MirrorStatus> status() {
     List<MirrorStatus> all = new ArrayList<>(byName.values().stream().map(Mirror::status).toList());
     Mirrors mirrors = sessions.latest().transactions().mirrors();
     for (MirroredRange range : disabled()) {
       var settings =
-          new MirrorSettings(range.follower(), null, range.source(), range.prefix(), false);
-      String reason = "It is not enabled in the settings. Detach it to write to the range.";
+          new MirrorSettings(range.mirror(), null, range.source(), range.prefix(), false);
+      String reason = "The mirror is not enabled in the settings. Detach it to write to the range.";
       all.add(
           new MirrorStatus(
               settings,
               MirrorState.DISABLED,
               reason,
-              mirrors.position(range.follower()),
+              mirrors.position(range.mirror()),
               null,
               0,
               0,
@@ -61,22 +61,24 @@ public final class MirrorRegistry implements AutoCloseable {
     return all;
   }
 
-  /** The follower of this name. Throws NOT_FOUND. */
+  /** The mirror of this name. Throws NOT_FOUND. */
   public Mirror find(String name) {
     Mirror found = byName.get(name);
     if (found == null) {
-      throw StoreErrors.of(ErrorCode.NOT_FOUND, "There is no follower of this name.");
+      throw StoreErrors.of(
+          ErrorCode.NOT_FOUND,
+          "There is no enabled mirror of this name. GET /v1/admin/mirrors lists the mirrors.");
     }
     return found;
   }
 
   /**
-   * Releases the range of a follower: its keys stay and can be written again. The follower, if the
+   * Releases the range of a mirror: its keys stay and can be written again. The mirror, if the
    * settings still have it, is paused. Throws NOT_FOUND.
    */
   public void detach(String name) {
     var mirrors = sessions.transactions().mirrors();
-    boolean isDisabled = disabled().stream().anyMatch(range -> range.follower().equals(name));
+    boolean isDisabled = disabled().stream().anyMatch(range -> range.mirror().equals(name));
     if (!isDisabled) {
       find(name).pause();
     }

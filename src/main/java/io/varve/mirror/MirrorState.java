@@ -1,6 +1,6 @@
 package io.varve.mirror;
 
-/** The state of a follower. */
+/** The state of a mirror. */
 public enum MirrorState {
   /** It has no connection to its source, or cannot write here for now, and tries again. */
   CONNECTING,

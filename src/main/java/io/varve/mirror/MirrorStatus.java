@@ -4,7 +4,7 @@ import io.varve.model.MirrorPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a follower at one moment.
+ * The status of a mirror at one moment.
  *
  * @param reason why it does not follow; empty while it does
  * @param position how far it is, or null if it has not begun

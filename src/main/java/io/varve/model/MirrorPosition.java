@@ -9,8 +9,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of a follower in the history of its source store. It is kept as an outcome of the
- * commit that advances the follower, so a crash preserves both or neither.
+ * The position of a mirror in the history of its source store. It is kept as an outcome of the
+ * commit that advances the mirror, so a crash preserves both or neither.
  *
  * <pre>
  * store id, 8 bytes | revision, 8 | time in ms since 1970, 8 | flags, 1: 01 whole | origins, 8 each
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeMs when the source committed that revision, in milliseconds since 1970; 0 if not known
  * @param whole whether the range has exactly the state of that revision; false while it is being
  *     copied
- * @param origins the stores that the data passed through before, to detect circles
+ * @param origins the stores that the data passed through before, to detect cycles
  */
 public record MirrorPosition(
     StoreId storeId, long revision, long timeMs, boolean whole, List<StoreId> origins) {
@@ -37,7 +37,7 @@ public record MirrorPosition(
     origins = List.copyOf(origins);
   }
 
-  /** The id under which the position of the follower {@code name} is kept. */
+  /** The id under which the position of the mirror {@code name} is kept. */
   public static IdempotencyId idOf(String name) {
     CRC32C first = new CRC32C();
     CRC32C second = new CRC32C();
@@ -46,7 +46,7 @@ public record MirrorPosition(
     return new IdempotencyId(ID_PREFIX, first.getValue() << Integer.SIZE | second.getValue());
   }
 
-  /** Encodes this position as the outcome record of the follower {@code name}. */
+  /** Encodes this position as the outcome record of the mirror {@code name}. */
   public IdempotencyRecord toOutcome(String name) {
     ByteBuffer content =
         ByteBuffer.allocate(HEAD_BYTES + Long.BYTES * origins.size())
@@ -58,7 +58,7 @@ public record MirrorPosition(
     return IdempotencyRecord.of(idOf(name), FOR_EVER, content.array());
   }
 
-  /** Returns the record that clears the position of the follower {@code name}. */
+  /** Returns the record that clears the position of the mirror {@code name}. */
   public static IdempotencyRecord none(String name) {
     return IdempotencyRecord.of(idOf(name), FOR_EVER, new byte[0]);
   }

@@ -202,7 +202,7 @@ final class Committer implements AutoCloseable {
     private List<Conflict> conflicts = List.of();
 
     /**
-     * The follower that commits, or null; {@link #isCurrent} checks that its position is unchanged.
+     * The mirror that commits, or null; {@link #isCurrent} checks that its position is unchanged.
      */
     private @Nullable String owner;
 
@@ -369,10 +369,10 @@ final class Committer implements AutoCloseable {
   }
 
   /**
-   * Orders the commit of a follower; the supplier returned waits until it is visible. Throws
+   * Orders the commit of a mirror; the supplier returned waits until it is visible. Throws
    * TRANSACTION_CONFLICT unless {@code isCurrent} holds, which is checked under the commit lock.
    *
-   * @param owner the name of the follower; null to write outcomes only
+   * @param owner the name of the mirror; null to write outcomes only
    */
   Supplier<Revision> beginOwned(
       @Nullable String owner,

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges that belong to followers. Every commit checks them. A change is a commit of its own,
- * so every later commit sees it. Thread-safe.
+ * The ranges that belong to mirrors. Every commit checks them. A change is a commit of its own, so
+ * every later commit sees it. Thread-safe.
  *
  * <p>Kept as one outcome: for each range the length of the name, 4 bytes; the name, UTF-8; the
  * length of the prefix, 4 bytes; the prefix; and likewise the prefix in the source.
@@ -60,7 +60,7 @@ final class MirroredRanges {
   static IdempotencyRecord record(List<MirroredRange> ranges) {
     List<byte[]> parts = new ArrayList<>();
     for (MirroredRange range : ranges) {
-      parts.add(range.follower().getBytes(StandardCharsets.UTF_8));
+      parts.add(range.mirror().getBytes(StandardCharsets.UTF_8));
       parts.add(range.prefix().array());
       parts.add(range.source().array());
     }
@@ -86,12 +86,12 @@ final class MirroredRanges {
   }
 
   /**
-   * Throws RANGE_IS_MIRRORED if a change touches the range of a follower other than {@code owner}.
+   * Throws RANGE_IS_MIRRORED if a change touches the range of a mirror other than {@code owner}.
    * Exact only under the commit lock.
    */
   void requireFree(WriteSet changes, @Nullable String owner) {
     for (MirroredRange range : all) {
-      if (!range.follower().equals(owner) && changes.touches(range.prefix())) {
+      if (!range.mirror().equals(owner) && changes.touches(range.prefix())) {
         throw MirrorErrors.mirrored(range);
       }
     }

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges that are mirrored from another store, and the commits of their followers. Thread-safe.
+ * The ranges that are mirrored from another store, and the commits of their mirrors. Thread-safe.
  */
 public final class Mirrors {
   private final MvccStore store;
@@ -41,7 +41,7 @@ public final class Mirrors {
     this.limits = limits;
   }
 
-  /** The ranges of all followers, running or not. */
+  /** The ranges of all mirrors, running or not. */
   public List<MirroredRange> ranges() {
     return ranges.all();
   }
@@ -54,11 +54,11 @@ public final class Mirrors {
   }
 
   /**
-   * Gives a range to its follower, the only writer there until {@link #detach}. Does nothing if the
-   * follower has it already; if the source prefix has changed, the follower starts over. Throws
-   * RANGE_IS_MIRRORED if the follower has another range, or if this one overlaps with the range of
-   * another follower. Also throws it if the range has keys, unless {@code overwrite} allows the
-   * follower to delete them.
+   * Gives a range to its mirror, the only writer there until {@link #detach}. Does nothing if the
+   * mirror has it already; if the source prefix has changed, the mirror starts over. Throws
+   * RANGE_IS_MIRRORED if the mirror has another range, or if this one overlaps with the range of
+   * another mirror. Also throws it if the range has keys, unless {@code overwrite} allows the
+   * mirror to delete them.
    */
   public synchronized void attach(MirroredRange range, boolean overwrite) {
     List<MirroredRange> before = ranges.all();
@@ -66,12 +66,12 @@ public final class Mirrors {
       return;
     }
     List<MirroredRange> after = new ArrayList<>(before);
-    boolean isKnown = after.removeIf(own -> isOf(range.follower(), own));
+    boolean isKnown = after.removeIf(own -> isOf(range.mirror(), own));
     for (MirroredRange other : before) {
-      if (isOf(range.follower(), other) && !other.prefix().equals(range.prefix())) {
+      if (isOf(range.mirror(), other) && !other.prefix().equals(range.prefix())) {
         throw MirrorErrors.elsewhere(other);
       }
-      if (!isOf(range.follower(), other) && other.overlaps(range)) {
+      if (!isOf(range.mirror(), other) && other.overlaps(range)) {
         throw MirrorErrors.overlapping(range, other);
       }
     }
@@ -79,7 +79,7 @@ public final class Mirrors {
       throw MirrorErrors.notEmpty(range);
     }
     after.add(range);
-    set(after, isKnown ? List.of(MirrorPosition.none(range.follower())) : List.of());
+    set(after, isKnown ? List.of(MirrorPosition.none(range.mirror())) : List.of());
     // Checked again, now that no other writer can add keys to the range.
     if (!overwrite && !isEmpty(range)) {
       set(before, List.of());
@@ -88,19 +88,19 @@ public final class Mirrors {
   }
 
   /**
-   * Throws RANGE_IS_MIRRORED if the follower was detached and the range has keys. They may have
-   * been written since, so a setting from before is no consent to overwrite them.
+   * Throws RANGE_IS_MIRRORED if the mirror was detached and the range has keys. They may have been
+   * written since, so a setting from before is no consent to overwrite them.
    */
   public void requireNotDetached(MirroredRange range) {
-    boolean isAttached = ranges.all().stream().anyMatch(own -> isOf(range.follower(), own));
-    boolean wasAttached = store.outcomes().find(MirrorPosition.idOf(range.follower())) != null;
+    boolean isAttached = ranges.all().stream().anyMatch(own -> isOf(range.mirror(), own));
+    boolean wasAttached = store.outcomes().find(MirrorPosition.idOf(range.mirror())) != null;
     if (wasAttached && !isAttached && !isEmpty(range)) {
       throw MirrorErrors.detached(range);
     }
   }
 
-  private static boolean isOf(String follower, MirroredRange range) {
-    return range.follower().equals(follower);
+  private static boolean isOf(String mirror, MirroredRange range) {
+    return range.mirror().equals(mirror);
   }
 
   private boolean isEmpty(MirroredRange range) {
@@ -110,11 +110,11 @@ public final class Mirrors {
     }
   }
 
-  /** Takes the range from a follower and forgets its position. The keys stay. */
-  public synchronized void detach(String follower) {
+  /** Takes the range from a mirror and forgets its position. The keys stay. */
+  public synchronized void detach(String mirror) {
     List<MirroredRange> after = new ArrayList<>(ranges.all());
-    if (after.removeIf(range -> isOf(follower, range))) {
-      set(after, List.of(MirrorPosition.none(follower)));
+    if (after.removeIf(range -> isOf(mirror, range))) {
+      set(after, List.of(MirrorPosition.none(mirror)));
     }
   }
 
@@ -142,22 +142,22 @@ public final class Mirrors {
 
   /**
    * Returns the stores that the keys of {@code range} have passed through, as lineage ids, this
-   * store last. {@code follower} is the store that wants to mirror the range. Throws
+   * store last. {@code mirror} is the store that wants to mirror the range. Throws
    * RANGE_IS_MIRRORED if it is one of the origins, and RANGE_NOT_WHOLE while the range is still
    * being copied to this store.
    */
-  public List<StoreId> origins(KeyRange range, StoreId follower) {
+  public List<StoreId> origins(KeyRange range, StoreId mirror) {
     Set<StoreId> origins = new LinkedHashSet<>();
     MirroredRange copied = null;
     for (MirroredRange mirrored : overlapping(range)) {
-      MirrorPosition position = position(mirrored.follower());
+      MirrorPosition position = position(mirrored.mirror());
       if (position != null) {
         origins.addAll(position.origins());
       }
       copied = position == null || !position.whole() ? mirrored : copied;
     }
     origins.add(store.lineageId());
-    if (origins.contains(follower)) {
+    if (origins.contains(mirror)) {
       throw MirrorErrors.circle();
     }
     if (copied != null) {
@@ -173,14 +173,13 @@ public final class Mirrors {
   }
 
   /**
-   * Throws RANGE_NOT_WHOLE while a follower is copying keys of {@code range}. Throws
-   * REVISION_PRUNED if {@code read} is older than the end of the last copy, since it may show a
-   * partial one.
+   * Throws RANGE_NOT_WHOLE while a mirror is copying keys of {@code range}. Throws REVISION_PRUNED
+   * if {@code read} is older than the end of the last copy, since it may show a partial one.
    */
   public void requireWhole(KeyRange range, Revision read) {
     for (MirroredRange mirrored : overlapping(range)) {
-      MirrorPosition position = position(mirrored.follower());
-      CommittedIdempotencyRecord whole = store.outcomes().find(wholeId(mirrored.follower()));
+      MirrorPosition position = position(mirrored.mirror());
+      CommittedIdempotencyRecord whole = store.outcomes().find(wholeId(mirrored.mirror()));
       if (position == null || !position.whole() || whole == null) {
         throw MirrorErrors.notWhole(mirrored);
       }
@@ -191,15 +190,13 @@ public final class Mirrors {
   }
 
   /** The id of the outcome kept by the commit that completed a copy. */
-  private static IdempotencyId wholeId(String follower) {
-    return IdempotencyId.of("varve", "whole " + follower);
+  private static IdempotencyId wholeId(String mirror) {
+    return IdempotencyId.of("varve", "whole " + mirror);
   }
 
-  /**
-   * The position of a follower, in commits that may not be visible yet; null if it has not begun.
-   */
-  public @Nullable MirrorPosition position(String follower) {
-    CommittedIdempotencyRecord kept = store.outcomes().find(MirrorPosition.idOf(follower));
+  /** The position of a mirror, in commits that may not be visible yet; null if it has not begun. */
+  public @Nullable MirrorPosition position(String mirror) {
+    CommittedIdempotencyRecord kept = store.outcomes().find(MirrorPosition.idOf(mirror));
     return kept == null ? null : MirrorPosition.of(kept.record());
   }
 
@@ -213,30 +210,30 @@ public final class Mirrors {
   }
 
   /**
-   * Orders a commit of a follower together with its new position; the supplier returned waits until
-   * it is visible. Throws TRANSACTION_CONFLICT if the follower is no longer at {@code before},
-   * since another one runs under its name, or if it has lost its range. Throws KEY_TOO_LARGE for a
-   * key that could not be read here; no other limit applies to data from a source.
+   * Orders a commit of a mirror together with its new position; the supplier returned waits until
+   * it is visible. Throws TRANSACTION_CONFLICT if the mirror is no longer at {@code before}, since
+   * another one runs under its name, or if it has lost its range. Throws KEY_TOO_LARGE for a key
+   * that could not be read here; no other limit applies to data from a source.
    *
    * @param changes the changes in its range; empty to move only the position
    */
   public Supplier<Revision> begin(
-      String follower,
+      String mirror,
       @Nullable MirrorPosition before,
       MirrorPosition after,
       WriteSet changes,
       @Nullable String label) {
     changes.writes().forEach(write -> limits.check(write.key()));
     List<IdempotencyRecord> outcomes = new ArrayList<>(2);
-    outcomes.add(after.toOutcome(follower));
+    outcomes.add(after.toOutcome(mirror));
     if (after.whole() && (before == null || !before.whole())) {
-      outcomes.add(IdempotencyRecord.of(wholeId(follower), MirrorPosition.FOR_EVER, new byte[0]));
+      outcomes.add(IdempotencyRecord.of(wholeId(mirror), MirrorPosition.FOR_EVER, new byte[0]));
     }
-    return committer.beginOwned(follower, () -> isAt(follower, before), changes, outcomes, label);
+    return committer.beginOwned(mirror, () -> isAt(mirror, before), changes, outcomes, label);
   }
 
-  private boolean isAt(String follower, @Nullable MirrorPosition position) {
-    return ranges.all().stream().anyMatch(range -> isOf(follower, range))
-        && Objects.equals(position(follower), position);
+  private boolean isAt(String mirror, @Nullable MirrorPosition position) {
+    return ranges.all().stream().anyMatch(range -> isOf(mirror, range))
+        && Objects.equals(position(mirror), position);
   }
 }

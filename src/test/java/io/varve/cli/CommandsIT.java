@@ -126,6 +126,7 @@ final class CommandsIT {
           checkpoint rm                        | 2 | ''
           verify nothing                       | 1 | ''
           sync                                 | 0 | ''
+          mirrors pause nothing                | 1 | ''
           sync pause nothing                   | 1 | ''
           top --times 1                        | 0 | *
           status --output json                 | 0 | *

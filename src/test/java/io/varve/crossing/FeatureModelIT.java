@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // the test sets the fields
 final class FeatureModelIT {
   private static final Duration MIRROR_TIMEOUT = Duration.ofSeconds(30);
-  private static final String MIRROR = "/v1/admin/sync/all";
+  private static final String MIRROR = "/v1/admin/mirrors/all";
 
   private enum Event {
     HOLD_AND_PRUNE,
@@ -196,7 +196,8 @@ final class FeatureModelIT {
 
   /** The mirror must keep its keys until it is told to accept the state {@code next}. */
   private void resyncBlockedMirror(StoreModel next) {
-    awaitMirror("a blocked mirror", () -> mirror.get("/v1/admin/sync").body().contains("BLOCKED"));
+    awaitMirror(
+        "a blocked mirror", () -> mirror.get("/v1/admin/mirrors").body().contains("BLOCKED"));
     softly.assertThat(Views.scan(mirror, "")).as("a blocked mirror").isEqualTo(model.newest());
     var _ = call(mirror, MIRROR + "/resync", "");
     model = next;

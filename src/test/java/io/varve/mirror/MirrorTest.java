@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A follower whose source is cut off or replaced. The test plays the source. */
+/** A mirror whose source is cut off or replaced. The test plays the source. */
 @Timeout(120)
 final class MirrorTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -54,22 +54,22 @@ final class MirrorTest {
   void sourceThatIsCutOff_showsAsLag_andThenAsConnecting() throws Exception {
     HttpServer source = startSource();
     try (StoreManager sessions = open();
-        Mirror follower = follow(source, sessions)) {
-      follower.start();
+        Mirror mirror = follow(source, sessions)) {
+      mirror.start();
       HttpExchange first = accept();
       send(first, "{\"snapshotEnd\":7}");
-      await().atMost(PATIENCE).until(() -> follower.state() == MirrorState.FOLLOWING);
+      await().atMost(PATIENCE).until(() -> mirror.state() == MirrorState.FOLLOWING);
       now = now.plusSeconds(3);
-      assertThat(follower.lagMs()).as("no report is overdue").isZero();
+      assertThat(mirror.lagMs()).as("no report is overdue").isZero();
       now = now.plusSeconds(2);
-      assertThat(follower.lagMs()).isEqualTo(5_000);
+      assertThat(mirror.lagMs()).isEqualTo(5_000);
 
       send(first, "{\"goaway\":\"NOT_READY\",\"retryMs\":1}");
       HttpExchange second = accept();
       assertThat(second.getRequestURI().getQuery()).contains("after=" + SOURCE + "-7");
-      assertThat(follower.state()).isEqualTo(MirrorState.CONNECTING);
+      assertThat(mirror.state()).isEqualTo(MirrorState.CONNECTING);
       send(second, "{\"progress\":7}");
-      await().atMost(PATIENCE).until(() -> follower.lagMs() == 0);
+      await().atMost(PATIENCE).until(() -> mirror.lagMs() == 0);
     } finally {
       source.stop(0);
     }
@@ -86,8 +86,8 @@ final class MirrorTest {
       throws Exception {
     HttpServer source = startSource();
     try (StoreManager sessions = open();
-        Mirror follower = follow(source, sessions)) {
-      follower.start();
+        Mirror mirror = follow(source, sessions)) {
+      mirror.start();
       HttpExchange first = accept();
       send(first, ENTRY);
       send(first, "{\"snapshotEnd\":7,\"entries\":1}");
@@ -97,13 +97,13 @@ final class MirrorTest {
       if (hasSnapshot) {
         send(accept(OTHER), EMPTY_SNAPSHOT);
       }
-      await().atMost(PATIENCE).until(() -> follower.state() == MirrorState.BLOCKED);
-      assertThat(follower.status().reason()).contains("resync");
+      await().atMost(PATIENCE).until(() -> mirror.state() == MirrorState.BLOCKED);
+      assertThat(mirror.status().reason()).contains("resync");
       assertThat(entry(sessions))
           .extracting(Entry::value)
           .isEqualTo(Value.wrap(new byte[0], "application/octet-stream").expiringAt(1_000));
 
-      follower.copyAnew();
+      mirror.copyAnew();
       send(accept(OTHER), EMPTY_SNAPSHOT);
       await().atMost(PATIENCE).until(() -> entry(sessions) == null);
     } finally {
@@ -115,17 +115,17 @@ final class MirrorTest {
   void resyncWhileTheSourceIsDown_doesNotAcceptTheNextOne() throws Exception {
     HttpServer source = startSource();
     try (StoreManager sessions = open();
-        Mirror follower = follow(source, sessions)) {
-      follower.start();
+        Mirror mirror = follow(source, sessions)) {
+      mirror.start();
       HttpExchange first = accept();
       send(first, ENTRY);
       send(first, "{\"snapshotEnd\":7,\"entries\":1}");
       await().atMost(PATIENCE).until(() -> entry(sessions) != null);
 
-      follower.copyAnew();
+      mirror.copyAnew();
       refuse(403, "FORBIDDEN");
       send(accept(OTHER), EMPTY_SNAPSHOT);
-      await().atMost(PATIENCE).until(() -> follower.state() == MirrorState.BLOCKED);
+      await().atMost(PATIENCE).until(() -> mirror.state() == MirrorState.BLOCKED);
       assertThat(entry(sessions)).isNotNull();
     } finally {
       source.stop(0);
@@ -136,14 +136,14 @@ final class MirrorTest {
   void ownStoreThatIsReplaced_isNoticedInAQuietRange() throws Exception {
     HttpServer source = startSource();
     try (StoreManager sessions = open();
-        Mirror follower = follow(source, sessions)) {
-      follower.start();
+        Mirror mirror = follow(source, sessions)) {
+      mirror.start();
       HttpExchange first = accept();
       send(first, "{\"snapshotEnd\":7}");
-      await().atMost(PATIENCE).until(() -> follower.state() == MirrorState.FOLLOWING);
+      await().atMost(PATIENCE).until(() -> mirror.state() == MirrorState.FOLLOWING);
 
       var _ = sessions.whileClosed(_ -> true);
-      assertThat(follower.state()).isEqualTo(MirrorState.CONNECTING);
+      assertThat(mirror.state()).isEqualTo(MirrorState.CONNECTING);
       send(first, "{\"progress\":9}");
       assertThat(accept().getRequestURI().getQuery()).contains("after=" + SOURCE + "-7");
     } finally {

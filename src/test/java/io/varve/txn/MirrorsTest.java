@@ -43,8 +43,8 @@ final class MirrorsTest {
   @SuppressWarnings("NullAway.Init") // the same
   private Mirrors mirrors;
 
-  private static MirroredRange range(String follower, String prefix) {
-    return new MirroredRange(follower, Key.of(prefix), Key.of("there/"));
+  private static MirroredRange range(String mirror, String prefix) {
+    return new MirroredRange(mirror, Key.of(prefix), Key.of("there/"));
   }
 
   @BeforeEach
@@ -111,7 +111,7 @@ final class MirrorsTest {
     assertThat(mirrors.ranges()).containsExactly(BANK);
   }
 
-  /** The range is its follower's, which may never come. */
+  /** The range is its mirror's, which may never come. */
   @Test
   void expiredKeyOfARange_doesNotKeepOthers() {
     for (String key : List.of("bank/a", "beside/1", "beside/2")) {
@@ -255,12 +255,12 @@ final class MirrorsTest {
   @Test
   void origins_areThoseOfTheRange() {
     StoreId own = fixture.store.lineageId();
-    StoreId follower = StoreId.of(99);
+    StoreId mirror = StoreId.of(99);
     mirrors.attach(BANK, false);
-    StoreFailure.expect(ErrorCode.RANGE_NOT_WHOLE, () -> mirrors.origins(KeyRange.ALL, follower));
+    StoreFailure.expect(ErrorCode.RANGE_NOT_WHOLE, () -> mirrors.origins(KeyRange.ALL, mirror));
     apply(null, at(1, true), "bank/a");
 
-    assertThat(mirrors.origins(KeyRange.ALL, follower)).containsExactly(BEFORE_IT, SOURCE, own);
+    assertThat(mirrors.origins(KeyRange.ALL, mirror)).containsExactly(BEFORE_IT, SOURCE, own);
     KeyRange beside = KeyRange.prefix(Key.of("c"));
     assertThat(mirrors.origins(beside, SOURCE)).containsExactly(own);
     for (StoreId inCircle : List.of(BEFORE_IT, SOURCE, own)) {

@@ -216,6 +216,8 @@ final class OpenApiIT {
             info ->
                 info.getPatternValues().stream()
                     .filter(pattern -> pattern.startsWith("/v1/"))
+                    // The deprecated path of the mirrors is served, and no longer offered.
+                    .filter(pattern -> !pattern.startsWith("/v1/admin/sync"))
                     // It is there to refuse an empty key.
                     .filter(pattern -> !info.getPatternValues().contains(pattern + "/**"))
                     .forEach(

@@ -142,17 +142,16 @@ final class ExamplesIT {
 
   @Test
   void mirroredPrefix_arrivesWholeAndIsReadOnly() throws Exception {
-    Path other = Files.createDirectory(temp.resolve("follower"));
+    Path other = Files.createDirectory(temp.resolve("mirror"));
     try (ServerProcess source = ServerProcess.start(temp, "source", HEAP);
-        ServerProcess follower =
+        ServerProcess mirror =
             ServerProcess.start(
                 other,
-                "follower",
+                "mirror",
                 HEAP,
                 "--varve.mirrors.settings.url=" + url(source),
                 "--varve.mirrors.settings.prefix=settings/")) {
-      Map<String, String> both =
-          Map.of("VARVE_URL", url(source), "VARVE_FOLLOWER_URL", url(follower));
+      Map<String, String> both = Map.of("VARVE_URL", url(source), "VARVE_MIRROR_URL", url(mirror));
       assertThat(run("mirrored-prefix.sh", both))
           .contains(
               "\"changes\":[{\"key\":\"settings/color\",\"value\":\"red\"},"

@@ -25,91 +25,91 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Lists and controls followers: ranges that follow other stores. */
+/** Lists and controls mirrors: copies of ranges of other stores. */
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
 final class MirrorsController {
-  private static final String PATH = "/v1/admin/sync";
+  static final String PATH = "/v1/admin/mirrors";
 
-  private final MirrorRegistry followers;
+  private final MirrorRegistry mirrors;
 
-  MirrorsController(MirrorRegistry followers) {
-    this.followers = followers;
+  MirrorsController(MirrorRegistry mirrors) {
+    this.mirrors = mirrors;
   }
 
-  @Operation(summary = "List the followers")
+  @Operation(summary = "List the mirrors")
   @ApiResponse(
       responseCode = "200",
       description =
-          "Followers that run come first, then those that keep a range but are not in the"
+          "Mirrors that run come first, then those that keep a range but are not in the"
               + " settings.")
   @Requires(Requires.Permission.OPERATE)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  AllFollowers listFollowers() {
-    return new AllFollowers(followers.status().stream().map(FollowerJson::of).toList());
+  AllMirrors listMirrors() {
+    return new AllMirrors(mirrors.status().stream().map(MirrorJson::of).toList());
   }
 
   @Operation(
-      summary = "Pause a follower",
-      description = "The follower pauses until it is resumed or the service restarts.")
-  @FollowerName
+      summary = "Pause a mirror",
+      description = "The mirror pauses until it is resumed or the service restarts.")
+  @MirrorName
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/pause")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void pauseFollower(@PathVariable String name) {
-    followers.find(name).pause();
+  void pauseMirror(@PathVariable String name) {
+    mirrors.find(name).pause();
   }
 
   @Operation(
-      summary = "Resume a follower",
-      description = "Also continues a blocked follower, once the cause is fixed.")
-  @FollowerName
+      summary = "Resume a mirror",
+      description = "Also continues a blocked mirror, once the cause is fixed.")
+  @MirrorName
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/resume")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void resumeFollower(@PathVariable String name) {
-    followers.find(name).resume();
+  void resumeMirror(@PathVariable String name) {
+    mirrors.find(name).resume();
   }
 
   @Operation(
-      summary = "Compare the range of a follower with its source",
+      summary = "Compare the range of a mirror with its source",
       description =
           "Writes what differs, and then continues from there. This also accepts a source that was"
               + " restored or replaced: keys that it does not have are deleted.")
-  @FollowerName
+  @MirrorName
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{name}/resync")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void resyncFollower(@PathVariable String name) {
-    followers.find(name).copyAnew();
+  void resyncMirror(@PathVariable String name) {
+    mirrors.find(name).copyAnew();
   }
 
   @Operation(
-      summary = "Detach a follower from its range",
+      summary = "Detach a mirror from its range",
       description =
-          "The keys stay and can be written again, and the position of the follower is deleted."
-              + " Remove the follower from the settings; otherwise it starts from the beginning at"
+          "The keys stay and can be written again, and the position of the mirror is deleted."
+              + " Remove the mirror from the settings; otherwise it starts from the beginning at"
               + " the next start of the service.")
-  @FollowerName
+  @MirrorName
   @PostMapping(path = PATH + "/{name}/detach")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void detachFollower(@PathVariable String name) {
-    followers.detach(name);
+  void detachMirror(@PathVariable String name) {
+    mirrors.detach(name);
   }
 
-  @Schema(name = "Followers", description = "The followers of this store.")
-  record AllFollowers(
-      @Schema(description = "The followers, in the order of their names.")
-          List<FollowerJson> followers) {}
+  @Schema(name = "Mirrors", description = "The mirrors of this store.")
+  record AllMirrors(
+      @Schema(description = "The mirrors, in the order of their names.")
+          List<MirrorJson> mirrors) {}
 
   @Schema(
-      name = "Follower",
+      name = "Mirror",
       description =
-          "A follower: it keeps a range of this store equal to a range of another store, its"
+          "A mirror: it keeps a range of this store equal to a range of another store, its"
               + " source.")
-  record FollowerJson(
-      @Schema(description = "The name of the follower, as in the settings.", example = "settings")
+  record MirrorJson(
+      @Schema(description = "The name of the mirror, as in the settings.", example = "settings")
           String name,
       @Schema(
               description = "The address of the source; omitted if the settings do not contain it.",
@@ -119,10 +119,10 @@ final class MirrorsController {
           Bytes prefix,
       @Schema(description = "The prefix of the keys in this store.", example = "settings/")
           Bytes into,
-      @Schema(description = "The state of the follower.", example = "FOLLOWING") MirrorState state,
+      @Schema(description = "The state of the mirror.", example = "FOLLOWING") MirrorState state,
       @Schema(
-              description = "Why the follower does not follow; omitted while it does.",
-              example = "It was paused by an operator.")
+              description = "Why the mirror does not follow; omitted while it does.",
+              example = "The mirror was paused by an operator.")
           @Nullable String reason,
       @Schema(
               description = "The id of the source's store; omitted before the first copy.",
@@ -135,7 +135,7 @@ final class MirrorsController {
       @Schema(
               description =
                   "The delay of the newest commit or, if the range is not up to date, the time"
-                      + " since it was; omitted for a disabled follower.",
+                      + " since it was; omitted for a disabled mirror.",
               example = "PT0.012S")
           @Nullable Duration lag,
       @Schema(description = "The number of commits applied since the start.", example = "1024")
@@ -144,9 +144,9 @@ final class MirrorsController {
           long changes,
       @Schema(description = "How many times the range was compared since the start.", example = "1")
           long copies) {
-    static FollowerJson of(MirrorStatus status) {
+    static MirrorJson of(MirrorStatus status) {
       MirrorPosition position = status.position();
-      return new FollowerJson(
+      return new MirrorJson(
           status.settings().name(),
           status.settings().source(),
           Bytes.of(status.settings().prefix()),
@@ -162,16 +162,16 @@ final class MirrorsController {
     }
   }
 
-  /** Documents a call about one follower. */
+  /** Documents a call about one mirror. */
   @Parameter(
       name = "name",
       in = ParameterIn.PATH,
       required = true,
-      description = "The name of the follower.",
+      description = "The name of the mirror.",
       example = "settings")
   @ApiResponse(responseCode = "204", description = "The call took effect.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @java.lang.annotation.Target(java.lang.annotation.ElementType.METHOD)
   @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)
-  private @interface FollowerName {}
+  private @interface MirrorName {}
 }

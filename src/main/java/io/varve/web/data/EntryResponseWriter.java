@@ -57,7 +57,7 @@ public final class EntryResponseWriter {
 
   /**
    * Reads the entry of {@code key} in the state that {@code query} names. Throws KEY_NOT_FOUND or,
-   * if the query has {@code whole}, RANGE_NOT_WHOLE while a follower copies the key.
+   * if the query has {@code whole}, RANGE_NOT_WHOLE while a mirror copies the key.
    */
   Entry read(HttpServletResponse response, Key key, QueryParameters query) {
     ReadPoint point = query.readPoint();

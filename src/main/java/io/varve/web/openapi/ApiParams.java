@@ -126,7 +126,7 @@ public final class ApiParams {
   @Parameter(
       name = "whole",
       description =
-          "Answers 503 if a follower has not copied the whole range yet. By default, the read"
+          "Answers 503 if a mirror has not copied the whole range yet. By default, the read"
               + " returns what has been copied so far.",
       schema = @Schema(type = "boolean", defaultValue = "false"),
       example = "true")

@@ -108,7 +108,9 @@ public record ProblemJson(
             example = "1000")
         @Nullable Long retryAfterMs,
     @Schema(description = "The job that is running.", example = "flush") @Nullable String job,
-    @Schema(description = "The follower that mirrors the range.", example = "settings")
+    @Schema(description = "The mirror that owns the range.", example = "settings")
+        @Nullable String mirror,
+    @Schema(description = "The former name of `mirror`.", example = "settings", deprecated = true)
         @Nullable String follower,
     @Schema(description = "The checkpoint that is damaged.", example = "20261124T104500Z-r913")
         @Nullable String checkpoint,

@@ -41,7 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class WatchController {
   private static final String PATH = "/v1/watch";
 
-  /** The header that tells a follower which stores the range comes through, this one last. */
+  /** The header that tells a mirror which stores the range comes through, this one last. */
   private static final String ORIGINS = "Varve-Origins";
 
   private final StoreManager stores;
@@ -120,12 +120,17 @@ final class WatchController {
       schema = @Schema(type = "string", defaultValue = "PT10S"),
       example = "PT10S")
   @Parameter(
-      name = "follower",
+      name = "mirror",
       description =
           "For a store that mirrors the range: its original id, from before any restore. The caller"
               + " must then have access to the whole range, and the range must not come from that"
               + " store. The log after a snapshot is kept until it has been sent, for an hour at"
               + " most.",
+      example = "3f2a9c01d4e5b678")
+  @Parameter(
+      name = "follower",
+      deprecated = true,
+      description = "The former name of `mirror`.",
       example = "3f2a9c01d4e5b678")
   @Parameter(
       name = "Last-Event-ID",

@@ -62,7 +62,7 @@ record WatchRequest(
         start(query, request.getHeader(LAST_EVENT_ID)),
         !query.has("values") || query.flag("values"),
         query.flag("previous"),
-        mirror(query.text("follower")),
+        mirror(query),
         progress(query));
   }
 
@@ -115,11 +115,13 @@ record WatchRequest(
     }
   }
 
-  private static @Nullable StoreId mirror(@Nullable String text) {
+  private static @Nullable StoreId mirror(QueryParameters query) {
+    String name = query.has("mirror") ? "mirror" : "follower";
+    String text = query.text(name);
     try {
       return text == null ? null : new StoreId(text);
     } catch (IllegalArgumentException _) {
-      throw StoreErrors.malformed("follower", "This must be the id of a store.");
+      throw StoreErrors.malformed(name, "This must be the id of a store.");
     }
   }
 

@@ -72,7 +72,7 @@ final class WatchStreamer {
       WatchOutput out) {
     Revision start = startRevision(watch, session);
     try (Watcher watcher = watch(session.feed(), watch.range(), start)) {
-      // Not for a follower that resumes: it could keep the same part forever, an hour at a time.
+      // Not for a mirror that resumes: it could keep the same part forever, an hour at a time.
       if (watch.mirror() != null && watch.start() instanceof WatchRequest.Start.Snapshot) {
         watcher.keepLog();
       }

@@ -157,7 +157,8 @@ final class AccessMatrixIT {
             many(),
             transactions(),
             service(),
-            followers(),
+            mirrors("/v1/admin/mirrors"),
+            mirrors("/v1/admin/sync"),
             group(),
             actuator(),
             documents())
@@ -255,9 +256,9 @@ final class AccessMatrixIT {
         new Endpoint("DELETE", holds + "/{id}", holds + "/unknown", "", OPERATE));
   }
 
-  private static List<Endpoint> followers() {
+  private static List<Endpoint> mirrors(String path) {
     List<Endpoint> all = new ArrayList<>();
-    String path = "/v1/admin/sync";
+
     all.add(Endpoint.of("GET", path, "", OPERATE));
     for (String call : List.of("pause", "resume", "resync", "detach")) {
       all.add(

@@ -142,14 +142,14 @@ final class WatchAccessIT {
 
   /** A copy of a part of the range would pass for the whole of it. */
   @Test
-  void watch_followerNeedsTheWholeRange() {
+  void watch_mirrorNeedsTheWholeRange() {
     grant(Grant.below(Role.READER, List.of(Key.of("a/b/"))));
-    String follower = "&follower=00000000000000aa";
+    String mirror = "&mirror=00000000000000aa";
 
     Api.Response refused =
-        api.get("/v1/watch?prefix=a/" + follower, "Authorization", "Bearer " + CALLER);
+        api.get("/v1/watch?prefix=a/" + mirror, "Authorization", "Bearer " + CALLER);
     assertThat(refused.status()).isEqualTo(403);
-    try (var watch = watch("snapshot=true&prefix=a/b/" + follower)) {
+    try (var watch = watch("snapshot=true&prefix=a/b/" + mirror)) {
       assertThat(watch.event().has("snapshotEnd")).isTrue();
     }
   }

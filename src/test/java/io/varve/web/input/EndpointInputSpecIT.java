@@ -123,7 +123,7 @@ final class EndpointInputSpecIT {
       }
     }
     assertThat(refusing)
-        .contains("DELETE /v1/entries", "GET /v1/count", "POST /v1/admin/sync/k/detach");
+        .contains("DELETE /v1/entries", "GET /v1/count", "POST /v1/admin/mirrors/k/detach");
   }
 
   private void assertRefused(Call call, String suffix, String body, String field, String... headers)

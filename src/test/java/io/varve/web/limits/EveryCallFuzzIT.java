@@ -106,7 +106,7 @@ final class EveryCallFuzzIT {
   }
 
   private static boolean isOfGroup(FuzzCall call) {
-    return call.path().matches(".*/(cluster|sync).*");
+    return call.path().matches(".*/(cluster|mirrors).*");
   }
 
   private static void check(FuzzCall call, FuzzRequest request, RawMessage response)

@@ -67,8 +67,8 @@ final class AdminCommands {
     }
   }
 
-  /** An action on followers; in lower case on the command line. */
-  enum FollowerAction {
+  /** An action on mirrors; in lower case on the command line. */
+  enum MirrorAction {
     LS,
     PAUSE,
     RESUME,
@@ -240,17 +240,18 @@ final class AdminCommands {
   }
 
   @Command(
-      name = "sync",
-      description = "Lists and controls the followers, which mirror other stores.")
-  static void sync(
+      name = "mirrors",
+      aliases = "sync",
+      description = "Lists and controls the mirrors of ranges of other stores.")
+  static void mirrors(
       @Mixin Session session,
       @Parameters(
               arity = "0..1",
               paramLabel = "ACTION",
               defaultValue = "ls",
               description = "${COMPLETION-CANDIDATES}; ls if left out.")
-          FollowerAction action,
-      @Parameters(arity = "0..1", paramLabel = "NAME", description = "Of a follower.")
+          MirrorAction action,
+      @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of the mirror.")
           @Nullable String name) {
     VarveAdmin admin = session.admin();
     switch (action) {
@@ -260,7 +261,7 @@ final class AdminCommands {
       case RESYNC -> admin.resyncMirror(required(name));
       case DETACH -> admin.detachMirror(required(name));
     }
-    if (action != FollowerAction.LS) {
+    if (action != MirrorAction.LS) {
       session.printer().one(Result.of(Result.object()));
     }
   }

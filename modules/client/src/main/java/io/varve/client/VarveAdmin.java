@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 public final class VarveAdmin {
   private static final String CHECKPOINTS = "/v1/admin/checkpoints";
   private static final String HOLDS = "/v1/admin/holds";
-  private static final String MIRRORS = "/v1/admin/sync";
+  private static final String MIRRORS = "/v1/admin/mirrors";
   private static final String MEMBERS = "/v1/admin/cluster/members";
   private static final Call LIMITS = Call.read("/v1/limits");
   private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
@@ -141,7 +141,7 @@ public final class VarveAdmin {
 
   /** Returns the ranges that the server mirrors from other stores, in the order of their names. */
   public List<MirrorInfo> mirrors() {
-    return list(MIRRORS, "followers", AdminJson::mirror);
+    return list(MIRRORS, "mirrors", AdminJson::mirror);
   }
 
   /** Pauses a mirror until it is resumed or the server restarts. */

@@ -36,7 +36,7 @@ public final class Watch {
   private boolean previous;
   private Duration progress = Duration.ofSeconds(10);
   private long maxCommitBytes = DEFAULT_MAX_COMMIT_BYTES;
-  private @Nullable String follower;
+  private @Nullable String mirror;
 
   Watch(HttpCalls calls, Scan range) {
     if (range.reverse()) {
@@ -108,14 +108,14 @@ public final class Watch {
   }
 
   /**
-   * Watches on behalf of a follower, a store that mirrors the range. Its lineage id is the store id
+   * Watches on behalf of a mirror, a store that mirrors the range. Its lineage id is the store id
    * that it had before any restore. The server refuses a range that the caller may not read as a
    * whole, and one that it mirrors from that very store. If the server has another history, such a
    * watch fails with {@code REVISION_LOST} instead of delivering a new {@linkplain #snapshot
    * snapshot}.
    */
-  public Watch follower(String lineageId) {
-    follower = lineageId;
+  public Watch mirror(String lineageId) {
+    mirror = lineageId;
     return this;
   }
 
@@ -152,6 +152,6 @@ public final class Watch {
       throw new IllegalStateException("A snapshot has values.");
     }
     return new WatchParameters(
-        range, after, snapshot, values, previous, progress, maxCommitBytes, follower, persistent);
+        range, after, snapshot, values, previous, progress, maxCommitBytes, mirror, persistent);
   }
 }

@@ -73,9 +73,7 @@ final class WatchConnection implements AutoCloseable {
     return startPosition;
   }
 
-  /**
-   * The lineage ids of the stores that the range comes through; empty unless this is a follower.
-   */
+  /** The lineage ids of the stores that the range comes through; empty unless this is a mirror. */
   List<String> origins() {
     return origins;
   }

@@ -17,7 +17,7 @@ record WatchParameters(
     boolean previous,
     Duration progress,
     long maxCommitBytes,
-    @Nullable String follower,
+    @Nullable String mirror,
     boolean persistent) {
   /**
    * Progress intervals without data after which a connection counts as dead. A few reports may be
@@ -33,7 +33,7 @@ record WatchParameters(
             .addFlag("snapshot", asksForSnapshot(position))
             .addFlag("previous", previous)
             .add("progress", progress)
-            .add("follower", follower)
+            .add("follower", mirror) // the deprecated name, since a 0.2.0 source knows no other
             .add("values", values ? null : false);
     return Call.of("GET", "/v1/watch" + query, Call.Kind.ONCE)
         .header("Accept", "application/x-ndjson");

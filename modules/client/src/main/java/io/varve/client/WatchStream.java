@@ -72,7 +72,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
 
   /**
    * The lineage ids of the stores that the range comes through, the watched one last. Empty unless
-   * this is the watch of a {@linkplain Watch#follower follower}.
+   * this is the watch of a {@linkplain Watch#mirror mirror}.
    */
   public List<String> origins() {
     WatchConnection current = connection;
@@ -174,7 +174,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
 
   /** Whether the log no longer reaches from the position to now, and a snapshot replaces it. */
   private boolean startsOver(VarveException reason) {
-    boolean isLost = reason.code().equals(Problem.REVISION_LOST) && request.follower() == null;
+    boolean isLost = reason.code().equals(Problem.REVISION_LOST) && request.mirror() == null;
     return request.snapshot() && (isLost || reason.code().equals(Problem.REVISION_PRUNED));
   }
 

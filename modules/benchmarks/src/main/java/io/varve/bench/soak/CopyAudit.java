@@ -61,7 +61,7 @@ final class CopyAudit {
     }
   }
 
-  /** Writes a mark and waits until the copy has it: a follower has revisions of its own. */
+  /** Writes a mark and waits until the copy has it: a mirror has revisions of its own. */
   private void catchUp(SoakCopy copy) {
     Span key = new Span(prefix + "mark", prefix + "mark!");
     String mark = Long.toString(++marks);

@@ -24,14 +24,14 @@ final class HttpTarget implements SoakTarget {
   private final boolean hasCheckpoints;
   private final boolean watches;
   private final Promise promise;
-  private final List<VarveClient> followers;
-  private final List<RangeCache> mirrors = new CopyOnWriteArrayList<>();
+  private final List<VarveClient> mirrors;
+  private final List<RangeCache> caches = new CopyOnWriteArrayList<>();
 
   /** What maintenance had done when the run began. */
   private final MaintenanceCounts maintenanceBefore;
 
-  private HttpTarget(URI url, String token, boolean watches, List<URI> followers, Promise promise) {
-    this.followers = followers.stream().map(follower -> client(follower, token)).toList();
+  private HttpTarget(URI url, String token, boolean watches, List<URI> mirrors, Promise promise) {
+    this.mirrors = mirrors.stream().map(mirror -> client(mirror, token)).toList();
     this.url = url;
     this.watches = watches;
     this.promise = promise;
@@ -44,8 +44,8 @@ final class HttpTarget implements SoakTarget {
 
   /** Connects with a bearer token, which may be empty; throws if the service does not serve. */
   static HttpTarget connect(
-      URI url, String token, boolean watches, List<URI> followers, Promise promise) {
-    return new HttpTarget(url, token, watches, followers, promise);
+      URI url, String token, boolean watches, List<URI> mirrors, Promise promise) {
+    return new HttpTarget(url, token, watches, mirrors, promise);
   }
 
   private static VarveClient client(URI url, String token) {
@@ -112,27 +112,27 @@ final class HttpTarget implements SoakTarget {
     List<SoakCopy> copies = new ArrayList<>();
     if (watches) {
       RangeCache lasting = client.mirror(Scan.prefix(prefix));
-      mirrors.add(lasting);
+      caches.add(lasting);
       copies.add(new SoakCopy("a watch that lasts", span -> read(lasting, span)));
       copies.add(new SoakCopy("a new watch each time", this::readByNewWatch));
     }
-    for (int i = 0; i < followers.size(); i++) {
-      copies.add(new SoakCopy("follower " + (i + 1), new HttpStore(followers.get(i))::scan));
+    for (int i = 0; i < mirrors.size(); i++) {
+      copies.add(new SoakCopy("mirror " + (i + 1), new HttpStore(mirrors.get(i))::scan));
     }
     return copies;
   }
 
   private Snapshot readByNewWatch(Span span) {
-    try (RangeCache mirror = client.mirror(Scan.range(span.start(), span.end()))) {
-      return read(mirror, span);
+    try (RangeCache cache = client.mirror(Scan.range(span.start(), span.end()))) {
+      return read(cache, span);
     }
   }
 
-  private static Snapshot read(RangeCache mirror, Span span) {
-    mirror.awaitCurrent(FIRST_COPY);
-    var entries = mirror.snapshot().subMap(VarveKey.of(span.start()), VarveKey.of(span.end()));
+  private static Snapshot read(RangeCache cache, Span span) {
+    cache.awaitCurrent(FIRST_COPY);
+    var entries = cache.snapshot().subMap(VarveKey.of(span.start()), VarveKey.of(span.end()));
     return new Snapshot(
-        mirror.revision(), entries.values().stream().map(HttpStore::stored).toList());
+        cache.revision(), entries.values().stream().map(HttpStore::stored).toList());
   }
 
   /** A transaction, and the lease of a scan of which only the first page is read. */
@@ -157,8 +157,8 @@ final class HttpTarget implements SoakTarget {
 
   @Override
   public void close() {
-    mirrors.forEach(RangeCache::close);
-    followers.forEach(VarveClient::close);
+    caches.forEach(RangeCache::close);
+    mirrors.forEach(VarveClient::close);
     client.close();
     calls.close();
   }

@@ -63,10 +63,10 @@ public final class SoakCommand implements Callable<Integer> {
   private boolean noFeed;
 
   @CommandLine.Option(
-      names = "--follower",
+      names = "--mirror",
       paramLabel = "URL",
       description = "A service that follows the prefix soak- of that one; it is checked too.")
-  private List<URI> followers = List.of();
+  private List<URI> mirrors = List.of();
 
   @CommandLine.Option(
       names = "--keep-versions",
@@ -255,7 +255,7 @@ public final class SoakCommand implements Callable<Integer> {
     require(
         !resume || durability == Durability.SYNC_ON_COMMIT,
         "--resume needs sync-on-commit: otherwise a kill may lose commits.");
-    require(followers.isEmpty() || url != null, "--follower needs --url.");
+    require(mirrors.isEmpty() || url != null, "--mirror needs --url.");
     require(
         (keepVersions == 1 && keepAge.isZero()) || url != null,
         "--keep-versions and --keep-age need --url.");
@@ -282,8 +282,7 @@ public final class SoakCommand implements Callable<Integer> {
     if (url != null) {
       try {
         String token = System.getenv().getOrDefault("VARVE_TOKEN", "");
-        return HttpTarget.connect(
-            url, token, !noFeed, followers, new Promise(keepVersions, keepAge));
+        return HttpTarget.connect(url, token, !noFeed, mirrors, new Promise(keepVersions, keepAge));
       } catch (IllegalArgumentException | ServiceCalls.RefusedException e) {
         throw refuse("The service at --url cannot be used: " + e.getMessage());
       }

@@ -54,7 +54,7 @@ final class SoakReportTest {
             2,
             MaintenanceCounts.NONE,
             null,
-            new TreeMap<>(Map.of("follower 1", 6L)),
+            new TreeMap<>(Map.of("mirror 1", 6L)),
             List.of(1L, 2L, 3L, 4L),
             ended);
     return new SoakPart(Map.of("java", "25"), result);
@@ -67,7 +67,7 @@ final class SoakReportTest {
         .startsWith(
             "# Soak test: PASS; not judged: RSS slope, p99 drift, growth of native handles\n")
         .contains(
-            "| duration | 00:00:02 |", "| maintenance | compressed", "| audits of follower 1 | 6 |")
+            "| duration | 00:00:02 |", "| maintenance | compressed", "| audits of mirror 1 | 6 |")
         .contains("| block cache | | 0.5 | | 0.5 |", "allocator | | 1.5 | | 1.5 |")
         .contains("| wrong answers | 0 | 0 | PASS |")
         .contains("| RSS slope | 0.00 MB/h | none | NOT JUDGED |")
