@@ -32,19 +32,15 @@ final class DashboardDocumentTest {
     int end = guide.indexOf(END);
     assertThat(begin).isGreaterThan(BEGIN.length());
     assertThat(end).isGreaterThanOrEqualTo(begin);
-    String panels = dashboard.rows().stream().map(this::section).collect(Collectors.joining("\n"));
+    String panels = dashboard.rows().stream().map(this::line).collect(Collectors.joining());
     matches(GUIDE, guide.substring(0, begin) + panels + guide.substring(end));
   }
 
-  private String section(Row row) {
-    return "### "
-        + row.title()
-        + "\n\n| Panel | Shows | When it looks bad |\n|---|---|---|\n"
-        + row.panels().stream().map(this::line).collect(Collectors.joining());
-  }
-
-  private String line(Panel panel) {
-    return "| **" + panel.title() + "** | " + panel.shows() + " | " + panel.whenBad() + " |\n";
+  /** Names the panels of a row. Each explains itself in Grafana. */
+  private String line(Row row) {
+    return row.panels().stream()
+        .map(Panel::title)
+        .collect(Collectors.joining("; ", "- **" + row.title() + "**: ", ".\n"));
   }
 
   private static void matches(Path document, String expected) throws IOException {

@@ -29,8 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ExportedMetricsIT {
   private static final Path DASHBOARD = Path.of("grafana-dashboard.json");
   private static final Path DOCUMENT = Path.of("docs", "reference", "metrics.md");
-  private static final String TABLE =
-      "| Metric | Type | Labels | What it is |\n|---|---|---|---|\n";
+  private static final String LIST = "## All metrics\n\n";
   private static final String SECRET = "nobody-may-read-this";
 
   /** The values of these are few, whatever the server does. */
@@ -128,7 +127,7 @@ final class ExportedMetricsIT {
   @Test
   void document_listsThem() throws IOException {
     String document = Files.readString(DOCUMENT);
-    String head = document.substring(0, document.indexOf(TABLE) + TABLE.length());
+    String head = document.substring(0, document.indexOf(LIST) + LIST.length());
     String expected = head + rows();
     if (Boolean.getBoolean("varve.documents.write")) {
       Files.writeString(DOCUMENT, expected);
@@ -144,9 +143,13 @@ final class ExportedMetricsIT {
     for (Family family : ours()) {
       rows.put(
           family.name(),
-          "| `%s` | %s | %s | %s |\n"
+          "- `%s` (%s%s): %s\n"
               .formatted(family.name(), family.type(), labels(family), family.help()));
     }
+    // The introduction explains the gauge that accompanies each histogram.
+    ours().stream()
+        .filter(family -> family.type().equals("histogram"))
+        .forEach(histogram -> rows.remove(histogram.name() + "_max"));
     return String.join("", rows.values());
   }
 
@@ -157,6 +160,7 @@ final class ExportedMetricsIT {
                 VERSIONS.contains(label.getKey())
                     ? "`" + label.getKey() + "`"
                     : "`" + label.getKey() + "`: " + String.join(", ", label.getValue()))
-        .collect(Collectors.joining("; "));
+        .map(label -> "; " + label)
+        .collect(Collectors.joining());
   }
 }

@@ -33,7 +33,7 @@ final class RunbookCommandsTest {
 
   private static final Pattern METHOD = Pattern.compile("-X ([A-Z]+)");
   private static final Pattern METRIC = Pattern.compile("varve_[a-z0-9_]+");
-  private static final Pattern EXPORTED = Pattern.compile("(?m)^\\| `(varve_[a-z0-9_]+)`");
+  private static final Pattern EXPORTED = Pattern.compile("(?m)^- `(varve_[a-z0-9_]+)`");
 
   /** Paths that are not part of the API. */
   private static final Set<String> PROBES =
