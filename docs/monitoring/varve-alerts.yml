@@ -605,7 +605,7 @@ groups:
         annotations:
           summary: A mirror on {{ $labels.instance }} is blocked.
           description: The mirror is not updated until an operator fixes the problem. GET /v1/admin/mirrors names it.
-          runbook_url: docs/monitoring/runbooks.md#varvesyncblocked
+          runbook_url: docs/monitoring/runbooks.md#varvemirrorblocked
 
       - alert: VarveMirrorLag
         expr: max by (namespace, instance) (varve_mirror_lag_seconds) > 300
@@ -615,7 +615,7 @@ groups:
         annotations:
           summary: A mirror on {{ $labels.instance }} is far behind.
           description: The mirror is {{ $value | humanizeDuration }} behind its source.
-          runbook_url: docs/monitoring/runbooks.md#varvesynclag
+          runbook_url: docs/monitoring/runbooks.md#varvemirrorlag
 
   - name: varve-cluster
     rules:
