@@ -26,7 +26,7 @@ final class LazySpringdoc {
   private static final String[] SIDE_EFFECTS = {"modelConverterRegistrar", "initExtraSchemas"};
 
   @Bean
-  static BeanFactoryPostProcessor lazySpringdoc() {
+  static BeanFactoryPostProcessor springdocLazyInitializer() {
     return beans -> {
       List<String> springdoc =
           Arrays.stream(beans.getBeanDefinitionNames())
