@@ -25,7 +25,7 @@ public final class WriteAdmission {
   /** The longest wait for a ruling. If no more come, writers proceed slowly. */
   private static final long LONGEST_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private volatile Term term = new Term(Ruling.OPEN, Long.MAX_VALUE);
+  private volatile Period period = new Period(Policy.OPEN, Long.MAX_VALUE);
 
   /** The prefix of the reserved keys, or null. It outlasts the reopening of the store. */
   private volatile @Nullable Key reserved;
@@ -46,13 +46,13 @@ public final class WriteAdmission {
    * @param refusal the error for all other writes
    * @param delayNanos how long each admitted write is delayed
    */
-  public record Ruling(Admitted admitted, Supplier<StoreException> refusal, long delayNanos) {
+  public record Policy(Admitted admitted, Supplier<StoreException> refusal, long delayNanos) {
     /** Admits all writes without delay. */
-    public static final Ruling OPEN = delayed(0);
+    public static final Policy OPEN = delayed(0);
 
     /** Returns a ruling that admits all writes after a delay. */
-    public static Ruling delayed(long delayNanos) {
-      return new Ruling(
+    public static Policy delayed(long delayNanos) {
+      return new Policy(
           Admitted.ALL,
           () -> {
             throw new IllegalStateException("everything is let in");
@@ -67,27 +67,27 @@ public final class WriteAdmission {
   }
 
   /** The period for which a ruling holds, with the bytes admitted in it. */
-  private static final class Term {
-    private final Ruling ruling;
-    private final long roomBytes;
+  private static final class Period {
+    private final Policy policy;
+    private final long capacityBytes;
     private final AtomicLong bytes = new AtomicLong();
     private final CountDownLatch over = new CountDownLatch(1);
 
-    Term(Ruling ruling, long roomBytes) {
-      this.ruling = ruling;
-      this.roomBytes = roomBytes;
+    Period(Policy policy, long capacityBytes) {
+      this.policy = policy;
+      this.capacityBytes = capacityBytes;
     }
 
     boolean isUnbounded() {
-      return roomBytes == Long.MAX_VALUE;
+      return capacityBytes == Long.MAX_VALUE;
     }
 
     /**
      * Whether there is room for {@code more} bytes. The first write of a term is always admitted.
      */
-    boolean hasRoomFor(long more) {
+    boolean tryReserve(long more) {
       long all = bytes.addAndGet(more);
-      return all <= roomBytes || all == more;
+      return all <= capacityBytes || all == more;
     }
 
     /** Waits for the end of the term; returns false on timeout. */
@@ -104,17 +104,17 @@ public final class WriteAdmission {
   /**
    * Sets the ruling from now on, with a bound on the bytes admitted.
    *
-   * @param roomBytes how many bytes may be admitted before the next ruling; further writes wait for
-   *     it, so that a fast writer cannot fill the disk between two checks
+   * @param capacityBytes how many bytes may be admitted before the next ruling; further writes wait
+   *     for it, so that a fast writer cannot fill the disk between two checks
    */
-  public void rule(Ruling next, long roomBytes) {
-    Term before = term;
-    term = new Term(next, roomBytes);
+  public void setPolicy(Policy next, long capacityBytes) {
+    Period before = period;
+    period = new Period(next, capacityBytes);
     before.over.countDown();
   }
 
-  public Ruling ruling() {
-    return term.ruling;
+  public Policy policy() {
+    return period.policy;
   }
 
   /**
@@ -135,29 +135,29 @@ public final class WriteAdmission {
 
   /** Admits writes, perhaps after a delay, or throws {@code DISK_FULL} or {@code WRITE_STALL}. */
   public void admit(WriteSet writes) {
-    Term now = term;
+    Period now = period;
     while (!isAdmitted(writes, now) && now.awaitEnd()) {
-      now = term;
+      now = period;
     }
   }
 
   /** Returns false if the write must wait for the end of the term. */
-  private static boolean isAdmitted(WriteSet writes, Term now) {
-    Ruling ruling = now.ruling;
-    return switch (ruling.admitted()) {
+  private static boolean isAdmitted(WriteSet writes, Period now) {
+    Policy policy = now.policy;
+    return switch (policy.admitted()) {
       case ALL -> {
-        if (ruling.delayNanos() > 0) {
-          LockSupport.parkNanos(ruling.delayNanos());
+        if (policy.delayNanos() > 0) {
+          LockSupport.parkNanos(policy.delayNanos());
         }
-        yield now.isUnbounded() || now.hasRoomFor(writes.bytes());
+        yield now.isUnbounded() || now.tryReserve(writes.bytes());
       }
       case DELETES -> {
         if (!writes.writes().stream().allMatch(write -> write.value() == null)) {
-          throw ruling.refusal().get();
+          throw policy.refusal().get();
         }
         yield true;
       }
-      case NONE -> throw ruling.refusal().get();
+      case NONE -> throw policy.refusal().get();
     };
   }
 }

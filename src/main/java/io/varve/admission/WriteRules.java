@@ -49,7 +49,7 @@ public record WriteRules(
   /** A compaction of level 0 may take one part in this many of the reserve. */
   private static final int SHARE_OF_LEVEL_0 = 4;
 
-  /** Copies of a write that the disk holds for a time, see {@link #roomBytes}. */
+  /** Copies of a write that the disk holds for a time, see {@link #capacityBytes}. */
   private static final int COPIES = 3;
 
   private static final long LONGEST_DELAY_NANOS = Duration.ofMillis(100).toNanos();
@@ -70,7 +70,7 @@ public record WriteRules(
    * The readings on which a verdict is based.
    *
    * @param pendingBytes the bytes that were let in and are still to be written
-   * @param level0RoomBytes the bytes that a compaction of level 0 writes before it frees any
+   * @param level0CompactionBytes the bytes that a compaction of level 0 writes before it frees any
    * @param compactionBytes the bytes waiting for compaction
    */
   public record Reading(
@@ -79,17 +79,17 @@ public record WriteRules(
       long pendingBytes,
       long storeBytes,
       long level0Files,
-      long level0RoomBytes,
+      long level0CompactionBytes,
       long compactionBytes) {}
 
   /**
    * A decision on writes.
    *
    * @param alarm why writes are held up or refused
-   * @param ruling what writers are told
+   * @param policy what writers are told
    */
-  public record Verdict(Alarm alarm, WriteAdmission.Ruling ruling) {
-    public static final Verdict GOOD = new Verdict(Alarm.NONE, WriteAdmission.Ruling.OPEN);
+  public record Verdict(Alarm alarm, WriteAdmission.Policy policy) {
+    public static final Verdict OK = new Verdict(Alarm.NONE, WriteAdmission.Policy.OPEN);
   }
 
   /** The reserve in force on a disk of this size. */
@@ -99,17 +99,16 @@ public record WriteRules(
 
   /**
    * Returns how many bytes of writes the disk has room for before the next check, whatever the
-   * verdict. Each write is stored in the commit log, in sorted files, and once more by a
-   * compaction.
+   * verdict. Each write is stored in the commit log, in SST files, and once more by a compaction.
    */
-  public long roomBytes(Reading reading) {
-    long compaction = reading.level0RoomBytes() + reading.pendingBytes();
+  public long capacityBytes(Reading reading) {
+    long compaction = reading.level0CompactionBytes() + reading.pendingBytes();
     long left = reading.freeBytes() - reading.pendingBytes() - compaction;
     return Math.max(0, left / COPIES);
   }
 
   /** Returns the verdict that follows {@code before}. */
-  public Verdict judge(Verdict before, Reading reading) {
+  public Verdict evaluate(Verdict before, Reading reading) {
     Admitted byDisk = byDisk(before, reading);
     if (byDisk != Admitted.ALL) {
       return diskFull(byDisk, reading);
@@ -124,7 +123,7 @@ public record WriteRules(
     if (stall >= 1) {
       return new Verdict(
           Alarm.STALL,
-          new WriteAdmission.Ruling(
+          new WriteAdmission.Policy(
               Admitted.NONE,
               () ->
                   LimitErrors.compactionBehind(
@@ -133,19 +132,19 @@ public record WriteRules(
     }
     if (stall > 0) {
       long delay = Math.round(stall * LONGEST_DELAY_NANOS);
-      return new Verdict(Alarm.STALL, WriteAdmission.Ruling.delayed(delay));
+      return new Verdict(Alarm.STALL, WriteAdmission.Policy.delayed(delay));
     }
-    return Verdict.GOOD;
+    return Verdict.OK;
   }
 
   private Admitted byDisk(Verdict before, Reading reading) {
     long reserve = reserveBytes(reading.diskBytes());
-    Admitted was = before.alarm() == Alarm.DISK ? before.ruling().admitted() : Admitted.ALL;
+    Admitted was = before.alarm() == Alarm.DISK ? before.policy().admitted() : Admitted.ALL;
     if (reading.freeBytes() - reading.pendingBytes()
         < threshold(reserve / 2, was == Admitted.NONE)) {
       return Admitted.NONE;
     }
-    long left = reading.freeBytes() - spokenFor(reading, reserve);
+    long left = reading.freeBytes() - claimedBytes(reading, reserve);
     return left < threshold(reserve, was != Admitted.ALL) ? Admitted.DELETES : Admitted.ALL;
   }
 
@@ -153,9 +152,9 @@ public record WriteRules(
    * Returns the bytes still to be written, plus those that level 0 needs above its share of the
    * reserve.
    */
-  private static long spokenFor(Reading reading, long reserve) {
+  private static long claimedBytes(Reading reading, long reserve) {
     long pending = reading.pendingBytes();
-    long compaction = reading.level0RoomBytes() + pending; // which will be at level 0 by then
+    long compaction = reading.level0CompactionBytes() + pending; // which will be at level 0 by then
     return pending + Math.max(0, compaction - reserve / SHARE_OF_LEVEL_0);
   }
 
@@ -167,9 +166,10 @@ public record WriteRules(
     long reserve = reserveBytes(reading.diskBytes());
     return new Verdict(
         Alarm.DISK,
-        new WriteAdmission.Ruling(
+        new WriteAdmission.Policy(
             admitted,
-            () -> LimitErrors.diskFull(reading.freeBytes(), spokenFor(reading, reserve), reserve),
+            () ->
+                LimitErrors.diskFull(reading.freeBytes(), claimedBytes(reading, reserve), reserve),
             0));
   }
 
@@ -182,7 +182,7 @@ public record WriteRules(
   private Verdict overQuota(Reading reading) {
     return new Verdict(
         Alarm.QUOTA,
-        new WriteAdmission.Ruling(
+        new WriteAdmission.Policy(
             Admitted.DELETES,
             () ->
                 LimitErrors.storeFull(reading.storeBytes() + reading.pendingBytes(), maxStoreBytes),

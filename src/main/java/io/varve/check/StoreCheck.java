@@ -90,7 +90,7 @@ final class StoreCheck {
     MvccListener warnings =
         new MvccListener() {
           @Override
-          public void passedDamage(String warning) {
+          public void harmlessDamage(String warning) {
             findings.add(redundant(warning.contains("SYNCED") ? "SYNCED" : "the log", warning));
           }
         };

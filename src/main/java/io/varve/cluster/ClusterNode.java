@@ -299,7 +299,7 @@ public final class ClusterNode implements AutoCloseable {
       now.transfer.toAny();
     } else {
       now.bootstrap.goOn();
-      store.raiseFloor(now.clusterMonitor.oldestReadOfFollowers());
+      store.raiseSafePoint(now.clusterMonitor.oldestReadOfFollowers());
     }
   }
 

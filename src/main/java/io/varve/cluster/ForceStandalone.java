@@ -140,7 +140,7 @@ public final class ForceStandalone {
         requireTrusted(acceptsDataLoss);
         forEachEntry(entry -> apply(entry, replica, own.log()));
         var _ = store.flush();
-        replica.forgetPosition();
+        replica.deletePosition();
         log.info(
             "The store has left its group at revision {}. The log of the group ended here with"
                 + " entry {} of term {}",

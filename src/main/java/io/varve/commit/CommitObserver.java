@@ -4,7 +4,7 @@ import io.varve.log.Commit;
 
 /** Receives the events of a {@link CommitPipeline}. */
 public interface CommitObserver {
-  /** A commit is in the overlay and not visible yet. Called under the commit lock, in order. */
+  /** A commit is in a memtable and not visible yet. Called under the commit lock, in order. */
   void ordered(Commit commit);
 
   /** Unflushed data has reached the size at which a flush is due. Must return quickly. */

@@ -30,7 +30,7 @@ public final class CommitPipeline {
   /*
    * A commit passes three points, and all commits pass each of them in the same order:
    *
-   *   ordered   it has a revision and is in the overlay, where the checks of later commits see it
+   *   ordered   it has a revision and is in a memtable, where the checks of later commits see it
    *   logged    its record is as durable as the settings promise
    *   visible   readers see it
    *
@@ -40,8 +40,7 @@ public final class CommitPipeline {
    * write and one sync for all that has queued up: group commit.
    *
    * So what is visible is a prefix of what is ordered, and what a crash leaves is a prefix too. Two
-   * commits to one key may be in one group: the second is checked against the first, which is in
-   * the overlay although it is not logged yet.
+   * commits to one key may be in one group: the second is checked against the first, which is in a memtable although it is not logged yet.
    *
    * A failed write or sync is never tried again: the kernel may have dropped the pages and would
    * report success for nothing. The store becomes read-only, and all waiting callers are told that
@@ -66,14 +65,14 @@ public final class CommitPipeline {
   private static final int WRITE_BYTES = 10;
 
   private final ReentrantLock lock;
-  private final MemTables overlay;
+  private final MemTables memTables;
   private final MemTableLimits limits;
   private final RevisionAllocator revisions;
   private final CommitLog log;
-  private final Watermarks visibility;
-  private final StoreStateMachine gate;
+  private final Watermarks watermarks;
+  private final StoreStateMachine state;
   private final CommitObserver observer;
-  private final WriteStall room = new WriteStall();
+  private final WriteStall stall = new WriteStall();
 
   /** Commits that are ordered and not settled, in order. */
   private final Queue<CommitTicket> pending = new ConcurrentLinkedQueue<>();
@@ -81,32 +80,32 @@ public final class CommitPipeline {
   /** Rounds of the watch that have ended. Written by one thread. */
   private volatile long round;
 
-  /** Freezes of the overlay when a flush was last asked for. Guarded by the commit lock. */
+  /** Freezes of the active memtable when a flush was last asked for. Guarded by the commit lock. */
   private long flushAskedAt = -1;
 
-  /** {@code lock} is the commit lock, which {@code overlay} and {@code revisions} have too. */
+  /** {@code lock} is the commit lock, which {@code memTables} and {@code revisions} have too. */
   public CommitPipeline(
       ReentrantLock lock,
-      MemTables overlay,
+      MemTables memTables,
       MemTableLimits limits,
       RevisionAllocator revisions,
       CommitLog log,
-      Watermarks visibility,
-      StoreStateMachine gate,
+      Watermarks watermarks,
+      StoreStateMachine state,
       CommitObserver observer) {
     this.lock = lock;
-    this.overlay = overlay;
+    this.memTables = memTables;
     this.limits = limits;
     this.revisions = revisions;
     this.log = log;
-    this.visibility = visibility;
-    this.gate = gate;
+    this.watermarks = watermarks;
+    this.state = state;
     this.observer = observer;
   }
 
   /** The recent commits, for conflict checks. */
-  public MemTables overlay() {
-    return overlay;
+  public MemTables memTables() {
+    return memTables;
   }
 
   /** The revision of the newest commit in order, visible or not yet. */
@@ -116,22 +115,22 @@ public final class CommitPipeline {
 
   /** Refuses writes to a store that is closed or read-only. */
   public void requireWritable() {
-    gate.requireWritable();
+    state.requireWritable();
   }
 
   /**
-   * Waits while unflushed data is at its bound. Throws WRITE_STALL after {@code patience}, and
+   * Waits while unflushed data is at its bound. Throws WRITE_STALL after {@code timeout}, and
    * refuses writes as {@link #requireWritable} does.
    */
-  public void awaitRoom(Duration patience) throws InterruptedException {
-    gate.requireWritable();
+  public void awaitCapacity(Duration timeout) throws InterruptedException {
+    state.requireWritable();
     // Once writes are refused, nothing frees room: waiting writers are let through, to be refused.
-    boolean hasRoom =
-        room.await(() -> overlay.view().bytes() < limits.maxBytes() || !gate.isOpen(), patience);
-    gate.requireWritable();
-    if (!hasRoom) {
+    boolean hasCapacity =
+        stall.await(() -> memTables.view().bytes() < limits.maxBytes() || !state.isOpen(), timeout);
+    state.requireWritable();
+    if (!hasCapacity) {
       observer.flushNeeded();
-      throw LimitErrors.writeStall(overlay.view().bytes(), limits.maxBytes(), patience.toMillis());
+      throw LimitErrors.writeStall(memTables.view().bytes(), limits.maxBytes(), timeout.toMillis());
     }
   }
 
@@ -146,7 +145,7 @@ public final class CommitPipeline {
   /**
    * Gives a transaction its place in the order and hands it to the log. Returns the ticket to wait
    * with, or null if {@code attempt} refuses. Throws WRITE_STALL if the commit lock or room in the
-   * log is not available within {@code patience}, and TRANSACTION_TOO_LARGE if the log cannot take
+   * log is not available within {@code timeout}, and TRANSACTION_TOO_LARGE if the log cannot take
    * so large a record.
    *
    * @param id the id of the transaction, or null if clients cannot ask for it
@@ -156,8 +155,8 @@ public final class CommitPipeline {
       @Nullable String id,
       @Nullable String label,
       PreparedWrites writes,
-      CommitAttempt attempt,
-      Duration patience)
+      CommitCallbacks attempt,
+      Duration timeout)
       throws InterruptedException {
     long bytes = logBytes(writes);
     if (bytes > log.maxRecordBytes()) {
@@ -168,7 +167,7 @@ public final class CommitPipeline {
           log.maxRecordBytes(),
           bytes);
     }
-    enter(bytes, patience);
+    lockWithLogCapacity(bytes, timeout);
     try {
       if (!attempt.mayBeOrdered()) {
         return null;
@@ -183,12 +182,12 @@ public final class CommitPipeline {
    * Gives a change of something other than keys its place in the order and hands it to the log.
    * Throws as {@link #commit} does; then nothing was changed, unless the store has failed.
    */
-  public CommitTicket order(StateChange change, Duration patience) throws InterruptedException {
-    enter(STATE_RECORD_BYTES, patience);
+  public CommitTicket order(MetadataChange change, Duration timeout) throws InterruptedException {
+    lockWithLogCapacity(STATE_RECORD_BYTES, timeout);
     try {
       LogRecord logged = revisions.next(change);
-      overlay.apply(logged);
-      return append(logged, CommitAttempt.BLIND);
+      memTables.apply(logged);
+      return append(logged, CommitCallbacks.BLIND);
     } catch (RuntimeException | Error e) {
       becomeReadOnly("Ordering a change failed.", e);
       throw e;
@@ -207,7 +206,7 @@ public final class CommitPipeline {
     for (KeyRange range : prepared.deletedRanges()) {
       bytes += WRITE_BYTES + MemTable.estimateBytes(range);
     }
-    for (IdempotencyRecord outcome : prepared.outcomes()) {
+    for (IdempotencyRecord outcome : prepared.idempotencyRecords()) {
       bytes += outcome.estimateBytes();
     }
     for (Key pending : prepared.changes().appended()) {
@@ -216,26 +215,26 @@ public final class CommitPipeline {
     return bytes;
   }
 
-  private void awaitLog(long bytes, Duration patience) throws InterruptedException {
-    if (!room.await(() -> log.hasRoom(bytes) || !gate.isOpen(), patience)) {
-      throw LimitErrors.logStall(patience.toMillis());
+  private void awaitLog(long bytes, Duration timeout) throws InterruptedException {
+    if (!stall.await(() -> log.hasRoom(bytes) || !state.isOpen(), timeout)) {
+      throw LimitErrors.logStall(timeout.toMillis());
     }
   }
 
   /** Takes the commit lock at a moment when the log has room for {@code bytes}. */
-  private void enter(long bytes, Duration patience) throws InterruptedException {
-    boolean hasRoom = false;
-    while (!hasRoom) {
-      awaitLog(bytes, patience);
+  private void lockWithLogCapacity(long bytes, Duration timeout) throws InterruptedException {
+    boolean hasCapacity = false;
+    while (!hasCapacity) {
+      awaitLog(bytes, timeout);
       // The lock holder writes to the log, which may take as long as the disk does.
-      if (!lock.tryLock() && !lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw LimitErrors.logStall(patience.toMillis());
+      if (!lock.tryLock() && !lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw LimitErrors.logStall(timeout.toMillis());
       }
       try {
-        gate.requireWritable();
-        hasRoom = log.hasRoom(bytes);
+        state.requireWritable();
+        hasCapacity = log.hasRoom(bytes);
       } finally {
-        if (!hasRoom) {
+        if (!hasCapacity) {
           lock.unlock();
         }
       }
@@ -243,44 +242,44 @@ public final class CommitPipeline {
   }
 
   private CommitTicket order(
-      @Nullable String id, @Nullable String label, PreparedWrites writes, CommitAttempt attempt) {
+      @Nullable String id, @Nullable String label, PreparedWrites writes, CommitCallbacks attempt) {
     try {
       Commit commit = revisions.next(id, label, writes);
-      if (writes.generation() != null && overlay.mayInsert()) {
-        overlay.insert(writes.generation(), commit);
+      if (writes.memTable() != null && memTables.mayInsert()) {
+        memTables.insert(writes.memTable(), commit);
       } else {
-        overlay.apply(commit);
+        memTables.apply(commit);
       }
       observer.ordered(commit);
       return append(commit, attempt);
     } catch (RuntimeException | Error e) {
-      // The overlay may hold what the log never gets: nothing may become visible above it.
+      // The memtables may hold what the log never gets: nothing may become visible above it.
       becomeReadOnly("Ordering a commit failed.", e);
       throw e;
     }
   }
 
-  private CommitTicket append(LogRecord logged, CommitAttempt attempt) {
+  private CommitTicket append(LogRecord logged, CommitCallbacks attempt) {
     revisions.committed(logged);
-    askForFlush();
+    requestFlushIfDue();
     CommitTicket ticket = new CommitTicket(logged, round, attempt);
     pending.add(ticket);
-    log.append(List.of(logged), new Logged(ticket));
+    log.append(List.of(logged), new LogCompletion(ticket));
     return ticket;
   }
 
-  private void askForFlush() {
-    if (flushAskedAt != overlay.freezes() && overlay.needsFlush(limits)) {
-      flushAskedAt = overlay.freezes();
+  private void requestFlushIfDue() {
+    if (flushAskedAt != memTables.freezes() && memTables.needsFlush(limits)) {
+      flushAskedAt = memTables.freezes();
       observer.flushNeeded();
     }
   }
 
   /** Asks for a flush if the records applied from a leader make one due. */
-  public void applied() {
+  public void afterApply() {
     lock.lock();
     try {
-      askForFlush();
+      requestFlushIfDue();
     } finally {
       lock.unlock();
     }
@@ -290,17 +289,17 @@ public final class CommitPipeline {
    * Settles a commit when the log has it, or has failed. Called for one commit after the other, in
    * order.
    */
-  private final class Logged implements AppendCallback {
+  private final class LogCompletion implements AppendCallback {
     private final CommitTicket ticket;
 
-    Logged(CommitTicket ticket) {
+    LogCompletion(CommitTicket ticket) {
       this.ticket = ticket;
     }
 
     @Override
     public void done(long durableUpTo) {
-      visibility.markDurable(durableUpTo);
-      visibility.publish(ticket.logged().revision());
+      watermarks.markDurable(durableUpTo);
+      watermarks.publish(ticket.logged().revision());
       leave();
       ticket.complete();
     }
@@ -358,7 +357,7 @@ public final class CommitPipeline {
    * can cure that, which {@code io.varve.session.StoreManager} does.
    */
   public void becomeReadOnly(String reason, Throwable cause) {
-    if (gate.failed(reason)) {
+    if (state.failed(reason)) {
       stop();
       observer.failed(reason, cause);
     }
@@ -377,9 +376,9 @@ public final class CommitPipeline {
       lock.unlock();
     }
     boolean interrupted = false;
-    while (visibility.visible() < last && gate.isOpen()) {
+    while (watermarks.visible() < last && state.isOpen()) {
       try {
-        var _ = visibility.await(last, Duration.ofSeconds(1));
+        var _ = watermarks.await(last, Duration.ofSeconds(1));
       } catch (InterruptedException _) {
         interrupted = true;
       }
@@ -391,12 +390,12 @@ public final class CommitPipeline {
 
   /** Ends all waits: nothing more will become visible, and no room will be freed. */
   public void stop() {
-    visibility.stop();
-    room.freed();
+    watermarks.stop();
+    stall.freed();
   }
 
   /** To be called after a flush, and when the log has made room. */
-  public void freedRoom() {
-    room.freed();
+  public void signalCapacity() {
+    stall.freed();
   }
 }

@@ -19,7 +19,7 @@ public final class CommitTicket {
 
   private final LogRecord logged;
   private final long orderedInRound;
-  private final CommitAttempt attempt;
+  private final CommitCallbacks attempt;
 
   /**
    * The thread to wake: at first the one that ordered the commit, then the one that waits for it.
@@ -32,13 +32,13 @@ public final class CommitTicket {
   /**
    * {@code orderedInRound}: the round of {@link CommitPipeline#endRound} in which it was ordered.
    */
-  CommitTicket(LogRecord logged, long orderedInRound, CommitAttempt attempt) {
+  CommitTicket(LogRecord logged, long orderedInRound, CommitCallbacks attempt) {
     this.logged = logged;
     this.orderedInRound = orderedInRound;
     this.attempt = attempt;
   }
 
-  /** The record, which is a commit unless it was ordered as a {@link StateChange}. */
+  /** The record, which is a commit unless it was ordered as a {@link MetadataChange}. */
   public LogRecord logged() {
     return logged;
   }

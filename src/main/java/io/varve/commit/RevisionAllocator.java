@@ -27,7 +27,7 @@ public final class RevisionAllocator {
   /** The highest revision assigned. Written under the commit lock, read without it. */
   private volatile long lastAssigned;
 
-  /** The newest commit that is in the overlay. Written under the commit lock, read without it. */
+  /** The newest commit that is in a memtable. Written under the commit lock, read without it. */
   private volatile long lastCommitted;
 
   /** The highest reserved revision. Guarded by the commit lock, as is the next field. */
@@ -76,13 +76,13 @@ public final class RevisionAllocator {
         lastTimeMs,
         transactionId,
         label,
-        prepared.outcomes(),
+        prepared.idempotencyRecords(),
         prepared.deletedRanges(),
         prepared.writes());
   }
 
   /** Creates the next record in order, for a change of something other than keys. */
-  LogRecord next(StateChange change) {
+  LogRecord next(MetadataChange change) {
     advance();
     return change.at(lastAssigned, lastCommitted, lastTimeMs);
   }
@@ -105,7 +105,7 @@ public final class RevisionAllocator {
     lastTimeMs = Math.max(lastTimeMs, now);
   }
 
-  /** Notes that a record is in the overlay, where later transactions may build on it. */
+  /** Notes that a record is in a memtable, where later transactions may build on it. */
   void committed(LogRecord logged) {
     Invariant.check(
         logged.revision() > lastCommitted, "commits rise", lastCommitted, logged.revision());
@@ -117,7 +117,7 @@ public final class RevisionAllocator {
     return lastAssigned;
   }
 
-  /** The newest commit in the overlay, visible or not yet. */
+  /** The newest commit in a memtable, visible or not yet. */
   public long lastCommitted() {
     return lastCommitted;
   }

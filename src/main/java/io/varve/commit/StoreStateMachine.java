@@ -7,32 +7,32 @@ import io.varve.model.status.StoreState;
 
 /** The state of a store, which decides whether reads and writes are allowed. Thread-safe. */
 public final class StoreStateMachine {
-  private volatile Standing standing = new Standing(StoreState.OPEN, "", false);
+  private volatile Status status = new Status(StoreState.OPEN, "", false);
 
   /**
    * A state of the store.
    *
    * @param reason why the store is not open; empty while it is
-   * @param passing whether the store will be opened again or replaced
+   * @param isTransient whether the store will be opened again or replaced
    */
-  private record Standing(StoreState state, String reason, boolean passing) {}
+  private record Status(StoreState state, String reason, boolean isTransient) {}
 
   public StoreState state() {
-    return standing.state();
+    return status.state();
   }
 
   /** Why the store is not open, for clients; empty while it is. */
   public String reason() {
-    return PathRedactor.removeFrom(standing.reason());
+    return PathRedactor.removeFrom(status.reason());
   }
 
   public boolean isOpen() {
-    return standing.state() == StoreState.OPEN;
+    return status.state() == StoreState.OPEN;
   }
 
   /** Whether the store changes, by commits of its own or of the leader that it follows. */
   public boolean isLive() {
-    StoreState state = standing.state();
+    StoreState state = status.state();
     return state == StoreState.OPEN || state == StoreState.FOLLOWING;
   }
 
@@ -46,40 +46,40 @@ public final class StoreStateMachine {
   /** Allows only reads, since the writes come from a leader. */
   public synchronized void follow() {
     if (isLive()) {
-      standing =
-          new Standing(
+      status =
+          new Status(
               StoreState.FOLLOWING, "It follows another node, which takes the writes.", false);
     }
   }
 
   /** Allows writes again. Returns false if the store did not follow a leader. */
   public synchronized boolean lead() {
-    if (standing.state() != StoreState.FOLLOWING) {
+    if (status.state() != StoreState.FOLLOWING) {
       return false;
     }
-    standing = new Standing(StoreState.OPEN, "", false);
+    status = new Status(StoreState.OPEN, "", false);
     return true;
   }
 
   /** Whether writes are refused until the store is opened again, and will be taken then. */
   public boolean needsReopening() {
-    Standing now = standing;
-    return now.state() == StoreState.READ_ONLY && now.passing();
+    Status now = status;
+    return now.state() == StoreState.READ_ONLY && now.isTransient();
   }
 
   public void requireNotClosed() {
-    Standing now = standing;
+    Status now = status;
     if (now.state() == StoreState.CLOSED) {
       throw closed(now);
     }
   }
 
-  private static StoreException closed(Standing now) {
-    return now.passing() ? StoreErrors.unavailable(now.reason()) : StoreErrors.shuttingDown();
+  private static StoreException closed(Status now) {
+    return now.isTransient() ? StoreErrors.unavailable(now.reason()) : StoreErrors.shuttingDown();
   }
 
   public void requireWritable() {
-    Standing now = standing;
+    Status now = status;
     switch (now.state()) {
       case OPEN -> {}
       case CLOSED -> throw closed(now);
@@ -100,11 +100,11 @@ public final class StoreStateMachine {
     return becomeReadOnly(reason, true);
   }
 
-  private synchronized boolean becomeReadOnly(String reason, boolean passing) {
+  private synchronized boolean becomeReadOnly(String reason, boolean isTransient) {
     if (!isLive()) {
       return false;
     }
-    standing = new Standing(StoreState.READ_ONLY, reason, passing);
+    status = new Status(StoreState.READ_ONLY, reason, isTransient);
     return true;
   }
 
@@ -116,27 +116,27 @@ public final class StoreStateMachine {
     if (!isLive() && !needsReopening()) {
       return false;
     }
-    standing = new Standing(StoreState.READ_ONLY, reason, false);
+    status = new Status(StoreState.READ_ONLY, reason, false);
     return true;
   }
 
   /** Replaces the reason of a store that waits to be reopened. Returns whether it has changed. */
-  public synchronized boolean explainWaiting(String reason) {
-    if (!needsReopening() || standing.reason().equals(reason)) {
+  public synchronized boolean updateReopenReason(String reason) {
+    if (!needsReopening() || status.reason().equals(reason)) {
       return false;
     }
-    standing = new Standing(StoreState.READ_ONLY, reason, true);
+    status = new Status(StoreState.READ_ONLY, reason, true);
     return true;
   }
 
   public synchronized void close() {
-    standing = new Standing(StoreState.CLOSED, "The store is closed.", false);
+    status = new Status(StoreState.CLOSED, "The store is closed.", false);
   }
 
   /** Refuses all calls, since another store will replace this one. */
   public synchronized void closeToBeReplaced(String reason) {
-    if (standing.state() != StoreState.CLOSED) {
-      standing = new Standing(StoreState.CLOSED, reason, true);
+    if (status.state() != StoreState.CLOSED) {
+      status = new Status(StoreState.CLOSED, reason, true);
     }
   }
 }

@@ -11,14 +11,14 @@ final class WriteStall {
   private final Condition freed = lock.newCondition();
 
   /** Waits until there is room. Returns false if there is none within {@code limit}. */
-  boolean await(BooleanSupplier hasRoom, Duration limit) throws InterruptedException {
-    if (hasRoom.getAsBoolean()) {
+  boolean await(BooleanSupplier hasCapacity, Duration limit) throws InterruptedException {
+    if (hasCapacity.getAsBoolean()) {
       return true;
     }
     long nanos = limit.toNanos();
     lock.lock();
     try {
-      while (!hasRoom.getAsBoolean()) {
+      while (!hasCapacity.getAsBoolean()) {
         if (nanos <= 0) {
           return false;
         }

@@ -59,7 +59,7 @@ final class ClusterConfiguration {
       CheckpointEngine engine,
       WriteAdmission admission) {
     return new ClusterNode(
-        settings, replicated, clock, engine, () -> admission.ruling().isDiskFull());
+        settings, replicated, clock, engine, () -> admission.policy().isDiskFull());
   }
 
   /**

@@ -3,7 +3,7 @@ package io.varve.config;
 import io.varve.model.StoreException;
 import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageIterator;
@@ -28,7 +28,7 @@ final class DelegatingStorageService implements StorageService {
   }
 
   @Override
-  public SortedIngest ingest(ColumnFamily family) {
+  public SstIngestion ingest(ColumnFamily family) {
     return current.get().ingest(family);
   }
 

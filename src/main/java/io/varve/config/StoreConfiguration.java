@@ -2,7 +2,7 @@ package io.varve.config;
 
 import io.varve.admission.WriteAdmission;
 import io.varve.clock.StoreClock;
-import io.varve.feed.Feed;
+import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedLimits;
 import io.varve.jobs.FlushSignal;
 import io.varve.log.LogReplication;
@@ -125,7 +125,7 @@ final class StoreConfiguration {
 
   /** Without a disk that takes the writes of a recovery, reopening would fail and end the reads. */
   private static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
-    if (admission.ruling().isDiskFull()) {
+    if (admission.policy().isDiskFull()) {
       return false;
     }
     DataDirectory.requireWritable(data);
@@ -198,8 +198,8 @@ final class StoreConfiguration {
               clock),
           new IdempotentRequests(store, transactions.commitTimeout()),
           new PageSnapshots(store, page.lease(), page.maxLeases(), System::nanoTime),
-          new Feed(
-              store.durableCommits(),
+          new ChangeFeed(
+              store.commitReader(),
               FeedLimits.ofHeap(Runtime.getRuntime().maxMemory()),
               new SplittableRandom(random.nextLong())),
           secret);

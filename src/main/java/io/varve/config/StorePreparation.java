@@ -6,8 +6,8 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.DataDirectoryRestore;
+import io.varve.storage.rocksdb.OfflineMetaReader;
 import io.varve.storage.rocksdb.RocksDbLock;
-import io.varve.storage.rocksdb.RocksDbMetadata;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -68,7 +68,7 @@ record StorePreparation(
    */
   private void requireKnownFormat() {
     Path database = DataDirectoryRestore.nextDatabase(store.dataDir());
-    byte[] row = RocksDbMetadata.find(database, StoreFormat.key());
+    byte[] row = OfflineMetaReader.find(database, StoreFormat.key());
     if (row != null) {
       StoreFormat.require(row);
     }

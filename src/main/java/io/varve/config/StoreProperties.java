@@ -33,7 +33,7 @@ import org.springframework.validation.annotation.Validated;
  * @param rocksdb settings of the storage engine
  * @param memtable limits on unflushed data
  * @param cache the cache of flushed versions
- * @param flush when unflushed data is written to sorted files
+ * @param flush when unflushed data is written to SST files
  * @param prune which superseded versions stay
  * @param idempotency limits on kept outcomes
  * @param holds limits on holds
@@ -99,10 +99,10 @@ public record StoreProperties(
   /**
    * Settings of the storage engine.
    *
-   * @param blockCache native memory for blocks of sorted files
+   * @param blockCache native memory for blocks of SST files
    * @param metaWriteBuffer native memory of one memtable of the metadata
    * @param maxBackgroundJobs compactions and memtable flushes at a time
-   * @param sstTargetSize size of a sorted file
+   * @param sstTargetSize size of an SST file
    */
   public record RocksDb(
       @NotNull @MinSize("0B") @DefaultValue("128MB") DataSize blockCache,
@@ -126,7 +126,7 @@ public record StoreProperties(
   public record Cache(@NotNull @MinSize("0B") @DefaultValue("64MB") DataSize maxBytes) {}
 
   /**
-   * When unflushed data is written to sorted files: at the first of these limits.
+   * When unflushed data is written to SST files: at the first of these limits.
    *
    * @param interval time between two flushes
    * @param maxBytes estimated heap bytes of unflushed data

@@ -24,7 +24,7 @@ public final class Watcher implements AutoCloseable {
    */
   private static final long STEP_BYTES = 64 << 10;
 
-  private final Feed feed;
+  private final ChangeFeed feed;
   private final KeyRange range;
   private final CommitReader.Reader reader;
 
@@ -34,7 +34,7 @@ public final class Watcher implements AutoCloseable {
   /** Commits after this revision arrive in the mailbox. Written by the thread that takes. */
   private volatile long joinedAt = NOT_JOINED;
 
-  /** Time of the oldest commit that it lacks, as far as known; see {@link #lacksSinceMs}. */
+  /** Time of the oldest commit that it lacks, as far as known; see {@link #oldestPendingMs}. */
   private volatile long oldestMs;
 
   @GuardedBy("this")
@@ -55,9 +55,9 @@ public final class Watcher implements AutoCloseable {
   private LogPins.@Nullable Pin pin;
 
   private volatile @Nullable Thread waiting;
-  private volatile @Nullable FeedEnd end;
+  private volatile @Nullable FeedEndReason end;
 
-  Watcher(Feed feed, KeyRange range, CommitReader.Reader reader) {
+  Watcher(ChangeFeed feed, KeyRange range, CommitReader.Reader reader) {
     this.feed = feed;
     this.range = range;
     this.reader = reader;
@@ -77,13 +77,13 @@ public final class Watcher implements AutoCloseable {
    * Keeps commits that it has not taken in the log until it has caught up once. This holds for an
    * hour at most, and not if the disk is full.
    */
-  public void keepLog() {
+  public void pinLog() {
     if (pin == null) {
       pin = feed.pin(position);
     }
   }
 
-  private void letLogGo() {
+  private void unpinLog() {
     if (pin != null) {
       pin.close();
       pin = null;
@@ -99,7 +99,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   /** Whether it reads the log, or will do so once its client has received the current batch. */
-  synchronized boolean hasLostItsPlace() {
+  synchronized boolean needsCatchUp() {
     return isOverflowed || isBehind();
   }
 
@@ -107,8 +107,8 @@ public final class Watcher implements AutoCloseable {
    * Time of the oldest commit that it has not taken, in milliseconds since 1970, or 0 if it lacks
    * none. While it reads the log, this is the time of the commit that it read last.
    */
-  synchronized long lacksSinceMs() {
-    if (hasLostItsPlace()) {
+  synchronized long oldestPendingMs() {
+    if (needsCatchUp()) {
       return oldestMs;
     }
     return mailbox.isEmpty() ? 0 : mailbox.getFirst().timeMs();
@@ -125,7 +125,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   /** The reason why the feed has ended, or null. Clients can resume later at their positions. */
-  public @Nullable FeedEnd end() {
+  public @Nullable FeedEndReason end() {
     return end;
   }
 
@@ -139,25 +139,25 @@ public final class Watcher implements AutoCloseable {
 
   /**
    * As {@link #take()}. Events from the mailbox are within the limits of the feed. For those from
-   * the log, {@code hasRoom} is asked with the heap bytes that this watcher would hold until the
-   * next call. If it refuses, the batch is empty, and the next call reads them again.
+   * the log, {@code hasCapacity} is asked with the heap bytes that this watcher would hold until
+   * the next call. If it refuses, the batch is empty, and the next call reads them again.
    */
-  public Batch take(LongPredicate hasRoom) {
+  public Batch take(LongPredicate hasCapacity) {
     releaseTaken();
     if (joinedAt == NOT_JOINED && feed.isNear(position)) {
       joinedAt = feed.join(this);
     }
     if (isBehind()) {
-      return readLog(hasRoom);
+      return readLog(hasCapacity);
     }
-    letLogGo();
+    unpinLog();
     reader.close();
     long routed = feed.routed(); // read before the mailbox, which has all up to there
-    List<FeedEvent> events = empty();
+    List<FeedEvent> events = drainMailbox();
     if (events == null) {
       joinedAt = NOT_JOINED;
       reader.seek(position);
-      return readLog(hasRoom);
+      return readLog(hasCapacity);
     }
     long before = position;
     events.removeIf(event -> event.revision() <= before); // it was already ahead when it joined
@@ -166,8 +166,8 @@ public final class Watcher implements AutoCloseable {
     return new Batch(events, position, 0);
   }
 
-  private Batch readLog(LongPredicate hasRoom) {
-    CommitReader.Stretch next = reader.next(STEP_BYTES);
+  private Batch readLog(LongPredicate hasCapacity) {
+    CommitReader.Batch next = reader.next(STEP_BYTES);
     long limit = joinedAt == NOT_JOINED ? Long.MAX_VALUE : joinedAt;
     List<FeedEvent> events = new ArrayList<>();
     long bytes = 0;
@@ -179,7 +179,8 @@ public final class Watcher implements AutoCloseable {
       }
       oldestMs = commit.timeMs();
     }
-    if (!hasRoom.test(reader.bufferBytes() + events.stream().mapToLong(FeedEvent::bytes).sum())) {
+    if (!hasCapacity.test(
+        reader.bufferBytes() + events.stream().mapToLong(FeedEvent::bytes).sum())) {
       reader.close();
       reader.seek(position);
       return new Batch(List.of(), position, bytes);
@@ -192,7 +193,7 @@ public final class Watcher implements AutoCloseable {
    * Empties the mailbox and returns its events. Returns null if it had overflowed, and resets it so
    * that the watcher can join again.
    */
-  private synchronized @Nullable List<FeedEvent> empty() {
+  private synchronized @Nullable List<FeedEvent> drainMailbox() {
     if (isOverflowed) {
       isOverflowed = false;
       return null;
@@ -205,7 +206,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   private synchronized void releaseTaken() {
-    feed.giveRoom(takenBytes);
+    feed.release(takenBytes);
     takenBytes = 0;
   }
 
@@ -221,7 +222,7 @@ public final class Watcher implements AutoCloseable {
       return true; // it changes several keys of the range
     }
     long bytes = event.bytes();
-    if (!feed.takeRoom(mailbox.size(), mailboxBytes, bytes)) {
+    if (!feed.tryReserve(mailbox.size(), mailboxBytes, bytes)) {
       oldestMs = (mailbox.isEmpty() ? event : mailbox.getFirst()).timeMs();
       overflow();
       return false;
@@ -234,13 +235,13 @@ public final class Watcher implements AutoCloseable {
 
   synchronized void overflow() {
     isOverflowed = true;
-    feed.giveRoom(mailboxBytes);
+    feed.release(mailboxBytes);
     mailboxBytes = 0;
     mailbox = new ArrayList<>(0);
     wake();
   }
 
-  void end(FeedEnd reason) {
+  void end(FeedEndReason reason) {
     end = reason;
     wake();
   }
@@ -257,7 +258,7 @@ public final class Watcher implements AutoCloseable {
   public void await(Duration limit) throws InterruptedException {
     releaseTaken();
     waiting = Thread.currentThread();
-    if (!hasNews()) {
+    if (!isReady()) {
       LockSupport.parkNanos(this, limit.toNanos());
     }
     waiting = null;
@@ -266,7 +267,7 @@ public final class Watcher implements AutoCloseable {
     }
   }
 
-  private synchronized boolean hasNews() {
+  private synchronized boolean isReady() {
     return end != null || isOverflowed || !mailbox.isEmpty() || isBehind();
   }
 
@@ -276,7 +277,7 @@ public final class Watcher implements AutoCloseable {
     feed.leave(this);
     overflow();
     releaseTaken();
-    letLogGo();
+    unpinLog();
     reader.close();
   }
 }

@@ -26,7 +26,7 @@ public final class WritesHealthIndicator implements HealthIndicator {
     WriteMonitorStats seen = watch.stats();
     StoreState state = sessions.state();
     boolean stuck = sessions.latest().transactions().isStuck();
-    Admitted admitted = seen.verdict().ruling().admitted();
+    Admitted admitted = seen.verdict().policy().admitted();
     boolean up = state == StoreState.OPEN && admitted == Admitted.ALL && !stuck;
     Health.Builder health = up ? Health.up() : Health.down();
     health

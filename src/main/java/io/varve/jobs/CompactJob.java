@@ -4,7 +4,7 @@ import io.varve.mvcc.MvccStore;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Rewrites all sorted files to reclaim the space of pruned versions. Has no schedule. */
+/** Rewrites all SST files to reclaim the space of pruned versions. Has no schedule. */
 public final class CompactJob implements Job<Long> {
   /**
    * Runs compactions that no caller waits for, on a daemon thread: closing the store ends them
@@ -24,7 +24,7 @@ public final class CompactJob implements Job<Long> {
     return "compact";
   }
 
-  /** Returns the bytes of sorted files that are left. */
+  /** Returns the bytes of SST files that are left. */
   @Override
   public Long runOnce() {
     MvccStore now = store.get();

@@ -36,7 +36,7 @@ public final class ExpiryJob implements Job<Integer> {
             now.registry()::expireOverdue,
             now.transactions()::expireOverdue,
             now.leases()::expireOverdue,
-            now.store()::expireOutcomes,
+            now.store()::expireIdempotencyRecords,
             now.store().holds()::expireOverdue,
             keys::expireOverdue);
     StoreException failure = null;

@@ -6,7 +6,7 @@ import io.varve.mvcc.MvccStore;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Writes unflushed data to sorted files. */
+/** Writes unflushed data to SST files. */
 public final class FlushJob implements Job<FlushResult> {
   /** Prune sees only flushed commits, and a small one may have deleted much. */
   private static final Duration MAX_AGE = Duration.ofMinutes(2);
@@ -40,7 +40,7 @@ public final class FlushJob implements Job<FlushResult> {
   @Override
   public boolean isDue() {
     MvccStore now = store.get();
-    long bytes = now.overlayBytes();
+    long bytes = now.memTableBytes();
     return bytes > 0
         && (!now.durability().usesLog()
             || bytes >= minBytes

@@ -50,7 +50,7 @@ public final class FlushSignal implements MvccListener {
   }
 
   @Override
-  public void passedDamage(String warning) {
+  public void harmlessDamage(String warning) {
     log.warn("{}", warning);
   }
 

@@ -45,7 +45,7 @@ public final class PruneJob implements Job<PruneResult> {
 
   /** Prunes when space has run out, and trims all of the log that can be trimmed. */
   PruneResult makeRoom() {
-    return run(PruneRequest.makingRoom(budget));
+    return run(PruneRequest.reclaimingSpace(budget));
   }
 
   private PruneResult run(PruneRequest request) {

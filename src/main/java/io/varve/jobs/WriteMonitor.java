@@ -75,8 +75,8 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   public WriteMonitorStats runOnce() {
     WriteRules.Reading reading = read();
     WriteRules.Verdict before = stats.verdict();
-    WriteRules.Verdict now = rules.judge(before, reading);
-    admission.rule(now.ruling(), rules.roomBytes(reading));
+    WriteRules.Verdict now = rules.evaluate(before, reading);
+    admission.setPolicy(now.policy(), rules.capacityBytes(reading));
     stats =
         new WriteMonitorStats(
             now, reading, rules.reserveBytes(reading.diskBytes()), rules.maxStoreBytes());
@@ -102,7 +102,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     } catch (IOException e) {
       throw StoreErrors.io("ask for the free disk space", e.toString(), e);
     }
-    long pending = session.store().overlayBytes();
+    long pending = session.store().memTableBytes();
     try {
       MvccStore store = sessions.store();
       StoreStatus status = store.status();
@@ -140,13 +140,13 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   /** Logs a change of the verdict; returns whether there is one. */
   private static boolean note(
       WriteRules.Verdict before, WriteRules.Verdict now, WriteRules.Reading reading) {
-    if (before.alarm() == now.alarm() && before.ruling().admitted() == now.ruling().admitted()) {
+    if (before.alarm() == now.alarm() && before.policy().admitted() == now.policy().admitted()) {
       return false;
     }
     if (now.alarm() == WriteRules.Alarm.NONE) {
       log.info("The {} alarm is over: all writes are let in.", before.alarm());
     } else {
-      log.warn("{} alarm: writes let in: {}. {}", now.alarm(), now.ruling().admitted(), reading);
+      log.warn("{} alarm: writes let in: {}. {}", now.alarm(), now.policy().admitted(), reading);
     }
     return true;
   }

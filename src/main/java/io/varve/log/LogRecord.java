@@ -17,7 +17,7 @@ public sealed interface LogRecord
         LogRecord.HoldChange,
         LogRecord.PageTokenSecret,
         LogRecord.RetentionChange,
-        LogRecord.FloorChange {
+        LogRecord.SafePointChange {
   /** The revision of the record, 1 or more. */
   long revision();
 
@@ -85,7 +85,8 @@ public sealed interface LogRecord
    *
    * @param upTo versions that were superseded at this revision or below it may go
    */
-  record FloorChange(long revision, long previous, long timeMs, long upTo) implements LogRecord {}
+  record SafePointChange(long revision, long previous, long timeMs, long upTo)
+      implements LogRecord {}
 
   /** The retention that holds from here on. */
   record RetentionChange(long revision, long previous, long timeMs, Retention retention)

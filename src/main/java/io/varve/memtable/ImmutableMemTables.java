@@ -8,18 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Several frozen overlay generations, as one flush writes them out together. */
+/** Several immutable memtables, as one flush writes them out together. */
 public final class ImmutableMemTables {
   private static final int LARGE_VERSIONS = 50_000;
 
   private final List<MemTable> oldestFirst;
 
-  /** Sorted by key; of equal keys, the entry of the newest generation first. */
+  /** Sorted by key; of equal keys, the entry of the newest memtable first. */
   private final MemTableEntry[] entries;
 
   private final int keyCount;
 
-  /** The generations as readers see them. */
+  /** The memtables as readers see them. */
   private final MemTableView view;
 
   /** Visits the keys of a flush in rising order. */
@@ -33,7 +33,7 @@ public final class ImmutableMemTables {
     void visit(Key key, List<VersionNode> versions);
   }
 
-  /** The generations must follow each other in the commit order. There must be at least one. */
+  /** The memtables must follow each other in the commit order. There must be at least one. */
   public ImmutableMemTables(List<MemTable> oldestFirst) {
     this.oldestFirst = List.copyOf(oldestFirst);
     this.entries = merge(this.oldestFirst);
@@ -144,8 +144,8 @@ public final class ImmutableMemTables {
   }
 
   public void forEachRecord(Consumer<LogRecord> action) {
-    for (MemTable generation : oldestFirst) {
-      generation.forEachRecord(action);
+    for (MemTable memTable : oldestFirst) {
+      memTable.forEachRecord(action);
     }
   }
 
@@ -172,7 +172,7 @@ public final class ImmutableMemTables {
   }
 
   public long recordCount() {
-    return oldestFirst.stream().mapToLong(generation -> generation.records().size()).sum();
+    return oldestFirst.stream().mapToLong(memTable -> memTable.records().size()).sum();
   }
 
   public long versionCount() {

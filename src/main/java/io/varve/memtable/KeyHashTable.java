@@ -8,12 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of an overlay generation by key. One thread at a time inserts, under a lock; any
- * number search without one. Nothing is ever removed.
+ * The entries of a memtable by key. One thread at a time inserts, under a lock; any number search
+ * without one. Nothing is ever removed.
  */
 final class KeyHashTable {
   /*
-   * Open addressing with linear probing. The overlay is most of what lives long in the heap, so the
+   * Open addressing with linear probing. The memtables are most of what lives long in the heap, so the
    * table is one array of numbers: it has no nodes which the collector would have to copy, and a
    * store into it at random leaves no reference behind that the collector would have to look for.
    * The entries themselves are in a list, in the order in which they came. A slot has the hash of a
@@ -36,7 +36,7 @@ final class KeyHashTable {
   /** Spreads hashes of little difference over all slots (Knuth's multiplicative hashing). */
   private static final int GOLDEN = 0x9E3779B9;
 
-  private final AppendList<MemTableEntry> entries = new AppendList<>();
+  private final AppendOnlyList<MemTableEntry> entries = new AppendOnlyList<>();
   private volatile Slots slots;
 
   /** Creates a table for about {@code expectedKeys} keys; it grows with more. */
@@ -66,14 +66,14 @@ final class KeyHashTable {
   }
 
   /** All entries, in the order of their insertion. */
-  AppendList<MemTableEntry> entries() {
+  AppendOnlyList<MemTableEntry> entries() {
     return entries;
   }
 
   private final class Slots {
     private final long[] array;
     private final int shift;
-    private final ConcurrentHashMap<Key, MemTableEntry> crowded = new ConcurrentHashMap<>(0);
+    private final ConcurrentHashMap<Key, MemTableEntry> overflow = new ConcurrentHashMap<>(0);
 
     /** Creates {@code count} slots and inserts all entries. */
     Slots(int count) {
@@ -100,7 +100,7 @@ final class KeyHashTable {
         }
         at = (at + 1) & (array.length - 1);
       }
-      return crowded.get(key);
+      return overflow.get(key);
     }
 
     void insert(MemTableEntry entry, int place) {
@@ -113,7 +113,7 @@ final class KeyHashTable {
         }
         at = (at + 1) & (array.length - 1);
       }
-      Invariant.check(crowded.put(entry.key(), entry) == null, "a key is inserted once");
+      Invariant.check(overflow.put(entry.key(), entry) == null, "a key is inserted once");
     }
 
     private int home(int hash) {

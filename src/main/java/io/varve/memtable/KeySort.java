@@ -3,7 +3,7 @@ package io.varve.memtable;
 import io.varve.model.Key;
 import java.util.Arrays;
 
-/** Sorts overlay entries by key. */
+/** Sorts memtable entries by key. */
 final class KeySort {
   /*
    * Comparing two keys costs two cache misses each, and a sort of n keys compares n log n times. So

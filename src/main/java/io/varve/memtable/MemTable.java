@@ -32,17 +32,17 @@ public final class MemTable {
   private static final int LOG_OVERHEAD_BYTES = 24;
 
   /** Heap that a deleted range takes for each stretch of keys that others divide it into. */
-  private static final int STRETCH_BYTES = 100;
+  private static final int FRAGMENT_BYTES = 100;
 
   private static final int DEFAULT_CAPACITY = 16;
   private static final VersionNode[] NONE = {};
 
   private final KeyHashTable table;
-  private final KeyOrder order;
-  private final DeletedRanges deletedRanges = new DeletedRanges();
-  private final AppendList<LogRecord> records = new AppendList<>();
+  private final LazySortedIndex order;
+  private final RangeTombstones deletedRanges = new RangeTombstones();
+  private final AppendOnlyList<LogRecord> records = new AppendOnlyList<>();
 
-  /** The versions of a prepared generation, in the order they were allocated; else none. */
+  /** The versions of a prepared memtable, in the order they were allocated; else none. */
   private VersionNode[] unstamped = NONE;
 
   private volatile long lastRevision;
@@ -53,14 +53,14 @@ public final class MemTable {
     this(DEFAULT_CAPACITY);
   }
 
-  /** Creates a generation for {@code expectedKeys} keys; it grows with more. */
+  /** Creates a memtable for {@code expectedKeys} keys; it grows with more. */
   MemTable(int expectedKeys) {
     this.table = new KeyHashTable(expectedKeys);
-    this.order = new KeyOrder(table.entries());
+    this.order = new LazySortedIndex(table.entries());
   }
 
   /**
-   * Creates a generation for a single commit that has no revision yet. Each key may occur once. No
+   * Creates a memtable for a single commit that has no revision yet. Each key may occur once. No
    * other thread may see it before {@link #stamp}.
    */
   static MemTable prepare(List<Write> writes) {
@@ -69,15 +69,15 @@ public final class MemTable {
     return prepared;
   }
 
-  /** Gives the versions of a prepared generation their revision. */
+  /** Gives the versions of a prepared memtable their revision. */
   void stamp(Commit commit) {
-    Invariant.check(isEmpty(), "a generation is stamped once");
+    Invariant.check(isEmpty(), "a memtable is stamped once");
     for (VersionNode node : unstamped) {
       node.revision = commit.revision();
     }
     unstamped = NONE;
     lastRevision = commit.revision();
-    addOutcomes(commit);
+    addIdempotencyRecords(commit);
     records.append(commit);
   }
 
@@ -88,14 +88,14 @@ public final class MemTable {
   void apply(LogRecord logged) {
     Invariant.check(
         logged.revision() > lastRevision,
-        "revisions must rise in an overlay",
+        "revisions must rise in a memtable",
         lastRevision,
         logged.revision());
-    // First of all: a check without the lock must not take a generation for an old one.
+    // First of all: a check without the lock must not take a memtable for an old one.
     lastRevision = logged.revision();
     addDeletedRanges(logged);
     add(logged.writes(), logged.revision());
-    addOutcomes(logged);
+    addIdempotencyRecords(logged);
     records.append(logged);
   }
 
@@ -103,7 +103,7 @@ public final class MemTable {
   private void addDeletedRanges(LogRecord logged) {
     long added = 0;
     for (KeyRange range : logged.deletedRanges()) {
-      added += (long) STRETCH_BYTES * deletedRanges.add(range, logged.revision());
+      added += (long) FRAGMENT_BYTES * deletedRanges.add(range, logged.revision());
       added += estimateBytes(range);
     }
     bytes += added;
@@ -118,7 +118,7 @@ public final class MemTable {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
-  private void addOutcomes(LogRecord logged) {
+  private void addIdempotencyRecords(LogRecord logged) {
     long added = 0;
     for (IdempotencyRecord outcome : logged.outcomes()) {
       added += outcome.estimateBytes();
@@ -152,13 +152,13 @@ public final class MemTable {
     return first;
   }
 
-  /** Heap bytes that a write takes in an overlay, estimated. */
+  /** Heap bytes that a write takes in a memtable, estimated. */
   static long estimateBytes(Write write) {
     return (long) write.bytes() + OVERHEAD_BYTES;
   }
 
   /** The ranges that were deleted here, visible or not. */
-  DeletedRanges deletedRanges() {
+  RangeTombstones deletedRanges() {
     return deletedRanges;
   }
 
@@ -179,7 +179,7 @@ public final class MemTable {
   }
 
   /** The records here in commit order: commits, and changes of something other than keys. */
-  public AppendList<LogRecord> records() {
+  public AppendOnlyList<LogRecord> records() {
     return records;
   }
 
@@ -193,7 +193,7 @@ public final class MemTable {
    * The newest write above {@code snapshot} to a key of {@code range}, as its commit and key, or
    * null. Costs the commits above the snapshot, whatever the range.
    */
-  @Nullable RangeWrite newestIn(KeyRange range, long snapshot) {
+  @Nullable WriteInRange newestIn(KeyRange range, long snapshot) {
     for (int i = records.size() - 1; i >= 0; i--) {
       LogRecord logged = records.get(i);
       if (logged.revision() <= snapshot) {
@@ -201,13 +201,13 @@ public final class MemTable {
       }
       for (KeyRange deleted : logged.deletedRanges()) {
         if (range.overlaps(deleted)) {
-          return new RangeWrite(range.intersection(deleted).first(), logged.revision(), false);
+          return new WriteInRange(range.intersection(deleted).first(), logged.revision(), false);
         }
       }
       List<Write> writes = logged.writes();
       for (int w = 0; w < writes.size(); w++) {
         if (range.contains(writes.get(w).key())) {
-          return new RangeWrite(writes.get(w).key(), logged.revision(), true);
+          return new WriteInRange(writes.get(w).key(), logged.revision(), true);
         }
       }
     }

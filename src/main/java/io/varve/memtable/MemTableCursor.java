@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The distinct keys of all unflushed generations within a range, in order. Used by one thread. */
+/** The distinct keys of all unflushed memtables within a range, in order. Used by one thread. */
 public final class MemTableCursor {
   private final boolean reverse;
   private final List<Run> runs = new ArrayList<>();
@@ -14,8 +14,8 @@ public final class MemTableCursor {
 
   public MemTableCursor(MemTableView view, KeyRange range, boolean reverse) {
     this.reverse = reverse;
-    for (MemTable generation : view.unflushed()) {
-      for (MemTableEntry[] entries : generation.runs()) {
+    for (MemTable memTable : view.unflushed()) {
+      for (MemTableEntry[] entries : memTable.runs()) {
         Run run = new Run(entries, range, reverse);
         if (run.key() != null) {
           runs.add(run);
@@ -32,7 +32,7 @@ public final class MemTableCursor {
 
   /** The newest version of the key at or below {@code snapshot}, or null. */
   public @Nullable VersionNode version(long snapshot) {
-    for (Run run : runs) { // those of newer generations come first
+    for (Run run : runs) { // those of newer memtables come first
       Key key = run.key();
       if (key != null && key.equals(current)) {
         VersionNode version = VersionNode.at(run.newest(), snapshot);

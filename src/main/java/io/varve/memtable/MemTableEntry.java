@@ -3,7 +3,7 @@ package io.varve.memtable;
 import io.varve.model.Key;
 import java.util.Comparator;
 
-/** A key in an overlay generation and its versions there: at least one. */
+/** A key in a memtable and its versions there: at least one. */
 final class MemTableEntry {
   static final Comparator<MemTableEntry> BY_KEY = (left, right) -> left.key.compareTo(right.key);
 

@@ -6,7 +6,7 @@ package io.varve.memtable;
  * @param flushBytes bytes at which a flush is asked for
  * @param flushCommits commits at which a flush is asked for
  * @param maxBytes bytes at which writers wait, and are refused in the end
- * @param largeCommit the number of writes from which a commit gets a generation of its own
+ * @param largeCommit the number of writes from which a commit gets a memtable of its own
  */
 public record MemTableLimits(long flushBytes, long flushCommits, long maxBytes, int largeCommit) {
   /** From here on, filling a table takes longer than the commit lock should be held. */

@@ -7,16 +7,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The overlay generations at one moment. Immutable; the generations in it go on growing.
+ * The memtables at one moment. Immutable; the memtables in it go on growing.
  *
- * <p>A reader takes a view <em>before</em> it looks into the flushed versions: a generation leaves
+ * <p>A reader takes a view <em>before</em> it looks into the flushed versions: a memtable leaves
  * the view only after its versions can be read there, so that nothing is missed in between.
  *
- * @param unflushed generations that readers need, newest first; the first takes new commits
- * @param retired flushed generations, newest first, which only conflict checks still need
+ * @param unflushed memtables that readers need, newest first; the first takes new commits
+ * @param flushed flushed memtables, newest first, which only conflict checks still need
  * @param all both, newest first
  */
-public record MemTableView(List<MemTable> unflushed, List<MemTable> retired, List<MemTable> all) {
+public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, List<MemTable> all) {
   MemTableView(List<MemTable> unflushed, List<MemTable> retired) {
     this(unflushed, retired, Stream.concat(unflushed.stream(), retired.stream()).toList());
   }
@@ -25,49 +25,49 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> retired, Lis
     return new MemTableView(List.of(new MemTable()), List.of());
   }
 
-  /** The generation that takes new commits. */
+  /** The memtable that takes new commits. */
   MemTable active() {
     return unflushed.getFirst();
   }
 
-  /** The oldest generation that waits to be flushed, or null. */
-  public @Nullable MemTable oldestFrozen() {
+  /** The oldest memtable that waits to be flushed, or null. */
+  public @Nullable MemTable oldestImmutable() {
     return unflushed.size() > 1 ? unflushed.getLast() : null;
   }
 
-  /** The generations that wait to be flushed, oldest first. */
-  public List<MemTable> frozen() {
+  /** The memtables that wait to be flushed, oldest first. */
+  public List<MemTable> immutable() {
     return unflushed.subList(1, unflushed.size()).reversed();
   }
 
   /**
-   * Returns a view with a generation that holds the newest commit, behind an active one that is
+   * Returns a view with a memtable that holds the newest commit, behind an active one that is
    * empty.
    */
   MemTableView insert(MemTable newest) {
-    List<MemTable> generations = new ArrayList<>(unflushed);
+    List<MemTable> memTables = new ArrayList<>(unflushed);
     if (!active().isEmpty()) {
-      generations.addFirst(new MemTable());
+      memTables.addFirst(new MemTable());
     }
-    generations.add(1, newest);
-    return new MemTableView(List.copyOf(generations), retired);
+    memTables.add(1, newest);
+    return new MemTableView(List.copyOf(memTables), flushed);
   }
 
   MemTableView freeze() {
-    List<MemTable> generations = new ArrayList<>(unflushed.size() + 1);
+    List<MemTable> memTables = new ArrayList<>(unflushed.size() + 1);
     // What comes is likely to be as much as what came.
-    generations.add(new MemTable(active().keyCount()));
-    generations.addAll(unflushed);
-    return new MemTableView(List.copyOf(generations), retired);
+    memTables.add(new MemTable(active().keyCount()));
+    memTables.addAll(unflushed);
+    return new MemTableView(List.copyOf(memTables), flushed);
   }
 
   /**
-   * Returns a view without the oldest frozen generation; {@code nowRetired} replaces the retired
+   * Returns a view without the oldest immutable memtable; {@code nowFlushed} replaces the retired
    * ones.
    */
-  MemTableView dropOldestFrozen(List<MemTable> nowRetired) {
+  MemTableView dropOldestImmutable(List<MemTable> nowFlushed) {
     return new MemTableView(
-        List.copyOf(unflushed.subList(0, unflushed.size() - 1)), List.copyOf(nowRetired));
+        List.copyOf(unflushed.subList(0, unflushed.size() - 1)), List.copyOf(nowFlushed));
   }
 
   /**
@@ -145,8 +145,8 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> retired, Lis
 
   public long bytes() {
     long bytes = 0;
-    for (MemTable generation : unflushed) {
-      bytes += generation.bytes();
+    for (MemTable memTable : unflushed) {
+      bytes += memTable.bytes();
     }
     return bytes;
   }

@@ -17,19 +17,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemTables {
   /*
-   * A generation goes through three states. Active: it takes commits. Frozen: a flush writes it
+   * A memtable goes through three states. Active: it takes commits. Frozen: a flush writes it
    * out; readers still need it. Retired: it is flushed, and a transaction that began before its
-   * last commit is still open, so conflict checks need it. A generation that is dropped altogether
-   * raises the conflict floor: a transaction below the floor cannot be checked any more and is told
+   * last commit is still open, so conflict checks need it. A memtable that is dropped altogether
+   * raises the conflict horizon: a transaction below the horizon cannot be checked any more and is told
    * to run again. That also covers a transaction that took its snapshot just before the drop and
    * registered just after it.
    */
-  /** The most unflushed generations: a read may have to search the table of each. */
-  private static final int MAX_GENERATIONS = 24;
+  /** The most unflushed memtables: a read may have to search the table of each. */
+  private static final int MAX_UNFLUSHED = 24;
 
   private final ReentrantLock commitLock;
 
-  /** How often, and up to which revision, the overlay was frozen. Guarded by the commit lock. */
+  /**
+   * How often, and up to which revision, the active memtable was frozen. Guarded by the commit
+   * lock.
+   */
   private long freezes;
 
   private long frozenUpTo;
@@ -38,22 +41,22 @@ public final class MemTables {
   private volatile MemTableView view = MemTableView.empty();
 
   /** Transactions below this snapshot cannot be checked. Only rises; written under the lock. */
-  private volatile long conflictFloor;
+  private volatile long conflictHorizon;
 
-  /** Retired generations are dropped, oldest first, above this many estimated heap bytes. */
-  private final long maxRetiredBytes;
+  /** Flushed memtables are dropped, oldest first, above this many estimated heap bytes. */
+  private final long maxFlushedBytes;
 
   public MemTables(ReentrantLock commitLock, long maxRetiredBytes) {
     this.commitLock = commitLock;
-    this.maxRetiredBytes = maxRetiredBytes;
+    this.maxFlushedBytes = maxRetiredBytes;
   }
 
   public MemTableView view() {
     return view;
   }
 
-  public long conflictFloor() {
-    return conflictFloor;
+  public long conflictHorizon() {
+    return conflictHorizon;
   }
 
   /** Adds a record. Must be called under the commit lock. */
@@ -62,12 +65,12 @@ public final class MemTables {
     view.active().apply(logged);
   }
 
-  /** Adds a generation that was prepared for this commit. Must be called under the commit lock. */
+  /** Adds a memtable that was prepared for this commit. Must be called under the commit lock. */
   public void insert(MemTable prepared, Commit commit) {
     Invariant.check(commitLock.isHeldByCurrentThread(), "commits are applied in turn");
     Invariant.check(
         commit.revision() > newestRevision(),
-        "revisions must rise in an overlay",
+        "revisions must rise in a memtable",
         newestRevision(),
         commit.revision());
     prepared.stamp(commit);
@@ -75,20 +78,20 @@ public final class MemTables {
   }
 
   private long newestRevision() {
-    for (MemTable generation : view.unflushed()) {
-      if (!generation.isEmpty()) {
-        return generation.lastRevision();
+    for (MemTable memTable : view.unflushed()) {
+      if (!memTable.isEmpty()) {
+        return memTable.lastRevision();
       }
     }
     return 0;
   }
 
-  /** Whether one more generation is acceptable for the speed of reads. */
+  /** Whether one more memtable is acceptable for the speed of reads. */
   public boolean mayInsert() {
-    return view.unflushed().size() < MAX_GENERATIONS;
+    return view.unflushed().size() < MAX_UNFLUSHED;
   }
 
-  /** How often the overlay was frozen. Guarded by the commit lock. */
+  /** How often the active memtable was frozen. Guarded by the commit lock. */
   public long freezes() {
     return freezes;
   }
@@ -97,22 +100,22 @@ public final class MemTables {
   public boolean needsFlush(MemTableLimits limits) {
     long bytes = 0;
     long commits = 0;
-    for (MemTable generation : view.unflushed()) {
-      if (generation.endsAtOrBelow(frozenUpTo)) {
+    for (MemTable memTable : view.unflushed()) {
+      if (memTable.endsAtOrBelow(frozenUpTo)) {
         break;
       }
-      bytes += generation.bytes();
-      commits += generation.records().size();
+      bytes += memTable.bytes();
+      commits += memTable.records().size();
     }
     return bytes >= limits.flushBytes() || commits >= limits.flushCommits();
   }
 
-  /** Sets the conflict floor of a store that was just opened: no older transaction exists. */
+  /** Sets the conflict horizon of a store that was just opened: no older transaction exists. */
   public void startAt(long revision) {
-    conflictFloor = revision;
+    conflictHorizon = revision;
   }
 
-  /** Freezes the active generation, unless it is empty, and returns the oldest frozen one. */
+  /** Freezes the active memtable, unless it is empty, and returns the oldest frozen one. */
   public @Nullable MemTable freeze() {
     commitLock.lock();
     try {
@@ -121,35 +124,35 @@ public final class MemTables {
       if (!view.active().isEmpty()) {
         view = view.freeze();
       }
-      return view.oldestFrozen();
+      return view.oldestImmutable();
     } finally {
       commitLock.unlock();
     }
   }
 
   /**
-   * Removes a flushed generation from the view of readers. {@code oldestSnapshot} is the oldest
-   * that is still open.
+   * Removes a flushed memtable from the view of readers. {@code oldestSnapshot} is the oldest that
+   * is still open.
    */
   public void drop(MemTable flushed, long oldestSnapshot) {
     commitLock.lock();
     try {
-      Invariant.check(view.oldestFrozen() == flushed, "generations are flushed oldest first");
-      List<MemTable> candidates = new ArrayList<>(view.retired().size() + 1);
+      Invariant.check(view.oldestImmutable() == flushed, "memtables are flushed oldest first");
+      List<MemTable> candidates = new ArrayList<>(view.flushed().size() + 1);
       candidates.add(flushed);
-      candidates.addAll(view.retired());
-      view = view.dropOldestFrozen(stillNeeded(candidates, oldestSnapshot));
+      candidates.addAll(view.flushed());
+      view = view.dropOldestImmutable(stillNeeded(candidates, oldestSnapshot));
     } finally {
       commitLock.unlock();
     }
   }
 
-  /** Drops retired generations that no open transaction needs. Called now and then. */
+  /** Drops flushed memtables that no open transaction needs. Called now and then. */
   public void trim(long oldestSnapshot) {
     commitLock.lock();
     try {
-      if (!view.retired().isEmpty()) {
-        view = new MemTableView(view.unflushed(), stillNeeded(view.retired(), oldestSnapshot));
+      if (!view.flushed().isEmpty()) {
+        view = new MemTableView(view.unflushed(), stillNeeded(view.flushed(), oldestSnapshot));
       }
     } finally {
       commitLock.unlock();
@@ -159,13 +162,13 @@ public final class MemTables {
   private List<MemTable> stillNeeded(List<MemTable> newestFirst, long oldestSnapshot) {
     List<MemTable> needed = new ArrayList<>(newestFirst.size());
     long bytes = 0;
-    for (MemTable generation : newestFirst) {
-      bytes += generation.bytes();
-      if (generation.lastRevision() <= oldestSnapshot || bytes > maxRetiredBytes) {
-        conflictFloor = Math.max(conflictFloor, generation.lastRevision());
+    for (MemTable memTable : newestFirst) {
+      bytes += memTable.bytes();
+      if (memTable.lastRevision() <= oldestSnapshot || bytes > maxFlushedBytes) {
+        conflictHorizon = Math.max(conflictHorizon, memTable.lastRevision());
         break;
       }
-      needed.add(generation);
+      needed.add(memTable);
     }
     return List.copyOf(needed);
   }
@@ -174,12 +177,12 @@ public final class MemTables {
   public long newestAbove(Key key, long snapshot) {
     List<MemTable> newestFirst = view.all();
     for (int i = 0; i < newestFirst.size(); i++) {
-      MemTable generation = newestFirst.get(i);
-      if (generation.endsAtOrBelow(snapshot)) {
+      MemTable memTable = newestFirst.get(i);
+      if (memTable.endsAtOrBelow(snapshot)) {
         return 0;
       }
-      VersionNode node = generation.newest(key);
-      long deleted = generation.deletedRanges().last(key, Long.MAX_VALUE);
+      VersionNode node = memTable.newest(key);
+      long deleted = memTable.deletedRanges().last(key, Long.MAX_VALUE);
       long newest = node == null ? deleted : Math.max(node.revision, deleted);
       if (newest != 0) {
         return newest > snapshot ? newest : 0;
@@ -189,12 +192,12 @@ public final class MemTables {
   }
 
   /** The newest write above {@code snapshot} to a key of {@code range}, or null. */
-  public @Nullable RangeWrite newestIn(KeyRange range, long snapshot) {
-    for (MemTable generation : view.all()) {
-      if (generation.endsAtOrBelow(snapshot)) {
+  public @Nullable WriteInRange newestIn(KeyRange range, long snapshot) {
+    for (MemTable memTable : view.all()) {
+      if (memTable.endsAtOrBelow(snapshot)) {
         return null;
       }
-      RangeWrite hit = generation.newestIn(range, snapshot);
+      WriteInRange hit = memTable.newestIn(range, snapshot);
       if (hit != null) {
         return hit;
       }
@@ -204,10 +207,10 @@ public final class MemTables {
 
   /** The newest commit that {@link #mayHavePut} is sure to check, or 0. */
   public long lastCommit() {
-    for (MemTable generation : view.unflushed()) {
-      int size = generation.records().size();
+    for (MemTable memTable : view.unflushed()) {
+      int size = memTable.records().size();
       if (size > 0) {
-        return generation.records().get(size - 1).revision();
+        return memTable.records().get(size - 1).revision();
       }
     }
     return 0;
@@ -218,15 +221,15 @@ public final class MemTables {
    * that is no longer known.
    */
   public boolean mayHavePut(KeyRange range, long snapshot) {
-    MemTableView now = view; // before the floor, which rises first
-    if (snapshot < conflictFloor) {
+    MemTableView now = view; // before the horizon, which rises first
+    if (snapshot < conflictHorizon) {
       return true;
     }
-    for (MemTable generation : now.all()) {
-      if (generation.endsAtOrBelow(snapshot)) {
+    for (MemTable memTable : now.all()) {
+      if (memTable.endsAtOrBelow(snapshot)) {
         return false;
       }
-      if (generation.hasPut(range, snapshot)) {
+      if (memTable.hasPut(range, snapshot)) {
         return true;
       }
     }
@@ -240,8 +243,8 @@ public final class MemTables {
 
   /** The record of exactly {@code revision} if it is not flushed or was flushed lately, or null. */
   public @Nullable LogRecord find(long revision) {
-    for (MemTable generation : view.all()) {
-      LogRecord found = generation.find(revision);
+    for (MemTable memTable : view.all()) {
+      LogRecord found = memTable.find(revision);
       if (found != null) {
         return found;
       }
@@ -255,8 +258,8 @@ public final class MemTables {
    * shows that.
    */
   public void forEachAfter(long revision, Predicate<LogRecord> take) {
-    for (MemTable generation : view.all().reversed()) {
-      if (generation.lastRevision() > revision && !generation.forEachAfter(revision, take)) {
+    for (MemTable memTable : view.all().reversed()) {
+      if (memTable.lastRevision() > revision && !memTable.forEachAfter(revision, take)) {
         return;
       }
     }

@@ -8,19 +8,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a commit that has no place in the order yet. A large number of writes gets an
- * overlay generation of its own. It is filled here and only handed over under the commit lock, so
- * that a bulk load does not delay other commits.
+ * The changes of a commit that has no place in the order yet. A large number of writes gets a
+ * memtable of its own. It is filled here and only handed over under the commit lock, so that a bulk
+ * load does not delay other commits.
  *
  * @param changes the changes, in which keys may lack their revision
- * @param outcomes the outcomes that are kept with them
- * @param generation the generation of a large commit, or null
+ * @param idempotencyRecords the outcomes that are kept with them
+ * @param memTable the memtable of a large commit, or null
  */
 public record PreparedWrites(
-    WriteSet changes, List<IdempotencyRecord> outcomes, @Nullable MemTable generation) {
+    WriteSet changes, List<IdempotencyRecord> idempotencyRecords, @Nullable MemTable memTable) {
   /**
    * Prepares the changes of a commit. {@code large} writes or more, without deleted ranges and
-   * appended keys, get a generation of their own.
+   * appended keys, get a memtable of their own.
    */
   public static PreparedWrites of(WriteSet changes, List<IdempotencyRecord> outcomes, int large) {
     boolean isLarge =

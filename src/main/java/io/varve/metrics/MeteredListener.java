@@ -75,8 +75,8 @@ public final class MeteredListener implements MvccListener {
   }
 
   @Override
-  public void passedDamage(String warning) {
-    next.passedDamage(warning);
+  public void harmlessDamage(String warning) {
+    next.harmlessDamage(warning);
   }
 
   @Override

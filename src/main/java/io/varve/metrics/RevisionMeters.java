@@ -102,7 +102,7 @@ public final class RevisionMeters implements MeterBinder {
         .register(registry);
     gauge(
             "varve.memtable",
-            s -> s.store().overlayBytes(),
+            s -> s.store().memTableBytes(),
             "Estimated heap used by the memtables (unflushed data)")
         .baseUnit("bytes")
         .register(registry);

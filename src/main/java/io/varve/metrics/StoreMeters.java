@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.admission.WriteAdmission.Admitted;
-import io.varve.admission.WriteAdmission.Ruling;
+import io.varve.admission.WriteAdmission.Policy;
 import io.varve.admission.WriteMonitorStats;
 import io.varve.admission.WriteRules.Alarm;
 import io.varve.jobs.WriteMonitor;
@@ -85,15 +85,15 @@ public final class StoreMeters implements MeterBinder {
   }
 
   private int stallState() {
-    Ruling now = ruling();
+    Policy now = ruling();
     if (now.admitted() != Admitted.ALL) {
       return STOPPED;
     }
     return now.delayNanos() > 0 ? 1 : 0;
   }
 
-  private Ruling ruling() {
-    return monitor.stats().verdict().ruling();
+  private Policy ruling() {
+    return monitor.stats().verdict().policy();
   }
 
   private int stuck() {

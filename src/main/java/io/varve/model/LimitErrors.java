@@ -41,14 +41,14 @@ public final class LimitErrors {
             .formatted(needed, free));
   }
 
-  /** The overlay is at its hard bound and the flush did not catch up in time. */
-  public static StoreException writeStall(long overlayBytes, long maxBytes, long retryAfterMs) {
+  /** The memtables are at its hard bound and the flush did not catch up in time. */
+  public static StoreException writeStall(long memTableBytes, long maxBytes, long retryAfterMs) {
     return error(
         ErrorCode.WRITE_STALL,
         "Unflushed data has reached the limit of "
             + maxBytes
             + " bytes, and the flush has not caught up. Try again later.",
-        context("actual", overlayBytes, "limit", maxBytes, "retryAfterMs", retryAfterMs));
+        context("actual", memTableBytes, "limit", maxBytes, "retryAfterMs", retryAfterMs));
   }
 
   public static StoreException largeWriteStall(long waitedMs) {

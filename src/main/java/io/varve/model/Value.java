@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bytes stored under a key, with their content type and expiry. Immutable and thread-safe.
  *
- * <p>A transaction, its log record and the overlay share one array, which must not be changed. The
- * read cache, the log files and the sorted files hold copies.
+ * <p>A transaction, its log record and the memtables share one array, which must not be changed.
+ * The read cache, the log files and the SST files hold copies.
  *
  * <p>In commits and stored versions, a value may be a {@link #renewal}. Reads never return one.
  */

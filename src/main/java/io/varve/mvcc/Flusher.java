@@ -23,8 +23,8 @@ import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.SortedIngest;
-import io.varve.storage.SortedRows;
+import io.varve.storage.SortedRowWriter;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.time.Duration;
@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes frozen overlay generations out as sorted files. Used by one maintenance thread. */
+/** Writes immutable memtables out as SST files. Used by one maintenance thread. */
 final class Flusher {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
@@ -45,7 +45,7 @@ final class Flusher {
    * A large flush is written by two threads, half of the keys each; the order of the steps stays.
    *
    * After the ingestion the read cache learns the newest version of each key. Only then do the
-   * generations leave the view of readers.
+   * memtables leave the view of readers.
    */
 
   private final StorageService storage;
@@ -56,7 +56,7 @@ final class Flusher {
   private final IdempotencyTable idempotency;
   private final RetentionCutoff cutoff;
   private final Retention retention;
-  private final GcSafePoint floor;
+  private final GcSafePoint safePoint;
 
   /** Written by the maintenance thread, read by all. */
   private volatile long flushed;
@@ -78,7 +78,7 @@ final class Flusher {
     this.idempotency = idempotency;
     this.cutoff = cutoff;
     this.retention = retention;
-    this.floor = new GcSafePoint(new StoreMeta(storage), registry);
+    this.safePoint = new GcSafePoint(new StoreMeta(storage), registry);
     this.flushed = VersionedKeyCodec.flushed(storage);
   }
 
@@ -87,48 +87,50 @@ final class Flusher {
     return flushed;
   }
 
-  /** Freezes the overlay, calls {@code prepare} with its last revision, and writes it out. */
+  /**
+   * Freezes the active memtable, calls {@code prepare} with its last revision, and writes it out.
+   */
   FlushResult flush(LongConsumer prepare) {
     FlushResult result = FlushResult.none(new Revision(flushed));
     long[] held = registry.held(); // before the freeze, for what is frozen may hold some of these
     if (memTables.freeze() != null) {
-      List<MemTable> oldestFirst = memTables.view().frozen();
-      ImmutableMemTables frozen = new ImmutableMemTables(oldestFirst);
-      prepare.accept(frozen.lastRevision());
-      result = flush(frozen, held);
-      flushed = frozen.lastRevision();
+      List<MemTable> oldestFirst = memTables.view().immutable();
+      ImmutableMemTables immutable = new ImmutableMemTables(oldestFirst);
+      prepare.accept(immutable.lastRevision());
+      result = flush(immutable, held);
+      flushed = immutable.lastRevision();
     }
     memTables.trim(registry.oldestReader());
     return result;
   }
 
   /**
-   * Writes out the frozen generations of the overlay, all of whose commits are visible and synced
-   * in the log.
+   * Writes out the immutable memtables of the memtables, all of whose commits are visible and
+   * synced in the log.
    *
    * @param held the revisions in use before they were frozen. A hold whose row is written here may
    *     have been released since, and a checkpoint will have the row without the release
    */
-  private FlushResult flush(ImmutableMemTables frozen, long[] held) {
+  private FlushResult flush(ImmutableMemTables immutable, long[] held) {
     long started = System.nanoTime();
     StorageBatch rows = new StorageBatch();
-    new TimeIndex(storage).addFlushed(rows, frozen.oldestFirst());
-    List<LogRecord> changes = stateChanges(frozen);
+    new TimeIndex(storage).addFlushed(rows, immutable.oldestFirst());
+    List<LogRecord> changes = stateChanges(immutable);
     changes.forEach(change -> StoreMeta.putState(rows, change));
-    List<Expiry> expiring = expiries.addFlushed(rows, frozen);
-    idempotency.flush(rows, frozen);
+    List<Expiry> expiring = expiries.addFlushed(rows, immutable);
+    idempotency.flush(rows, immutable);
     expiries.noteFlushed(expiring);
 
-    Written written = ingestVersions(frozen, planCollapse(frozen, held));
-    frozen.forEachKey(this::cacheNewest, this::cacheNewest);
+    Written written = ingestVersions(immutable, planCollapse(immutable, held));
+    immutable.forEachKey(this::cacheNewest, this::cacheNewest);
     long oldestSnapshot = registry.oldestReader();
-    for (MemTable generation : frozen.oldestFirst()) {
-      memTables.drop(generation, oldestSnapshot);
+    for (MemTable memTable : immutable.oldestFirst()) {
+      memTables.drop(memTable, oldestSnapshot);
     }
     return new FlushResult(
-        new Revision(frozen.lastRevision()),
-        frozen.recordCount() - changes.size(),
-        frozen.keyCount(),
+        new Revision(immutable.lastRevision()),
+        immutable.recordCount() - changes.size(),
+        immutable.keyCount(),
         written.versions(),
         written.collapsed(),
         written.bytes(),
@@ -136,9 +138,9 @@ final class Flusher {
   }
 
   /** The records that change something other than keys, in order. */
-  private static List<LogRecord> stateChanges(ImmutableMemTables frozen) {
+  private static List<LogRecord> stateChanges(ImmutableMemTables immutable) {
     List<LogRecord> changes = new ArrayList<>();
-    frozen.forEachRecord(
+    immutable.forEachRecord(
         logged -> {
           if (!(logged instanceof Commit)) {
             changes.add(logged);
@@ -156,70 +158,72 @@ final class Flusher {
    * Returns where the second half of the rows goes: to separate files if another thread writes
    * them.
    */
-  private static SortedRows restIfLarge(SortedIngest files, ImmutableMemTables frozen) {
-    return frozen.isLarge() ? files.rest() : files;
+  private static SortedRowWriter restIfLarge(SstIngestion files, ImmutableMemTables immutable) {
+    return immutable.isLarge() ? files.rest() : files;
   }
 
   /**
    * Decides which versions are no longer needed, or returns null if all must stay. Stores and
-   * publishes the floor that dropping them requires.
+   * publishes the safe point that dropping them requires.
    */
-  private @Nullable RetentionFilter planCollapse(ImmutableMemTables frozen, long[] heldBefore) {
+  private @Nullable RetentionFilter planCollapse(ImmutableMemTables immutable, long[] heldBefore) {
     long oldEnough = cutoff.of(retention);
-    if (oldEnough < frozen.firstRevision()) {
+    if (oldEnough < immutable.firstRevision()) {
       return null;
     }
     int keepVersions = retention.keepVersions();
-    long[] held = GcSafePoint.union(heldBefore, floor.held());
+    long[] held = GcSafePoint.union(heldBefore, safePoint.held());
     RetentionFilter plan = new RetentionFilter(keepVersions, oldEnough, held);
-    long raised = floorOf(plan, frozen);
+    long raised = safePointOf(plan, immutable);
     if (raised == 0) {
       return null;
     }
     return new RetentionFilter(
-        keepVersions, oldEnough, floor.raise(raised, frozen.lastRevision(), held));
+        keepVersions, oldEnough, safePoint.raise(raised, immutable.lastRevision(), held));
   }
 
-  private static long floorOf(RetentionFilter plan, ImmutableMemTables frozen) {
-    HighestFloor lower = new HighestFloor(plan);
-    HighestFloor upper = new HighestFloor(plan);
-    frozen.forEachKey(lower, upper);
-    return Math.max(lower.floor, upper.floor);
+  private static long safePointOf(RetentionFilter plan, ImmutableMemTables immutable) {
+    HighestSafePoint lower = new HighestSafePoint(plan);
+    HighestSafePoint upper = new HighestSafePoint(plan);
+    immutable.forEachKey(lower, upper);
+    return Math.max(lower.safePoint, upper.safePoint);
   }
 
-  /** Finds the floor that a plan requires for the keys it visits. */
-  private static final class HighestFloor implements KeyVisitor {
+  /** Finds the safe point that a plan requires for the keys it visits. */
+  private static final class HighestSafePoint implements KeyVisitor {
     private final RetentionFilter plan;
-    private long floor;
+    private long safePoint;
 
-    HighestFloor(RetentionFilter plan) {
+    HighestSafePoint(RetentionFilter plan) {
       this.plan = plan;
     }
 
     @Override
     public void visit(Key key, List<VersionNode> versions) {
       if (versions.size() > 1) {
-        floor = Math.max(floor, judge(plan, versions).floor());
+        safePoint = Math.max(safePoint, evaluate(plan, versions).safePoint());
       }
     }
   }
 
   private record Written(long versions, long collapsed, long bytes) {}
 
-  private Written ingestVersions(ImmutableMemTables frozen, @Nullable RetentionFilter fate) {
-    try (SortedIngest files = storage.ingest(ColumnFamily.VERSIONS)) {
-      if (fate != null) {
-        files.put(VersionedKeyCodec.FLOOR, VersionedKeyCodec.revisionBytes(floor.current()));
+  private Written ingestVersions(ImmutableMemTables immutable, @Nullable RetentionFilter filter) {
+    try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
+      if (filter != null) {
+        files.put(
+            VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(safePoint.current()));
       }
-      files.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(frozen.lastRevision()));
-      SortedRows rest = restIfLarge(files, frozen);
-      VersionRows lower = new VersionRows(files, fate);
-      VersionRows upper = new VersionRows(rest, fate);
+      files.put(
+          VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(immutable.lastRevision()));
+      SortedRowWriter rest = restIfLarge(files, immutable);
+      VersionWriter lower = new VersionWriter(files, filter);
+      VersionWriter upper = new VersionWriter(rest, filter);
       long ofRanges = 0;
-      if (frozen.deletedRanges().isEmpty()) {
-        frozen.forEachKey(lower, upper);
+      if (immutable.deletedRanges().isEmpty()) {
+        immutable.forEachKey(lower, upper);
       } else {
-        ofRanges = writeWithRangeDeletes(frozen, files, lower);
+        ofRanges = writeWithRangeDeletes(immutable, files, lower);
       }
       files.commit();
       return new Written(
@@ -234,38 +238,38 @@ final class Flusher {
    * these tombstones.
    */
   private long writeWithRangeDeletes(
-      ImmutableMemTables frozen, SortedRows target, VersionRows versions) {
-    RangeDeleteExpander deletes = new RangeDeleteExpander(storage, frozen, cache, target);
+      ImmutableMemTables immutable, SortedRowWriter target, VersionWriter versions) {
+    RangeDeleteExpander deletes = new RangeDeleteExpander(storage, immutable, cache, target);
     KeyVisitor both =
         (key, newestFirst) -> {
           deletes.writeBelow(key);
           versions.visit(key, newestFirst);
           deletes.writeAt(key, newestFirst.getLast().revision());
         };
-    frozen.forEachKey(both, both);
+    immutable.forEachKey(both, both);
     deletes.writeRest();
     return deletes.written();
   }
 
   /** Writes and counts the versions that stay of the keys it visits. */
-  private static final class VersionRows implements KeyVisitor {
-    private final SortedRows rows;
-    private final @Nullable RetentionFilter fate;
+  private static final class VersionWriter implements KeyVisitor {
+    private final SortedRowWriter rows;
+    private final @Nullable RetentionFilter filter;
     private long written;
     private long collapsed;
 
-    VersionRows(SortedRows rows, @Nullable RetentionFilter fate) {
+    VersionWriter(SortedRowWriter rows, @Nullable RetentionFilter filter) {
       this.rows = rows;
-      this.fate = fate;
+      this.filter = filter;
     }
 
     @Override
     public void visit(Key key, List<VersionNode> newestFirst) {
-      if (fate == null || newestFirst.size() == 1) {
+      if (filter == null || newestFirst.size() == 1) {
         newestFirst.forEach(version -> put(key, version));
         return;
       }
-      boolean[] drops = judge(fate, newestFirst).drops();
+      boolean[] drops = evaluate(filter, newestFirst).drops();
       for (int i = 0; i < drops.length; i++) {
         if (drops[i]) {
           collapsed++;
@@ -283,8 +287,8 @@ final class Flusher {
     }
   }
 
-  private static RetentionFilter.Verdict judge(
-      RetentionFilter fate, List<VersionNode> newestFirst) {
+  private static RetentionFilter.Verdict evaluate(
+      RetentionFilter filter, List<VersionNode> newestFirst) {
     long[] revisions = new long[newestFirst.size()];
     long[] renewed = new long[revisions.length];
     for (int i = 0; i < revisions.length; i++) {
@@ -292,6 +296,6 @@ final class Flusher {
       revisions[i] = version.revision();
       renewed[i] = version.value() == null ? 0 : version.value().renewedRevision();
     }
-    return fate.judge(revisions, renewed, false);
+    return filter.evaluate(revisions, renewed, false);
   }
 }

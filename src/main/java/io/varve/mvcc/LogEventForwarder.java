@@ -41,7 +41,7 @@ final class LogEventForwarder implements LogListener {
   @Override
   public void damaged(String segment, long after, long upTo) {
     if (damage.add(upTo)) {
-      passedDamage(
+      harmlessDamage(
           "The log records of revisions %s to %s are damaged or missing, in or after segment %s."
               .formatted(after + 1, upTo, segment));
       listener.flushNeeded();
@@ -49,8 +49,8 @@ final class LogEventForwarder implements LogListener {
   }
 
   /** Warns of damage to the log that loses no commit. */
-  void passedDamage(String what) {
-    listener.passedDamage(
+  void harmlessDamage(String what) {
+    listener.harmlessDamage(
         what + " No commit is lost, but a watch cannot replay those revisions. Check the disk.");
   }
 
@@ -63,7 +63,7 @@ final class LogEventForwarder implements LogListener {
   public void roomMade() {
     CommitPipeline waiting = commits;
     if (waiting != null) {
-      waiting.freedRoom();
+      waiting.signalCapacity();
     }
   }
 }

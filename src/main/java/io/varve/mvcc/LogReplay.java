@@ -34,8 +34,8 @@ final class LogReplay {
   private final StoreStateMachine state;
   private final MaintenanceCoordinator maintenance;
 
-  /** Estimated heap bytes at which the overlay is written out before the start goes on. */
-  private final long mostBytes;
+  /** Estimated heap bytes at which the memtables are written out before the start goes on. */
+  private final long flushThresholdBytes;
 
   /** Leases for holds that may still have to be replayed; null until a flush needs them. */
   private @Nullable List<SnapshotRegistry.Lease> heldAhead;
@@ -60,7 +60,7 @@ final class LogReplay {
     this.log = opened.log();
     this.onDisk = opened.plan().onDisk();
     this.flushed = maintenance.flushed();
-    this.mostBytes = Math.max(limits.flushBytes(), limits.maxBytes() / 4 * 3);
+    this.flushThresholdBytes = Math.max(limits.flushBytes(), limits.maxBytes() / 4 * 3);
   }
 
   void run() {
@@ -96,10 +96,11 @@ final class LogReplay {
   }
 
   /**
-   * Flushes the overlay only if it is large: no request waits for the first flush after the start.
+   * Flushes the memtables only if it is large: no request waits for the first flush after the
+   * start.
    */
   private void flushIfLarge() {
-    if (state.isLive() && memTables.view().bytes() >= mostBytes) {
+    if (state.isLive() && memTables.view().bytes() >= flushThresholdBytes) {
       keepHeldRevisions();
       var _ = maintenance.flush();
     }

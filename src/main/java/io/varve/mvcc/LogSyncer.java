@@ -10,13 +10,13 @@ import io.varve.mvcc.recovery.SyncedRevisionFile;
 record LogSyncer(
     CommitLog log,
     SyncedRevisionFile syncedFile,
-    Watermarks visibility,
-    StoreStateMachine gate,
+    Watermarks watermarks,
+    StoreStateMachine state,
     CommitPipeline commits) {
   /** Puts every record up to {@code revision} on stable storage. */
   void sync(long revision) {
-    if (revision > visibility.durable()) {
-      syncHere(revision);
+    if (revision > watermarks.durable()) {
+      syncLocally(revision);
     }
   }
 
@@ -24,10 +24,10 @@ record LogSyncer(
    * Puts every record up to {@code revision} on stable storage here, even if other stores of the
    * group have it on theirs: a flush must not outrun the log of its own store.
    */
-  void syncHere(long revision) {
+  void syncLocally(long revision) {
     if (revision > log.bounds().durable()) {
       try {
-        visibility.markDurable(log.sync(revision));
+        watermarks.markDurable(log.sync(revision));
       } catch (RuntimeException | Error e) {
         commits.becomeReadOnly("Syncing the log failed.", e);
         throw e;
@@ -36,8 +36,8 @@ record LogSyncer(
   }
 
   /** Notes the durable revision in the side file, if it moved. One thread at a time. */
-  void noteSynced() {
-    gate.requireLive();
+  void recordSyncedRevision() {
+    state.requireLive();
     try {
       syncedFile.raiseTo(log.bounds().durable());
     } catch (RuntimeException | Error e) {

@@ -59,7 +59,7 @@ final class MaintenanceCoordinator {
     try {
       state.requireLive();
       FlushResult result = flusher.flush(this::prepareFlush);
-      commits.freedRoom();
+      commits.signalCapacity();
       return result;
     } finally {
       stepLock.unlock();
@@ -72,7 +72,7 @@ final class MaintenanceCoordinator {
    */
   private void prepareFlush(long revision) {
     awaitVisible(revision);
-    logSync.syncHere(revision);
+    logSync.syncLocally(revision);
     Invariant.check(
         log.bounds().durable() >= revision,
         "the log is durable before a flush",
@@ -108,14 +108,14 @@ final class MaintenanceCoordinator {
     stepLock.lock();
     try {
       state.requireLive();
-      return collector.prune(request, this::giveWay);
+      return collector.prune(request, this::yieldToFlush);
     } finally {
       stepLock.unlock();
     }
   }
 
   /** Lets a waiting flush run between two steps of a prune, since commits may wait for it. */
-  private void giveWay() {
+  private void yieldToFlush() {
     if (stepLock.hasQueuedThreads()) {
       stepLock.unlock();
       stepLock.lock();

@@ -2,9 +2,9 @@ package io.varve.mvcc;
 
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
-import io.varve.commit.StateChange;
+import io.varve.commit.MetadataChange;
 import io.varve.log.LogRecord;
-import io.varve.memtable.AppendList;
+import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTables;
 import io.varve.model.Retention;
@@ -22,44 +22,44 @@ import org.jspecify.annotations.Nullable;
 final class MetadataLog {
   /*
    * Each change is a record of the log, with a revision of its own and in order with the commits,
-   * so a store that applies the log is the same store. The record stays in the overlay until a
+   * so a store that applies the log is the same store. The record stays in a memtable until a
    * flush writes its row to `meta`, in the synced batch that precedes the flushed revision. It may
    * be replayed or flushed twice, since it holds the new state and not a difference. The caller is
    * answered once the record is on stable storage, whatever the durability of commits.
    */
-  static final long ALONE = Long.MAX_VALUE;
+  static final long STANDALONE = Long.MAX_VALUE;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final MemTables overlay;
+  private final MemTables memTables;
   private final StoreMeta meta;
   private final CommitPipeline commits;
   private final LogSyncer logSync;
-  private final boolean isOfGroup;
+  private final boolean isReplica;
 
   /** The secret of page tokens, once it is known. */
   private volatile byte @Nullable [] secret;
 
   MetadataLog(
-      MemTables overlay,
+      MemTables memTables,
       StoreMeta meta,
       CommitPipeline commits,
       LogSyncer logSync,
-      boolean isOfGroup) {
-    this.overlay = overlay;
+      boolean isReplica) {
+    this.memTables = memTables;
     this.meta = meta;
     this.commits = commits;
     this.logSync = logSync;
-    this.isOfGroup = isOfGroup;
+    this.isReplica = isReplica;
   }
 
   /**
    * Gives a change its place in the order; {@link #awaitDurable} must follow. If this throws, the
    * change was not made, unless the store has failed.
    */
-  CommitTicket order(StateChange change) {
+  CommitTicket order(MetadataChange change) {
     try {
-      return commits.order(change, PATIENCE);
+      return commits.order(change, TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
@@ -79,8 +79,8 @@ final class MetadataLog {
    * meta} directly, so that the first commit of a new store has revision 1. A store of a group
    * always writes the record, since the others would miss the change.
    */
-  void write(StateChange change) {
-    if (commits.lastOrdered() == 0 && !isOfGroup) {
+  void write(MetadataChange change) {
+    if (commits.lastOrdered() == 0 && !isReplica) {
       meta.write(StoreMeta.putState(new StorageBatch(), change.at(0, 0, 0)));
     } else {
       awaitDurable(order(change));
@@ -100,14 +100,14 @@ final class MetadataLog {
 
   /**
    * The revision from which reads stay the same on all stores of the group: only versions
-   * superseded up to it may go. {@link #ALONE} if no other store has to agree.
+   * superseded up to it may go. {@link #STANDALONE} if no other store has to agree.
    */
-  long groupFloor() {
-    if (!isOfGroup) {
-      return ALONE;
+  long clusterSafePoint() {
+    if (!isReplica) {
+      return STANDALONE;
     }
-    LogRecord.FloorChange newest = newest(LogRecord.FloorChange.class);
-    return newest == null ? meta.groupFloor() : newest.upTo();
+    LogRecord.SafePointChange newest = newest(LogRecord.SafePointChange.class);
+    return newest == null ? meta.clusterSafePoint() : newest.upTo();
   }
 
   /** Forgets the cached secret, which may have changed. */
@@ -116,7 +116,7 @@ final class MetadataLog {
   }
 
   /** Notes a retention that is new, and asks for a full prune if it is stricter than the last. */
-  void putInForce(Retention now) {
+  void applyRetention(Retention now) {
     Retention last = retention();
     if (now.equals(last)) {
       return;
@@ -137,8 +137,8 @@ final class MetadataLog {
 
   /** The newest record of a kind that is not flushed, or null. Looks at every record. */
   private <T extends LogRecord> @Nullable T newest(Class<T> kind) {
-    for (MemTable generation : overlay.view().unflushed()) {
-      AppendList<LogRecord> records = generation.records();
+    for (MemTable memTable : memTables.view().unflushed()) {
+      AppendOnlyList<LogRecord> records = memTable.records();
       for (int i = records.size() - 1; i >= 0; i--) {
         if (kind.isInstance(records.get(i))) {
           return kind.cast(records.get(i));

@@ -8,7 +8,7 @@ import io.varve.model.Revision;
 public interface MvccListener {
   MvccListener NONE = new MvccListener() {};
 
-  /** The overlay has reached a flush threshold. */
+  /** The memtables have reached a flush threshold. */
   default void flushNeeded() {}
 
   /** Records were written to the log as one group, which takes {@code bytes} there. */
@@ -18,7 +18,7 @@ public interface MvccListener {
   default void logSynced(long nanos) {}
 
   /** Damage was found that loses no commit; {@code warning} describes it. */
-  default void passedDamage(String warning) {}
+  default void harmlessDamage(String warning) {}
 
   /** Writes are refused from now on. */
   default void becameReadOnly(String reason, Throwable cause) {}

@@ -15,12 +15,12 @@ import java.time.Duration;
  *
  * @param directory where the side file lives; the parent of the engine's own directory
  * @param durability what an acknowledged commit has survived
- * @param overlay how large unflushed data may grow
+ * @param memTableLimits how large unflushed data may grow
  * @param cacheMaxBytes heap bytes of the read cache
  * @param retention which superseded versions stay
  * @param log how much of the log stays
  * @param acceptDataLoss open for writing although synced commits are missing
- * @param outcomes how many outcomes of requests may be kept
+ * @param idempotencyLimits how many outcomes of requests may be kept
  * @param holds how many revisions may be held, and for how long
  * @param revisionBlock revisions reserved at a time; after a crash as many may be skipped
  * @param logs where its log is kept
@@ -28,12 +28,12 @@ import java.time.Duration;
 public record MvccSettings(
     Path directory,
     Durability durability,
-    MemTableLimits overlay,
+    MemTableLimits memTableLimits,
     long cacheMaxBytes,
     Retention retention,
     LogRetention log,
     boolean acceptDataLoss,
-    IdempotencyLimits outcomes,
+    IdempotencyLimits idempotencyLimits,
     HoldLimits holds,
     long revisionBlock,
     CommitLogOptions logs) {
@@ -43,7 +43,7 @@ public record MvccSettings(
   public MvccSettings(
       Path directory,
       Durability durability,
-      MemTableLimits overlay,
+      MemTableLimits memTableLimits,
       long cacheMaxBytes,
       Retention retention,
       LogRetention log,
@@ -52,7 +52,7 @@ public record MvccSettings(
     this(
         directory,
         durability,
-        overlay,
+        memTableLimits,
         cacheMaxBytes,
         retention,
         log,
@@ -119,12 +119,12 @@ public record MvccSettings(
     return new MvccSettings(
         directory,
         changed instanceof Durability other ? other : durability,
-        changed instanceof MemTableLimits other ? other : overlay,
+        changed instanceof MemTableLimits other ? other : memTableLimits,
         cacheMaxBytes,
         changed instanceof Retention other ? other : retention,
         changed instanceof LogRetention other ? other : log,
         changed instanceof Boolean other ? other : acceptDataLoss,
-        changed instanceof IdempotencyLimits other ? other : outcomes,
+        changed instanceof IdempotencyLimits other ? other : idempotencyLimits,
         changed instanceof HoldLimits other ? other : holds,
         revisionBlock,
         changed instanceof CommitLogOptions other ? other : logs);

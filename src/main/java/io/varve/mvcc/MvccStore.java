@@ -116,8 +116,8 @@ public final class MvccStore implements AutoCloseable {
   private final GarbageCompactor garbage;
   private final MaintenanceCoordinator maintenance;
 
-  /** Returns the {@link #survivors}. Set by {@link #recover}, before the store is shared. */
-  private volatile Supplier<@Nullable ReopenState> survivors = this::currentReopenState;
+  /** Returns the {@link #reopenState}. Set by {@link #recover}, before the store is shared. */
+  private volatile Supplier<@Nullable ReopenState> reopenState = this::currentReopenState;
 
   /** Wires a store, which is not usable before {@link #recover}. */
   MvccStore(
@@ -143,12 +143,12 @@ public final class MvccStore implements AutoCloseable {
     format = new StoreFormat(meta, settings.logs().replication());
     idempotency =
         new IdempotencyTable(
-            storage, settings.isReplica() ? commitClock : clock, settings.outcomes());
+            storage, settings.isReplica() ? commitClock : clock, settings.idempotencyLimits());
     expiries = new ExpiryTable(storage, clock);
     lost = new LostRevisionTable(storage, clock);
 
     // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
-    memTables = new MemTables(commitLock, settings.overlay().maxBytes());
+    memTables = new MemTables(commitLock, settings.memTableLimits().maxBytes());
     revisions =
         new RevisionAllocator(
             commitLock, reservation(meta, settings), clock, settings.revisionBlock());
@@ -180,7 +180,7 @@ public final class MvccStore implements AutoCloseable {
         new CommitPipeline(
             commitLock,
             memTables,
-            settings.overlay(),
+            settings.memTableLimits(),
             revisions,
             commitLog,
             watermarks,
@@ -193,7 +193,7 @@ public final class MvccStore implements AutoCloseable {
             storage, metadataLog, registry, snapshots::register, state, clock, settings.holds());
     applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
-    cutoff = new RetentionCutoff(times, clock, metadataLog::groupFloor);
+    cutoff = new RetentionCutoff(times, clock, metadataLog::clusterSafePoint);
     garbage = new GarbageCompactor(storage, this::removedMetaBytes);
     Flusher flusher =
         new Flusher(
@@ -258,7 +258,7 @@ public final class MvccStore implements AutoCloseable {
             watermarks,
             state,
             maintenance,
-            settings.overlay());
+            settings.memTableLimits());
     StoreRecovery recovery =
         new StoreRecovery(
             openedLog.plan(),
@@ -283,7 +283,7 @@ public final class MvccStore implements AutoCloseable {
       recovery.recover();
     } else {
       recovery.recoverReadOnly(unwritable, listener);
-      survivors = () -> before;
+      reopenState = () -> before;
     }
   }
 
@@ -359,7 +359,7 @@ public final class MvccStore implements AutoCloseable {
    * opened for writing, which deletes the SST files that it has lost track of. Only reads.
    */
   public static boolean hasLostWrites(StorageService storage, MvccSettings settings) {
-    return new LostWriteDetector(storage, settings.logs(), settings.directory()).exists();
+    return new LostWriteDetector(storage, settings.logs(), settings.directory()).hasLoss();
   }
 
   // Reading.
@@ -422,7 +422,7 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** The commits that survive any crash, in order. */
-  public CommitReader durableCommits() {
+  public CommitReader commitReader() {
     return commitReader;
   }
 
@@ -538,16 +538,16 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** Notes the durable revision in the side file, if it moved. One thread at a time. */
-  public void noteSynced() {
-    logSync.noteSynced();
+  public void recordSyncedRevision() {
+    logSync.recordSyncedRevision();
   }
 
-  public IdempotencyTable outcomes() {
+  public IdempotencyTable idempotency() {
     return idempotency;
   }
 
   /** Removes expired outcomes and returns how many; none while the store takes no writes. */
-  public int expireOutcomes() {
+  public int expireIdempotencyRecords() {
     return state.isLive() ? idempotency.expireOverdue() : 0;
   }
 
@@ -592,7 +592,7 @@ public final class MvccStore implements AutoCloseable {
   // Maintenance.
 
   /** Estimated heap bytes of unflushed data. */
-  public long overlayBytes() {
+  public long memTableBytes() {
     return memTables.view().bytes();
   }
 
@@ -602,15 +602,15 @@ public final class MvccStore implements AutoCloseable {
     return Duration.ofMillis(oldestMs == 0 ? 0 : clock.millis() - oldestMs);
   }
 
-  /** Writes every ordered commit to sorted files. Waits for the commits to become visible. */
+  /** Writes every ordered commit to SST files. Waits for the commits to become visible. */
   public FlushResult flush() {
     return maintenance.flush();
   }
 
   /**
    * Makes a copy of the engine's files in {@code directory}, which must not exist yet. Flush and
-   * prune wait until it is made, so everything up to its revision is in sorted files, and it needs
-   * no log.
+   * prune wait until it is made, so everything up to its revision is in SST files, and it needs no
+   * log.
    */
   public CheckpointDescriptor checkpoint(Path directory) {
     return maintenance.betweenSteps(() -> flushAndCopy(directory));
@@ -632,8 +632,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Rewrites all sorted files to free the space of removed rows. Blocks. Throws SHUTTING_DOWN if
-   * the store closes meanwhile.
+   * Rewrites all SST files to free the space of removed rows. Blocks. Throws SHUTTING_DOWN if the
+   * store closes meanwhile.
    */
   public void compact() {
     compacting(garbage::compactAll);
@@ -691,7 +691,7 @@ public final class MvccStore implements AutoCloseable {
             new Revision(visible),
             new Revision(watermarks.durable()),
             new Revision(maintenance.flushed()),
-            new Revision(registry.floor()),
+            new Revision(registry.safePoint()),
             lost.ranges()),
         new StoreStatus.Unflushed(
             view.bytes(),
@@ -793,8 +793,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** Tells clients why the reopening has to wait. Returns whether that is news. */
-  public boolean explainWaiting(String reason) {
-    return state.explainWaiting(reason);
+  public boolean updateReopenReason(String reason) {
+    return state.updateReopenReason(reason);
   }
 
   /** Whether an error has made the store read-only, and opening it again may cure that. */
@@ -832,8 +832,8 @@ public final class MvccStore implements AutoCloseable {
    * What a store that was closed or abandoned leaves to the one that replaces it. A store that was
    * opened read-only passes on what it got, which may be null.
    */
-  public @Nullable ReopenState survivors() {
-    return survivors.get();
+  public @Nullable ReopenState reopenState() {
+    return reopenState.get();
   }
 
   private ReopenState currentReopenState() {
@@ -846,7 +846,7 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** The highest revision that was assigned. */
-  public Revision handedOut() {
+  public Revision lastAssigned() {
     return new Revision(revisions.lastAssigned());
   }
 

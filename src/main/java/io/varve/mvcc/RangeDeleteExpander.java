@@ -10,7 +10,7 @@ import io.varve.mvcc.read.FlushedCursor;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.SortedRows;
+import io.varve.storage.SortedRowWriter;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.util.ArrayDeque;
@@ -23,10 +23,10 @@ final class RangeDeleteExpander {
   /*
    * Deleting a range costs one record, however many keys are in it. The flush pays for them: it
    * steps over the flushed keys of the range and writes, for each live one, the tombstone that a
-   * delete of this key would have brought. So nothing but the overlay and the log knows of ranges.
+   * delete of this key would have brought. So nothing but the memtables and the log knows of ranges.
    *
    * The read cache gets the tombstones before the rows are ingested. That is early, but correct:
-   * until the rows can be read, every reader has a view of the overlay with the range, and does not
+   * until the rows can be read, every reader has a view of the memtables with the range, and does not
    * fill the cache there.
    */
   private static final int KEYS_AT_A_TIME = 1_000;
@@ -35,9 +35,9 @@ final class RangeDeleteExpander {
       new ScanOptions(KEYS_AT_A_TIME, Long.MAX_VALUE, false, true);
 
   private final StorageService storage;
-  private final ImmutableMemTables frozen;
+  private final ImmutableMemTables immutable;
   private final ReadCache cache;
-  private final SortedRows target;
+  private final SortedRowWriter target;
 
   /** The ranges that are still to be read, in order. */
   private final Deque<KeyRange> ranges;
@@ -51,12 +51,15 @@ final class RangeDeleteExpander {
   private record Live(Key key, long revision) {}
 
   RangeDeleteExpander(
-      StorageService storage, ImmutableMemTables frozen, ReadCache cache, SortedRows target) {
+      StorageService storage,
+      ImmutableMemTables immutable,
+      ReadCache cache,
+      SortedRowWriter target) {
     this.storage = storage;
-    this.frozen = frozen;
+    this.immutable = immutable;
     this.cache = cache;
     this.target = target;
-    this.ranges = new ArrayDeque<>(frozen.deletedRanges().ranges());
+    this.ranges = new ArrayDeque<>(immutable.deletedRanges().ranges());
   }
 
   /** Writes the tombstones of the keys below {@code key}. */
@@ -89,7 +92,7 @@ final class RangeDeleteExpander {
   }
 
   private void write(Live flushed, long below) {
-    long deleted = frozen.firstRangeDelete(flushed.key, flushed.revision, below);
+    long deleted = immutable.firstRangeDelete(flushed.key, flushed.revision, below);
     if (deleted != 0) {
       target.put(VersionedKeyCodec.encode(flushed.key, deleted), VersionValueCodec.encode(null));
       cache.delete(flushed.key, deleted);

@@ -37,7 +37,7 @@ public final class Replica {
   private final RetentionCutoff cutoff;
   private final MaintenanceCoordinator maintenance;
 
-  /** The revision of the record with which this store last raised the floor. */
+  /** The revision of the record with which this store last raised the safe point. */
   private long raisedAt;
 
   Replica(
@@ -79,8 +79,7 @@ public final class Replica {
   }
 
   /**
-   * The revision up to which everything is in sorted files, and survives a power failure.
-   * Thread-safe.
+   * The revision up to which everything is in SST files, and survives a power failure. Thread-safe.
    */
   public Revision flushed() {
     return new Revision(maintenance.flushed());
@@ -95,10 +94,10 @@ public final class Replica {
         metadataLog.forgetSecret();
       }
     }
-    if (memTables.view().bytes() >= settings.overlay().maxBytes()) {
+    if (memTables.view().bytes() >= settings.memTableLimits().maxBytes()) {
       var _ = maintenance.flush();
     } else {
-      commits.applied();
+      commits.afterApply();
     }
   }
 
@@ -110,8 +109,8 @@ public final class Replica {
     commitLock.lock();
     try {
       long applied = watermarks.visible();
-      long handedOut = Math.max(revisions.lastAssigned(), applied);
-      revisions.startAt(handedOut, applied, log.bounds().lastTimeMs());
+      long lastAssigned = Math.max(revisions.lastAssigned(), applied);
+      revisions.startAt(lastAssigned, applied, log.bounds().lastTimeMs());
       return state.lead();
     } finally {
       commitLock.unlock();
@@ -122,8 +121,8 @@ public final class Replica {
    * Puts the retention in force and releases expired holds, as a new leader must. Waits for the
    * group; used while the store leads.
    */
-  public void settle() {
-    metadataLog.putInForce(settings.retention());
+  public void initializeLeader() {
+    metadataLog.applyRetention(settings.retention());
     var _ = holds.expireOverdue();
   }
 
@@ -133,14 +132,14 @@ public final class Replica {
    *
    * @param atMost the {@link #oldestRead} of the other stores
    */
-  public void raiseFloor(long atMost) {
-    long now = metadataLog.groupFloor();
+  public void raiseSafePoint(long atMost) {
+    long now = metadataLog.clusterSafePoint();
     long next =
         Math.min(cutoff.byAge(settings.retention()), Math.min(registry.oldestReader(), atMost));
-    // The record of the last floor took a revision too, and is no reason for another one.
+    // The record of the last safe point took a revision too, and is no reason for another one.
     boolean isNoOther = next == raisedAt && now == raisedAt - 1;
     if (next > now && !isNoOther) {
-      raisedAt = holds.raiseFloor(next);
+      raisedAt = holds.raiseSafePoint(next);
     }
   }
 
@@ -150,7 +149,7 @@ public final class Replica {
     return Math.min(newest, registry.oldestReader());
   }
 
-  /** The position that {@link #notePosition} noted last, or null. */
+  /** The position that {@link #storePosition} noted last, or null. */
   public byte @Nullable [] position() {
     return meta.position();
   }
@@ -159,12 +158,12 @@ public final class Replica {
    * Notes the position of this store in the log of the group, on stable storage; every copy of the
    * store includes it. The store must have flushed everything before the position. Thread-safe.
    */
-  public void notePosition(byte[] position) {
+  public void storePosition(byte[] position) {
     meta.writePosition(position);
   }
 
   /** Forgets the position, on stable storage: the store is no longer the one of a group. */
-  public void forgetPosition() {
-    meta.forgetPosition();
+  public void deletePosition() {
+    meta.deletePosition();
   }
 }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class RevisionHolds {
   /*
    * A start trusts every hold that it finds, in a row or in the log: most held revisions lie below
-   * the floor, where nothing else tells whether their versions are still there. So while a row or
+   * the safe point, where nothing else tells whether their versions are still there. So while a row or
    * the log may have a hold, a lease keeps prune and flush from dropping what it needs. The lease
    * is taken before the hold is logged, and closed once its release is on stable storage. Where the
    * outcome of either is unknown, the lease stays.
@@ -49,10 +49,10 @@ public final class RevisionHolds {
   private static final long LONGEST_RETRY_MS = 3_600_000;
 
   private final StorageService storage;
-  private final MetadataLog state;
+  private final MetadataLog metadataLog;
   private final SnapshotRegistry snapshots;
   private final Function<@Nullable Revision, SnapshotRegistry.Lease> register;
-  private final StoreStateMachine gate;
+  private final StoreStateMachine storeState;
   private final InstantSource clock;
   private final HoldLimits limits;
 
@@ -77,10 +77,10 @@ public final class RevisionHolds {
       InstantSource clock,
       HoldLimits limits) {
     this.storage = storage;
-    this.state = state;
+    this.metadataLog = state;
     this.snapshots = snapshots;
     this.register = register;
-    this.gate = gate;
+    this.storeState = gate;
     this.clock = clock;
     this.limits = limits;
   }
@@ -129,7 +129,7 @@ public final class RevisionHolds {
    * Ends the holds that a start cannot keep: expired ones, those of revisions above {@code
    * recovered}, which were lost, and those below {@code exactFrom}, whose release may be missing.
    */
-  void settle(long recovered, long exactFrom) {
+  void releaseInvalid(long recovered, long exactFrom) {
     writing.lock();
     try {
       Instant now = clock.instant();
@@ -141,7 +141,7 @@ public final class RevisionHolds {
                           || entry.lease.revision() > recovered
                           || entry.lease.revision() < exactFrom)
               .toList();
-      if (gate.isOpen()) {
+      if (storeState.isOpen()) {
         end(ended);
       } else {
         ended.forEach(this::forget);
@@ -160,16 +160,16 @@ public final class RevisionHolds {
    * @param id 16 hexadecimal digits that no other hold has
    */
   public Hold add(String id, @Nullable Revision revision, Duration ttl, @Nullable String label) {
-    gate.requireWritable();
+    storeState.requireWritable();
     requireTtl(ttl);
     writing.lock();
     try {
       Invariant.check(!entries.containsKey(id), "no two holds have the same id");
-      requireRoom();
+      requireCapacity();
       Instant now = now();
       SnapshotRegistry.Lease lease = register.apply(revision);
-      requireKeptByAll(lease);
-      lease.onlyKeeps();
+      requireRetainedByCluster(lease);
+      lease.retentionOnly();
       Hold hold = new Hold(id, new Revision(lease.revision()), label, now, now.plus(ttl));
       CommitTicket made;
       try {
@@ -188,14 +188,14 @@ public final class RevisionHolds {
   /**
    * Throws REVISION_PRUNED if another store of the group may have dropped versions of the revision.
    */
-  private void requireKeptByAll(SnapshotRegistry.Lease lease) {
-    long floor = state.groupFloor();
+  private void requireRetainedByCluster(SnapshotRegistry.Lease lease) {
+    long safePoint = metadataLog.clusterSafePoint();
     Revision revision = new Revision(lease.revision());
-    if (floor != MetadataLog.ALONE
-        && revision.value() < floor
+    if (safePoint != MetadataLog.STANDALONE
+        && revision.value() < safePoint
         && entries.values().stream().noneMatch(held -> held.hold.revision().equals(revision))) {
       lease.close();
-      throw StoreErrors.revisionPruned(revision, new Revision(floor));
+      throw StoreErrors.revisionPruned(revision, new Revision(safePoint));
     }
   }
 
@@ -204,14 +204,14 @@ public final class RevisionHolds {
    * with changes of holds, since the group cannot keep an older revision for a later hold. Returns
    * the revision of the log record.
    */
-  long raiseFloor(long upTo) {
+  long raiseSafePoint(long upTo) {
     writing.lock();
     try {
       CommitTicket raised =
-          state.order(
+          metadataLog.order(
               (revision, previous, timeMs) ->
-                  new LogRecord.FloorChange(revision, previous, timeMs, upTo));
-      state.awaitDurable(raised);
+                  new LogRecord.SafePointChange(revision, previous, timeMs, upTo));
+      metadataLog.awaitDurable(raised);
       return raised.logged().revision();
     } finally {
       writing.unlock();
@@ -219,7 +219,7 @@ public final class RevisionHolds {
   }
 
   private CommitTicket order(String id, @Nullable Hold hold) {
-    return state.order(
+    return metadataLog.order(
         (revision, previous, timeMs) ->
             new LogRecord.HoldChange(revision, previous, timeMs, id, hold));
   }
@@ -228,7 +228,7 @@ public final class RevisionHolds {
   @GuardedBy("writing")
   private void put(Entry changed, CommitTicket change) {
     try {
-      state.awaitDurable(change);
+      metadataLog.awaitDurable(change);
     } finally {
       entries.put(changed.hold.id(), changed);
     }
@@ -241,7 +241,7 @@ public final class RevisionHolds {
     }
   }
 
-  private void requireRoom() {
+  private void requireCapacity() {
     if (entries.size() >= limits.maxCount()) {
       long nowMs = clock.millis();
       long firstEndMs =
@@ -261,7 +261,7 @@ public final class RevisionHolds {
 
   /** The holds in force, those of the oldest revision first. */
   public List<Hold> list() {
-    gate.requireNotClosed();
+    storeState.requireNotClosed();
     Instant now = clock.instant();
     return entries.values().stream()
         .filter(entry -> !entry.isOver(now))
@@ -272,7 +272,7 @@ public final class RevisionHolds {
 
   /** Returns the hold in force with this id. Throws {@code HOLD_NOT_FOUND}. */
   public Hold find(String id) {
-    gate.requireNotClosed();
+    storeState.requireNotClosed();
     return entry(id).hold;
   }
 
@@ -286,7 +286,7 @@ public final class RevisionHolds {
 
   /** Extends a hold to {@code ttl} from now. Throws HOLD_NOT_FOUND and MALFORMED_REQUEST. */
   public Hold renew(String id, Duration ttl) {
-    gate.requireWritable();
+    storeState.requireWritable();
     requireTtl(ttl);
     writing.lock();
     try {
@@ -302,7 +302,7 @@ public final class RevisionHolds {
 
   /** Releases a hold. Throws {@code HOLD_NOT_FOUND}. */
   public void release(String id) {
-    gate.requireWritable();
+    storeState.requireWritable();
     writing.lock();
     try {
       end(List.of(entry(id)));
@@ -313,7 +313,7 @@ public final class RevisionHolds {
 
   /** Releases expired holds and returns how many. Does nothing while the store takes no writes. */
   public int expireOverdue() {
-    if (!gate.isOpen()) {
+    if (!storeState.isOpen()) {
       return 0;
     }
     writing.lock();
@@ -331,7 +331,7 @@ public final class RevisionHolds {
   private void end(List<Entry> ended) {
     List<CommitTicket> releases =
         ended.stream().map(entry -> order(entry.hold.id(), null)).toList();
-    releases.forEach(state::awaitDurable);
+    releases.forEach(metadataLog::awaitDurable);
     ended.forEach(this::forget);
   }
 

@@ -35,21 +35,21 @@ final class StoreLoader {
     StoreMeta meta = new StoreMeta(storage);
     LostWriteDetector loss = new LostWriteDetector(storage, settings.logs(), settings.directory());
     StoreId id = meta.openOrCreate(requireNonNullElse(loss.formerStoreId(), idOfNewStore));
-    boolean isOfGroup = settings.isReplica();
+    boolean isReplica = settings.isReplica();
     String lostMetadata = loss.ofMetadata();
-    if (isOfGroup && !settings.acceptDataLoss()) {
-      loss.refuse(); // the node takes a copy from another
+    if (isReplica && !settings.acceptDataLoss()) {
+      loss.requireNoLoss(); // the node takes a copy from another
     }
     boolean isOther = before == null || !before.storeId().equals(id);
     // In a group, the others have what this store promised, and what they lack was never seen.
-    ReopenState left = isOther || isOfGroup ? null : before;
+    ReopenState left = isOther || isReplica ? null : before;
     if (left != null && unwritable == null) {
       meta.probe(); // what has failed may fail again, and should do so here
     }
     SyncedRevisionFile synced = new SyncedRevisionFile(settings.directory(), id);
     // After a restore, the side file is that of the store before.
-    Consumer<String> warning = meta.log().isMade() ? listener::passedDamage : _ -> {};
-    long vouchedFor = isOfGroup ? 0 : synced.read(warning); // a cluster has what it vouches for
+    Consumer<String> warning = meta.log().isCreated() ? listener::harmlessDamage : _ -> {};
+    long syncedRevision = isReplica ? 0 : synced.read(warning); // a cluster has what it vouches for
     LogEventForwarder events = new LogEventForwarder(listener);
     OpenedLog log =
         new LogOpener(
@@ -61,12 +61,12 @@ final class StoreLoader {
                 settings.acceptDataLoss(),
                 clock,
                 events,
-                events::passedDamage)
-            .open(vouchedFor, left, lostMetadata, unwritable == null);
+                events::harmlessDamage)
+            .open(syncedRevision, left, lostMetadata, unwritable == null);
     try {
       MvccStore store = new MvccStore(storage, id, log, events, synced, settings, clock, listener);
       events.bind(store.commits());
-      store.recover(vouchedFor, left, unwritable, listener);
+      store.recover(syncedRevision, left, unwritable, listener);
       return store;
     } catch (RuntimeException | Error e) {
       log.close();

@@ -47,9 +47,9 @@ record StoreRecovery(
     IdempotencyTable idempotency) {
   /** Unless the operator has to decide on a loss, asks for a reopening, which may write again. */
   void recoverReadOnly(StoreException unwritable, MvccListener listener) {
-    boolean isPassing = plan.readOnlyReason() == null && state.failed(unwritable.detail());
+    boolean isIsTransient = plan.readOnlyReason() == null && state.failed(unwritable.detail());
     recover();
-    if (isPassing) {
+    if (isIsTransient) {
       listener.becameReadOnly(unwritable.detail(), unwritable);
     }
   }
@@ -57,13 +57,14 @@ record StoreRecovery(
   void recover() {
     lost.load();
     holds.load(); // a replay may flush
-    // A floor above what was recovered belongs to a flush that did not get to drop anything.
-    long floor = Math.min(floorOnDisk(), plan.recovered());
+    // A safe point above what was recovered belongs to a flush that did not get to drop anything.
+    long safePoint = Math.min(safePointOnDisk(), plan.recovered());
     long metadataEnd = new TimeIndex(storage).lastRevision();
     if (metadataEnd < flushed) {
-      floor = Math.max(floor, flushed); // a read by time or by a hold could be wrong below it
+      safePoint =
+          Math.max(safePoint, flushed); // a read by time or by a hold could be wrong below it
     }
-    registry.raiseFloor(floor);
+    registry.raiseSafePoint(safePoint);
     if (settings.isReplica()) {
       state.follow();
     }
@@ -71,7 +72,7 @@ record StoreRecovery(
       state.becomeReadOnly(plan.readOnlyReason());
     }
     if (metadataEnd < flushed && state.isOpen()) {
-      rebuildMetadata(metadataEnd, floor);
+      rebuildMetadata(metadataEnd, safePoint);
     }
     if (flushed > 0) {
       watermarks.publish(flushed);
@@ -79,30 +80,30 @@ record StoreRecovery(
     watermarks.markDurable(Math.max(flushed, log.bounds().durable()));
     replay.run();
     memTables.startAt(plan.recovered());
-    revisions.startAt(plan.handedOut(), plan.recovered(), log.bounds().lastTimeMs());
+    revisions.startAt(plan.lastAssigned(), plan.recovered(), log.bounds().lastTimeMs());
     if (state.isOpen()) {
       if (meta().position() != null) {
-        meta().forgetPosition(); // the group will not have what is written here
+        meta().deletePosition(); // the group will not have what is written here
       }
       noteLoss();
-      metadataLog.putInForce(settings.retention());
+      metadataLog.applyRetention(settings.retention());
     }
     if (settings.isReplica()) {
       watermarks.markDurable(plan.recovered()); // the group had it before this store did
     } else {
       // The release of a hold may be among the records that are missing.
-      holds.settle(plan.recovered(), plan.isDamaged() ? floor : 0);
+      holds.releaseInvalid(plan.recovered(), plan.isDamaged() ? safePoint : 0);
     }
     if (state.isOpen()) {
-      lost.settle();
+      lost.closeNewLosses();
       extendTimeIndex();
     }
     idempotency.noteLost(lost.ranges());
   }
 
   /** Rebuilds what the store cannot do without of the rows above {@code end}, which are lost. */
-  private void rebuildMetadata(long end, long floor) {
-    meta().writePrunedTo(floor);
+  private void rebuildMetadata(long end, long safePoint) {
+    meta().writePrunedTo(safePoint);
     expiries.rebuildAbove(end);
   }
 
@@ -121,7 +122,7 @@ record StoreRecovery(
     if (plan.lost() != null) {
       // The side file, which is about to be lowered, may be all that names the highest assigned
       // revision.
-      meta().writeCeiling(new StoreMeta.Ceiling(plan.handedOut(), true));
+      meta().writeCeiling(new StoreMeta.Ceiling(plan.lastAssigned(), true));
       lost.add(plan.lost());
       StorageBatch times = new StorageBatch();
       var _ = new TimeIndex(storage).removeAbove(times, plan.recovered());
@@ -130,9 +131,11 @@ record StoreRecovery(
     syncedFile.raiseTo(watermarks.durable());
   }
 
-  /** The floor of the run before: the removals on disk may name a higher one than {@code meta}. */
-  private long floorOnDisk() {
-    byte[] removed = storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.FLOOR);
+  /**
+   * The safe point of the run before: the removals on disk may name a higher one than {@code meta}.
+   */
+  private long safePointOnDisk() {
+    byte[] removed = storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.SAFE_POINT);
     return Math.max(meta().prunedTo(), VersionedKeyCodec.revisionOf(removed));
   }
 

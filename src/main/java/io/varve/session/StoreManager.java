@@ -157,8 +157,8 @@ public final class StoreManager implements AutoCloseable {
     }
 
     @Override
-    public void passedDamage(String warning) {
-      listener.passedDamage(warning);
+    public void harmlessDamage(String warning) {
+      listener.harmlessDamage(warning);
     }
 
     @Override
@@ -290,7 +290,7 @@ public final class StoreManager implements AutoCloseable {
       if (standing.outage() != null) {
         return true; // no reads are left to protect
       }
-      if (standing.session().store().explainWaiting(WAITING + e.detail())) {
+      if (standing.session().store().updateReopenReason(WAITING + e.detail())) {
         listener.reopening(WAITING.strip(), e);
       }
       return false;
@@ -359,7 +359,7 @@ public final class StoreManager implements AutoCloseable {
   private boolean openNext(StoreState meanwhile, boolean isAfterError) {
     StoreSession before = standing.session();
     try {
-      StoreSession opened = openSession(before.store().survivors());
+      StoreSession opened = openSession(before.store().reopenState());
       standing = new Standing(opened, null);
       changedNanos = System.nanoTime();
       failures.incrementAndGet(); // until it has stayed open for a while
@@ -416,7 +416,7 @@ public final class StoreManager implements AutoCloseable {
     boolean opened = false;
     T result;
     try {
-      result = work.apply(latest().store().handedOut().value());
+      result = work.apply(latest().store().lastAssigned().value());
     } catch (StoreException e) {
       throw e.code() == ErrorCode.STORAGE_IO ? e.withUnknownOutcome() : e;
     } finally {

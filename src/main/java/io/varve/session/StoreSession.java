@@ -1,7 +1,7 @@
 package io.varve.session;
 
-import io.varve.feed.Feed;
-import io.varve.feed.FeedEnd;
+import io.varve.feed.ChangeFeed;
+import io.varve.feed.FeedEndReason;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.txn.IdempotentRequests;
@@ -22,7 +22,7 @@ public record StoreSession(
     TransactionRegistry registry,
     IdempotentRequests outcomes,
     PageSnapshots leases,
-    Feed feed,
+    ChangeFeed feed,
     byte[] newSecret) {
   /**
    * Gives a writable store its secret now. The change takes a revision, which would otherwise fall
@@ -41,21 +41,21 @@ public record StoreSession(
 
   /** Closes the session cleanly: flushes all acknowledged commits and closes the engine. */
   void close() {
-    feed.end(FeedEnd.SHUTTING_DOWN);
+    feed.end(FeedEndReason.SHUTTING_DOWN);
     leases.close();
     transactions.close();
   }
 
   /** Closes the session for a successor; later callers fail with {@code reason}. */
   void closeToBeReplaced(String reason) {
-    feed.end(FeedEnd.STORE_REPLACED);
+    feed.end(FeedEndReason.STORE_REPLACED);
     leases.close();
     transactions.closeToBeReplaced(reason);
   }
 
   /** Ends the session after a failure, without writing anything. */
   void abandon(String reason) {
-    feed.end(FeedEnd.STORE_REPLACED);
+    feed.end(FeedEndReason.STORE_REPLACED);
     leases.close();
     transactions.abandon(reason);
   }

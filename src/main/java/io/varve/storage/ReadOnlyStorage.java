@@ -81,7 +81,7 @@ public final class ReadOnlyStorage implements StorageService {
   }
 
   @Override
-  public SortedIngest ingest(ColumnFamily family) {
+  public SstIngestion ingest(ColumnFamily family) {
     throw readOnly("Load keys with MvccTransactionManager.bulkWriter.");
   }
 

@@ -25,7 +25,7 @@ public interface StorageService extends AutoCloseable {
   void write(StorageBatch batch);
 
   /** Begins an ingestion of sorted data into {@code family}, which is not {@code META}. */
-  SortedIngest ingest(ColumnFamily family);
+  SstIngestion ingest(ColumnFamily family);
 
   /** Returns the value of {@code key}, or null. */
   byte @Nullable [] get(ColumnFamily family, byte[] key);

@@ -1,7 +1,7 @@
 package io.varve.txn;
 
 import io.varve.admission.WriteAdmission;
-import io.varve.commit.CommitAttempt;
+import io.varve.commit.CommitCallbacks;
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.log.WriteSet;
@@ -109,7 +109,7 @@ final class Committer implements AutoCloseable {
     if (store.durability() == Durability.SYNC_ON_INTERVAL) {
       every(settings.syncInterval().toMillis(), store::syncLog);
     }
-    every(NOTE_SYNCED_MS, store::noteSynced);
+    every(NOTE_SYNCED_MS, store::recordSyncedRevision);
     // On a timer of its own: the sync may hang for as long as the disk does.
     long roundNanos =
         Math.max(1, settings.commitTimeout().toNanos() / CommitPipeline.ROUNDS_TO_WAIT);
@@ -175,7 +175,7 @@ final class Committer implements AutoCloseable {
   /**
    * One commit attempt: its conflicts, its times, and whether it holds the turn of a large commit.
    */
-  private final class Attempt implements CommitAttempt {
+  private final class Attempt implements CommitCallbacks {
     private final @Nullable TransactionBuffer buffer;
     private final WriteSet writes;
     private final long snapshot;
@@ -235,9 +235,9 @@ final class Committer implements AutoCloseable {
     void check() {
       long ordered = commits.lastOrdered();
       GeneratedKeys keys = generated;
-      if (keys != null) { // first: the detector then tells whether the overlay had all commits
+      if (keys != null) { // first: the detector then tells whether the memtables had all commits
         commits
-            .overlay()
+            .memTables()
             .forEachAfter(
                 checked,
                 logged -> {
@@ -474,7 +474,7 @@ final class Committer implements AutoCloseable {
   }
 
   /**
-   * Waits for admission and for room in the overlay. Comes first: in a read-only store there will
+   * Waits for admission and for room in a memtable. Comes first: in a read-only store there will
    * never be room, and conflicts mean nothing.
    */
   private void awaitRoom(WriteSet writes) {
@@ -483,7 +483,7 @@ final class Committer implements AutoCloseable {
     requireOpen();
     interruptibly(
         () -> {
-          commits.awaitRoom(settings.stallTimeout());
+          commits.awaitCapacity(settings.stallTimeout());
           return true;
         });
   }

@@ -3,7 +3,7 @@ package io.varve.txn;
 import io.varve.commit.CommitPipeline;
 import io.varve.log.Commit;
 import io.varve.memtable.MemTables;
-import io.varve.memtable.RangeWrite;
+import io.varve.memtable.WriteInRange;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -24,7 +24,7 @@ final class ConflictDetector {
    * the same result. Ranges are checked as ranges: remembering only the keys that a scan returned
    * would let phantoms through.
    *
-   * The check runs on the commits in the overlay, never on the disk. These include ordered commits
+   * The check runs on the commits in a memtable, never on the disk. These include ordered commits
    * that are not yet logged or visible: if one of them is lost in a crash, so is everything that
    * was ordered after it.
    *
@@ -47,12 +47,17 @@ final class ConflictDetector {
    * @param checked the revision up to which commits were checked already; the snapshot at first
    */
   List<Conflict> find(TransactionBuffer buffer, long snapshot, long checked) {
-    MemTables recent = commits.overlay();
-    long floor = recent.conflictFloor();
-    if (snapshot < floor) {
+    MemTables recent = commits.memTables();
+    long horizon = recent.conflictHorizon();
+    if (snapshot < horizon) {
       return List.of(
           new Conflict(
-              null, ConflictKind.TOO_OLD, new Revision(snapshot), new Revision(floor), null, null));
+              null,
+              ConflictKind.TOO_OLD,
+              new Revision(snapshot),
+              new Revision(horizon),
+              null,
+              null));
     }
     if (commits.lastOrdered() <= checked) {
       return List.of();
@@ -80,7 +85,7 @@ final class ConflictDetector {
   }
 
   private void add(
-      List<Conflict> found, ConflictKind kind, long snapshot, @Nullable RangeWrite write) {
+      List<Conflict> found, ConflictKind kind, long snapshot, @Nullable WriteInRange write) {
     if (write != null) {
       add(found, write.key(), kind, snapshot, write.revision());
     }
@@ -90,7 +95,7 @@ final class ConflictDetector {
     if (revision == 0 || found.size() >= MAX_REPORTED) {
       return;
     }
-    @Nullable Commit other = commits.overlay().commit(revision);
+    @Nullable Commit other = commits.memTables().commit(revision);
     found.add(
         new Conflict(
             key,

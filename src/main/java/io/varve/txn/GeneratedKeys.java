@@ -163,7 +163,7 @@ public final class GeneratedKeys {
     }
     generated = List.copyOf(keys);
     toCache.forEach(prefix -> cache.put(prefix, Objects.requireNonNull(highest.get(prefix))));
-    List<IdempotencyRecord> outcomes = new ArrayList<>(prepared.outcomes());
+    List<IdempotencyRecord> outcomes = new ArrayList<>(prepared.idempotencyRecords());
     if (isKept && !outcomes.isEmpty()) {
       long keepMs = outcomes.stream().mapToLong(IdempotencyRecord::keepMs).max().orElseThrow();
       outcomes.add(new IdempotencyRecord(idOf(revision), keepMs, encode(generated)));
@@ -193,7 +193,7 @@ public final class GeneratedKeys {
    * it was a single request and all of them end with its revision. Thread-safe.
    */
   public static List<Key> keptAt(MvccStore store, long revision) {
-    CommittedIdempotencyRecord kept = store.outcomes().find(idOf(revision));
+    CommittedIdempotencyRecord kept = store.idempotency().find(idOf(revision));
     ByteBuffer content = ByteBuffer.wrap(kept == null ? new byte[0] : kept.record().content());
     List<Key> keys = new ArrayList<>();
     while (content.hasRemaining()) {

@@ -53,9 +53,9 @@ public final class IdempotentRequests {
   }
 
   private @Nullable CommittedIdempotencyRecord findVisible(IdempotencyId id) {
-    CommittedIdempotencyRecord found = store.outcomes().find(id);
+    CommittedIdempotencyRecord found = store.idempotency().find(id);
     if (found == null) {
-      store.outcomes().requireRoom();
+      store.idempotency().requireCapacity();
     } else {
       awaitVisible(store, found, commitTimeout);
     }

@@ -37,7 +37,7 @@ final class MirroredRanges {
   }
 
   private List<MirroredRange> read() {
-    CommittedIdempotencyRecord kept = store.outcomes().find(ID);
+    CommittedIdempotencyRecord kept = store.idempotency().find(ID);
     return kept == null ? List.of() : decode(ByteBuffer.wrap(kept.record().content()));
   }
 

@@ -93,7 +93,7 @@ public final class Mirrors {
    */
   public void requireNotDetached(MirroredRange range) {
     boolean isAttached = ranges.all().stream().anyMatch(own -> isOf(range.mirror(), own));
-    boolean wasAttached = store.outcomes().find(MirrorPosition.idOf(range.mirror())) != null;
+    boolean wasAttached = store.idempotency().find(MirrorPosition.idOf(range.mirror())) != null;
     if (wasAttached && !isAttached && !isEmpty(range)) {
       throw MirrorErrors.detached(range);
     }
@@ -179,7 +179,7 @@ public final class Mirrors {
   public void requireWhole(KeyRange range, Revision read) {
     for (MirroredRange mirrored : overlapping(range)) {
       MirrorPosition position = position(mirrored.mirror());
-      CommittedIdempotencyRecord whole = store.outcomes().find(wholeId(mirrored.mirror()));
+      CommittedIdempotencyRecord whole = store.idempotency().find(wholeId(mirrored.mirror()));
       if (position == null || !position.whole() || whole == null) {
         throw MirrorErrors.notWhole(mirrored);
       }
@@ -196,7 +196,7 @@ public final class Mirrors {
 
   /** The position of a mirror, in commits that may not be visible yet; null if it has not begun. */
   public @Nullable MirrorPosition position(String mirror) {
-    CommittedIdempotencyRecord kept = store.outcomes().find(MirrorPosition.idOf(mirror));
+    CommittedIdempotencyRecord kept = store.idempotency().find(MirrorPosition.idOf(mirror));
     return kept == null ? null : MirrorPosition.of(kept.record());
   }
 

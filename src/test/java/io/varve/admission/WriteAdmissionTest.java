@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.admission.WriteAdmission.Admitted;
-import io.varve.admission.WriteAdmission.Ruling;
+import io.varve.admission.WriteAdmission.Policy;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
@@ -61,7 +61,8 @@ final class WriteAdmissionTest {
   }
 
   private void admit(Admitted admitted) {
-    admission.rule(new Ruling(admitted, () -> LimitErrors.diskFull(1, 2, 3), 0), Long.MAX_VALUE);
+    admission.setPolicy(
+        new Policy(admitted, () -> LimitErrors.diskFull(1, 2, 3), 0), Long.MAX_VALUE);
   }
 
   private void write(Consumer<WriteView> work) {
@@ -133,13 +134,13 @@ final class WriteAdmissionTest {
     write(view -> view.get(KEY)); // a transaction that only reads is none of its business
     assertThat(manager.history(KEY, 10)).hasSize(1);
 
-    admission.rule(Ruling.OPEN, Long.MAX_VALUE);
+    admission.setPolicy(Policy.OPEN, Long.MAX_VALUE);
     write(view -> view.delete(KEY));
   }
 
   @Test
   void delayedWrites_areDone() {
-    admission.rule(Ruling.delayed(1), Long.MAX_VALUE);
+    admission.setPolicy(Policy.delayed(1), Long.MAX_VALUE);
     write(view -> view.put(KEY, VALUE));
     assertThat(manager.history(KEY, 10)).hasSize(1);
   }
@@ -147,7 +148,7 @@ final class WriteAdmissionTest {
   /** A fast writer must not fill the disk between two looks at it. */
   @Test
   void writesWithoutRoom_waitForTheNextRuling() throws Exception {
-    admission.rule(Ruling.OPEN, 1);
+    admission.setPolicy(Policy.OPEN, 1);
     write(view -> view.put(KEY, VALUE)); // the first is let in, however large
 
     FutureTask<Void> second =
@@ -159,7 +160,7 @@ final class WriteAdmissionTest {
     admit(Admitted.DELETES);
     assertThatThrownBy(second::get).hasMessageContaining("must stay free");
     write(view -> view.delete(KEY));
-    admission.rule(Ruling.OPEN, 1);
+    admission.setPolicy(Policy.OPEN, 1);
     write(view -> view.put(Key.of("second"), VALUE));
   }
 }

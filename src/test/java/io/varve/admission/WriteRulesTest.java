@@ -14,15 +14,15 @@ final class WriteRulesTest {
   private static final long DISK = 100_000;
 
   private final WriteRules rules = new WriteRules(1_000, 50_000, 10, 20, 100, 200);
-  private Verdict verdict = Verdict.GOOD;
+  private Verdict verdict = Verdict.OK;
 
   private Verdict judge(Reading reading) {
-    verdict = rules.judge(verdict, reading);
+    verdict = rules.evaluate(verdict, reading);
     return verdict;
   }
 
   private Admitted free(long bytes) {
-    return judge(new Reading(bytes, DISK, 0, 0, 0, 0, 0)).ruling().admitted();
+    return judge(new Reading(bytes, DISK, 0, 0, 0, 0, 0)).policy().admitted();
   }
 
   @Test
@@ -30,14 +30,14 @@ final class WriteRulesTest {
     assertThat(free(1_000)).isEqualTo(Admitted.ALL);
     assertThat(free(999)).isEqualTo(Admitted.DELETES);
     assertThat(verdict.alarm()).isEqualTo(Alarm.DISK);
-    assertThat(verdict.ruling().refusal().get().code()).isEqualTo(ErrorCode.DISK_FULL);
-    assertThat(verdict.ruling().isDiskFull()).as("deletes are let in").isFalse();
+    assertThat(verdict.policy().refusal().get().code()).isEqualTo(ErrorCode.DISK_FULL);
+    assertThat(verdict.policy().isDiskFull()).as("deletes are let in").isFalse();
     assertThat(free(1_249)).isEqualTo(Admitted.DELETES);
     assertThat(free(1_250)).isEqualTo(Admitted.ALL);
     assertThat(free(1_249)).isEqualTo(Admitted.ALL);
 
     assertThat(free(499)).isEqualTo(Admitted.NONE);
-    assertThat(verdict.ruling().isDiskFull()).isTrue();
+    assertThat(verdict.policy().isDiskFull()).isTrue();
     assertThat(free(624)).isEqualTo(Admitted.NONE);
     assertThat(free(625)).isEqualTo(Admitted.DELETES);
     assertThat(free(624)).isEqualTo(Admitted.DELETES);
@@ -46,7 +46,7 @@ final class WriteRulesTest {
 
   @Test
   void disk_countsWhatIsStillToBeWritten() {
-    assertThat(judge(new Reading(5_000, DISK, 4_001, 0, 0, 0, 0)).ruling().admitted())
+    assertThat(judge(new Reading(5_000, DISK, 4_001, 0, 0, 0, 0)).policy().admitted())
         .isEqualTo(Admitted.DELETES);
     assertThat(judge(new Reading(5_000, DISK, 2_000, 0, 0, 0, 0)).alarm()).isEqualTo(Alarm.NONE);
   }
@@ -56,9 +56,9 @@ final class WriteRulesTest {
   void disk_hasRoomForACompactionOfLevel0() {
     assertThat(judge(new Reading(1_000, DISK, 0, 0, 4, 250, 0)).alarm()).isEqualTo(Alarm.NONE);
     assertThat(judge(new Reading(1_000, DISK, 0, 0, 4, 251, 0)).alarm()).isEqualTo(Alarm.DISK);
-    assertThat(verdict.ruling().admitted()).isEqualTo(Admitted.DELETES);
-    assertThat(verdict.ruling().refusal().get().context()).containsEntry("pendingBytes", 1L);
-    assertThat(judge(new Reading(1_000, DISK, 0, 0, 4, 90_000, 0)).ruling().admitted())
+    assertThat(verdict.policy().admitted()).isEqualTo(Admitted.DELETES);
+    assertThat(verdict.policy().refusal().get().context()).containsEntry("pendingBytes", 1L);
+    assertThat(judge(new Reading(1_000, DISK, 0, 0, 4, 90_000, 0)).policy().admitted())
         .as("a compaction that is behind never shuts deletes out")
         .isEqualTo(Admitted.DELETES);
     assertThat(judge(new Reading(91_000, DISK, 0, 0, 4, 90_000, 0)).alarm()).isEqualTo(Alarm.NONE);
@@ -66,9 +66,9 @@ final class WriteRulesTest {
 
   @Test
   void roomBytes_areAThirdOfWhatNothingElseNeeds() {
-    assertThat(rules.roomBytes(new Reading(6_000, DISK, 0, 0, 0, 0, 0))).isEqualTo(2_000);
-    assertThat(rules.roomBytes(new Reading(5_000, DISK, 1_000, 0, 4, 600, 0))).isEqualTo(800);
-    assertThat(rules.roomBytes(new Reading(5_000, DISK, 1_000, 0, 4, 9_000, 0))).isZero();
+    assertThat(rules.capacityBytes(new Reading(6_000, DISK, 0, 0, 0, 0, 0))).isEqualTo(2_000);
+    assertThat(rules.capacityBytes(new Reading(5_000, DISK, 1_000, 0, 4, 600, 0))).isEqualTo(800);
+    assertThat(rules.capacityBytes(new Reading(5_000, DISK, 1_000, 0, 4, 9_000, 0))).isZero();
   }
 
   @Test
@@ -83,8 +83,8 @@ final class WriteRulesTest {
   void quota_letsDeletesIn_andEndsBelow85Percent() {
     assertThat(judge(new Reading(DISK, DISK, 1, 49_998, 0, 0, 0)).alarm()).isEqualTo(Alarm.NONE);
     assertThat(judge(new Reading(DISK, DISK, 1, 49_999, 0, 0, 0)).alarm()).isEqualTo(Alarm.QUOTA);
-    assertThat(verdict.ruling().admitted()).isEqualTo(Admitted.DELETES);
-    assertThat(verdict.ruling().refusal().get().context()).containsEntry("limit", 50_000L);
+    assertThat(verdict.policy().admitted()).isEqualTo(Admitted.DELETES);
+    assertThat(verdict.policy().refusal().get().context()).containsEntry("limit", 50_000L);
     assertThat(judge(new Reading(DISK, DISK, 0, 42_500, 0, 0, 0)).alarm()).isEqualTo(Alarm.QUOTA);
     assertThat(judge(new Reading(DISK, DISK, 0, 42_499, 0, 0, 0)).alarm()).isEqualTo(Alarm.NONE);
   }
@@ -92,25 +92,25 @@ final class WriteRulesTest {
   @Test
   void quota_ofZero_isNone() {
     WriteRules free = new WriteRules(1_000, 0, 10, 20, 100, 200);
-    assertThat(free.judge(Verdict.GOOD, new Reading(DISK, DISK, 0, DISK, 0, 0, 0)))
-        .isEqualTo(Verdict.GOOD);
+    assertThat(free.evaluate(Verdict.OK, new Reading(DISK, DISK, 0, DISK, 0, 0, 0)))
+        .isEqualTo(Verdict.OK);
   }
 
   @Test
   void engineThatIsBehind_holdsWritersUp_andRefusesThemInTheEnd() {
-    assertThat(judge(new Reading(DISK, DISK, 0, 0, 10, 0, 100))).isEqualTo(Verdict.GOOD);
-    long some = judge(new Reading(DISK, DISK, 0, 0, 11, 0, 0)).ruling().delayNanos();
-    long more = judge(new Reading(DISK, DISK, 0, 0, 11, 0, 190)).ruling().delayNanos();
+    assertThat(judge(new Reading(DISK, DISK, 0, 0, 10, 0, 100))).isEqualTo(Verdict.OK);
+    long some = judge(new Reading(DISK, DISK, 0, 0, 11, 0, 0)).policy().delayNanos();
+    long more = judge(new Reading(DISK, DISK, 0, 0, 11, 0, 190)).policy().delayNanos();
     assertThat(some).isPositive();
     assertThat(more).isGreaterThan(some);
     assertThat(verdict.alarm()).isEqualTo(Alarm.STALL);
-    assertThat(verdict.ruling().admitted()).isEqualTo(Admitted.ALL);
-    assertThat(judge(new Reading(DISK, DISK, 0, 0, 20, 0, 0)).ruling().admitted())
+    assertThat(verdict.policy().admitted()).isEqualTo(Admitted.ALL);
+    assertThat(judge(new Reading(DISK, DISK, 0, 0, 20, 0, 0)).policy().admitted())
         .isEqualTo(Admitted.NONE);
-    assertThat(verdict.ruling().refusal().get().code()).isEqualTo(ErrorCode.WRITE_STALL);
-    assertThat(verdict.ruling().isDiskFull()).isFalse();
-    assertThat(judge(new Reading(DISK, DISK, 0, 0, 0, 0, 200)).ruling().admitted())
+    assertThat(verdict.policy().refusal().get().code()).isEqualTo(ErrorCode.WRITE_STALL);
+    assertThat(verdict.policy().isDiskFull()).isFalse();
+    assertThat(judge(new Reading(DISK, DISK, 0, 0, 0, 0, 200)).policy().admitted())
         .isEqualTo(Admitted.NONE);
-    assertThat(judge(new Reading(DISK, DISK, 0, 0, 0, 0, 0))).isEqualTo(Verdict.GOOD);
+    assertThat(judge(new Reading(DISK, DISK, 0, 0, 0, 0, 0))).isEqualTo(Verdict.OK);
   }
 }

@@ -122,13 +122,13 @@ final class ReplicationTest {
   }
 
   private static long bytesOfTouch(TestCluster.Node leader) {
-    long before = leader.sessions().store().overlayBytes();
+    long before = leader.sessions().store().memTableBytes();
     var _ =
         leader
             .sessions()
             .transactions()
             .execute(TransactionOptions.DEFAULTS, view -> view.touch(Key.of("a"), Value.NEVER));
-    return leader.sessions().store().overlayBytes() - before;
+    return leader.sessions().store().memTableBytes() - before;
   }
 
   @Test

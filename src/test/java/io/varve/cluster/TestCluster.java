@@ -67,7 +67,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Flushes often. */
-  private static final MemTableLimits OVERLAY = new MemTableLimits(1 << 20, 5_000, 8 << 20);
+  private static final MemTableLimits MEMTABLE = new MemTableLimits(1 << 20, 5_000, 8 << 20);
 
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
 
@@ -94,7 +94,7 @@ final class TestCluster implements AutoCloseable {
 
     private Node(ClusterSettings settings, Path directory) {
       this.settings = settings;
-      this.mvcc = MvccSettings.defaults(directory).with(OVERLAY);
+      this.mvcc = MvccSettings.defaults(directory).with(MEMTABLE);
     }
 
     void start() {

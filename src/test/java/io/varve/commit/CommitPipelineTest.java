@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Timeout(60)
 final class CommitPipelineTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long SEGMENT_BYTES = 16 << 10;
 
   @TempDir Path directory;
@@ -99,8 +99,8 @@ final class CommitPipelineTest {
   @Test
   void commit_refusedByTheAttempt() throws Exception {
     List<String> settled = new ArrayList<>();
-    CommitAttempt refusing =
-        new CommitAttempt() {
+    CommitCallbacks refusing =
+        new CommitCallbacks() {
           @Override
           public boolean mayBeOrdered() {
             return false;
@@ -113,7 +113,7 @@ final class CommitPipelineTest {
         };
     var writes = pipeline().prepare(WriteSet.of(List.of(put("a", "1"))), List.of());
 
-    assertThat(pipeline().commit(null, null, writes, refusing, PATIENCE)).isNull();
+    assertThat(pipeline().commit(null, null, writes, refusing, TIMEOUT)).isNull();
 
     assertThat(settled).as("it was never ordered").isEmpty();
     assertThat(pipeline().lastOrdered()).isZero();

@@ -17,7 +17,7 @@ final class CommitTicketTest {
 
   @Test
   void await_done() {
-    var ticket = new CommitTicket(commit, 0, CommitAttempt.BLIND);
+    var ticket = new CommitTicket(commit, 0, CommitCallbacks.BLIND);
     ticket.complete();
 
     assertThat(ticket.await()).isTrue();
@@ -27,7 +27,7 @@ final class CommitTicketTest {
 
   @Test
   void await_failed() {
-    var ticket = new CommitTicket(commit, 0, CommitAttempt.BLIND);
+    var ticket = new CommitTicket(commit, 0, CommitCallbacks.BLIND);
     var cause = new IllegalStateException("disk");
     ticket.fail(cause);
 
@@ -37,7 +37,7 @@ final class CommitTicketTest {
 
   @Test
   void await_givenUp() {
-    var ticket = new CommitTicket(commit, 0, CommitAttempt.BLIND);
+    var ticket = new CommitTicket(commit, 0, CommitCallbacks.BLIND);
     ticket.giveUp();
 
     assertThat(ticket.await()).isFalse();
@@ -53,7 +53,7 @@ final class CommitTicketTest {
     var waiter =
         new FutureTask<>(
             () -> {
-              ticket.set(new CommitTicket(commit, 0, CommitAttempt.BLIND));
+              ticket.set(new CommitTicket(commit, 0, CommitCallbacks.BLIND));
               return ticket.get().await();
             });
     Thread thread = Thread.ofPlatform().start(waiter);
@@ -70,7 +70,7 @@ final class CommitTicketTest {
     var waiter =
         new FutureTask<>(
             () -> {
-              ticket.set(new CommitTicket(commit, 0, CommitAttempt.BLIND));
+              ticket.set(new CommitTicket(commit, 0, CommitCallbacks.BLIND));
               return ticket.get().await();
             });
     Thread thread = Thread.ofVirtual().start(waiter);
@@ -83,7 +83,7 @@ final class CommitTicketTest {
 
   @Test
   void await_byAnotherThreadThanTheOneThatOrdered() throws Exception {
-    var ticket = new CommitTicket(commit, 0, CommitAttempt.BLIND);
+    var ticket = new CommitTicket(commit, 0, CommitCallbacks.BLIND);
     var waiter = new FutureTask<>(ticket::await);
     Thread thread = Thread.ofVirtual().start(waiter);
     awaitParked(thread);
@@ -99,7 +99,7 @@ final class CommitTicketTest {
     var waiter =
         new FutureTask<>(
             () -> {
-              ticket.set(new CommitTicket(commit, 0, CommitAttempt.BLIND));
+              ticket.set(new CommitTicket(commit, 0, CommitCallbacks.BLIND));
               boolean done = ticket.get().await();
               return done && Thread.interrupted();
             });

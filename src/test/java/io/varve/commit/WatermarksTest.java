@@ -17,31 +17,31 @@ import org.junit.jupiter.api.Timeout;
 final class WatermarksTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 
-  private final Watermarks visibility = new Watermarks();
+  private final Watermarks watermarks = new Watermarks();
 
   @Test
   void publish_thatDoesNotRise() {
-    visibility.publish(5);
+    watermarks.publish(5);
 
-    assertThatIllegalStateException().isThrownBy(() -> visibility.publish(5));
-    assertThatIllegalStateException().isThrownBy(() -> visibility.publish(4));
-    assertThat(visibility.visible()).isEqualTo(5);
+    assertThatIllegalStateException().isThrownBy(() -> watermarks.publish(5));
+    assertThatIllegalStateException().isThrownBy(() -> watermarks.publish(4));
+    assertThat(watermarks.visible()).isEqualTo(5);
   }
 
   @Test
   void markDurable_neverFalls() {
-    visibility.markDurable(5);
-    visibility.markDurable(3);
+    watermarks.markDurable(5);
+    watermarks.markDurable(3);
 
-    assertThat(visibility.durable()).isEqualTo(5);
+    assertThat(watermarks.durable()).isEqualTo(5);
   }
 
   @Test
   void await_visibleAlready() throws InterruptedException {
-    visibility.publish(5);
+    watermarks.publish(5);
 
-    assertThat(visibility.await(5, LONG)).isTrue();
-    assertThat(visibility.await(6, Duration.ZERO)).isFalse();
+    assertThat(watermarks.await(5, LONG)).isTrue();
+    assertThat(watermarks.await(6, Duration.ZERO)).isFalse();
   }
 
   @Test
@@ -52,11 +52,11 @@ final class WatermarksTest {
           pool.submit(
               () -> {
                 waiter.set(Thread.currentThread());
-                return visibility.await(5, LONG);
+                return watermarks.await(5, LONG);
               });
       awaitParked(waiter);
-      visibility.publish(4);
-      visibility.publish(5);
+      watermarks.publish(4);
+      watermarks.publish(5);
 
       assertThat(waiting.get()).isTrue();
     }
@@ -68,8 +68,8 @@ final class WatermarksTest {
     try (ExecutorService pool = Executors.newSingleThreadExecutor()) {
       for (long revision = 1; revision <= 20_000; revision++) {
         long awaited = revision;
-        Future<Boolean> waiting = pool.submit(() -> visibility.await(awaited, LONG));
-        visibility.publish(revision);
+        Future<Boolean> waiting = pool.submit(() -> watermarks.await(awaited, LONG));
+        watermarks.publish(revision);
         assertThat(waiting.get()).isTrue();
       }
     }
@@ -83,16 +83,16 @@ final class WatermarksTest {
           pool.submit(
               () -> {
                 waiter.set(Thread.currentThread());
-                return visibility.await(5, LONG);
+                return watermarks.await(5, LONG);
               });
       awaitParked(waiter);
-      visibility.stop();
+      watermarks.stop();
 
       assertThat(waiting.get()).as("nothing more will become visible").isFalse();
     }
-    assertThat(visibility.await(5, LONG)).isFalse();
-    visibility.publish(6);
-    assertThat(visibility.await(5, LONG)).isTrue();
+    assertThat(watermarks.await(5, LONG)).isFalse();
+    watermarks.publish(6);
+    assertThat(watermarks.await(5, LONG)).isTrue();
   }
 
   private static void awaitParked(AtomicReference<Thread> waiter) {

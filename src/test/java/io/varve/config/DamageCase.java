@@ -135,9 +135,9 @@ final class DamageCase {
   /** Each answer is right, or an error that is collected. */
   private void compareReads(MvccStore store) {
     long visible = store.visible().value();
-    long floor = store.status().revisions().prunedTo().value();
+    long safePoint = store.status().revisions().prunedTo().value();
     List<Long> revisions =
-        List.copyOf(image.states.subMap(Math.min(floor, visible), visible).keySet());
+        List.copyOf(image.states.subMap(Math.min(safePoint, visible), visible).keySet());
     attempt(store, _ -> assertContent(store, visible));
     for (int i = 0; i < revisions.size(); i += 7) {
       long revision = revisions.get(i);
@@ -196,7 +196,7 @@ final class DamageCase {
 
   /** A watch that meets damage is told to begin again at the oldest revision, and has no gap. */
   private void assertWatchFromOldest(MvccStore store) {
-    CommitReader commits = store.durableCommits();
+    CommitReader commits = store.commitReader();
     long oldest = commits.base();
     if (store.state() != StoreState.OPEN) {
       return;
@@ -220,7 +220,8 @@ final class DamageCase {
     assertContent(store, image.newest);
     assertThat(store.holds().list()).hasSize(image.holds);
     image.outcomes.forEach(
-        (revision, id) -> assertThat(store.outcomes().find(id)).as("at %d", revision).isNotNull());
+        (revision, id) ->
+            assertThat(store.idempotency().find(id)).as("at %d", revision).isNotNull());
   }
 
   /** Expects expiry, a commit, a flush, a prune that trims the log, and a restart to work. */

@@ -71,7 +71,7 @@ final class DamagedRunningLogTest {
   }
 
   private static void assertOnlyTheWatchFails(MvccStore store, FileDamage damage) {
-    CommitReader commits = store.durableCommits();
+    CommitReader commits = store.commitReader();
     try (CommitReader.Reader watch = commits.after(Revision.ZERO)) {
       StoreException gap = catchThrowableOfType(StoreException.class, () -> watch.next(1 << 30));
       assertThat(gap.code()).isEqualTo(ErrorCode.REVISION_PRUNED);

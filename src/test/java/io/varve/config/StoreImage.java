@@ -78,7 +78,7 @@ final class StoreImage implements InstantSource {
       checkpoints.add(swept.checkpoints().create(CheckpointOrigin.MANUAL));
       live(swept);
       MvccStore store = swept.store();
-      store.noteSynced();
+      store.recordSyncedRevision();
       newest = store.visible().value();
       flushed = store.status().revisions().flushed().value();
       prunedTo = store.status().revisions().prunedTo().value();

@@ -114,8 +114,8 @@ final class StoreOpenerTest {
       StoreCommits.commit(node, new Write(WRITE.key(), Value.of("x".repeat(40_000))));
     }
     node.flush();
-    node.replica().notePosition(new byte[] {3});
-    node.prune(PruneRequest.makingRoom(Duration.ofMinutes(1)));
+    node.replica().storePosition(new byte[] {3});
+    node.prune(PruneRequest.reclaimingSpace(Duration.ofMinutes(1)));
     node.close();
     byte[] whole = Files.readAllBytes(manifest);
     Files.write(manifest, beforeTheFlush);
@@ -139,7 +139,7 @@ final class StoreOpenerTest {
     isFull = true;
 
     assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(() -> opener.open(MvccListener.NONE, failed.survivors()))
+        .isThrownBy(() -> opener.open(MvccListener.NONE, failed.reopenState()))
         .withMessageContaining("no room");
   }
 }

@@ -102,7 +102,7 @@ final class SweptStore implements AutoCloseable, MvccListener {
   }
 
   @Override
-  public void passedDamage(String warning) {
+  public void harmlessDamage(String warning) {
     warnings.add(warning);
   }
 

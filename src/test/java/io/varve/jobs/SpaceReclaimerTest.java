@@ -3,7 +3,7 @@ package io.varve.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.admission.WriteAdmission.Ruling;
+import io.varve.admission.WriteAdmission.Policy;
 import io.varve.admission.WriteMonitorStats;
 import io.varve.admission.WriteRules.Alarm;
 import io.varve.admission.WriteRules.Reading;
@@ -104,7 +104,7 @@ final class SpaceReclaimerTest {
 
   private static WriteMonitorStats seen(long diskFreeBytes, long storeBytes) {
     return new WriteMonitorStats(
-        new Verdict(Alarm.QUOTA, Ruling.OPEN),
+        new Verdict(Alarm.QUOTA, Policy.OPEN),
         new Reading(diskFreeBytes, 1_000_000, 0, storeBytes, 0, 0, 0),
         1_000,
         storeBytes);
@@ -166,7 +166,7 @@ final class SpaceReclaimerTest {
         IdempotencyRecord.of(IdempotencyId.of("a", "b"), Duration.ofMillis(1), new byte[5_000]);
     StoreCommits.keep(store, outcome);
     store.flush();
-    await().until(() -> store.expireOutcomes() == 1);
+    await().until(() -> store.expireIdempotencyRecords() == 1);
 
     maker.accept(seen(50_000, 10_000));
     runBegun();

@@ -17,22 +17,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests for commits that bring an overlay generation of their own, and for flushing many. */
+/** Tests for commits that bring a memtable of their own, and for flushing many. */
 final class LargeCommitTest {
   private static final Key A = Key.of("a");
   private static final MemTableLimits LIMITS = new MemTableLimits(1000, 100, 1 << 20);
 
   private final ReentrantLock commitLock = new ReentrantLock();
-  private final MemTables overlay = new MemTables(commitLock, 64 << 20);
+  private final MemTables memTables = new MemTables(commitLock, 64 << 20);
 
   @Test
   void prepare_onlyWhatIsLarge() {
     List<Write> few = List.of(put("a", "1"));
     List<Write> many = IntStream.range(0, 20).mapToObj(i -> put("k" + i, "v")).toList();
 
-    assertThat(PreparedWrites.of(WriteSet.of(few), List.of(), 20).generation()).isNull();
+    assertThat(PreparedWrites.of(WriteSet.of(few), List.of(), 20).memTable()).isNull();
     PreparedWrites prepared = PreparedWrites.of(WriteSet.of(many), List.of(), 20);
-    assertThat(prepared.generation()).isNotNull();
+    assertThat(prepared.memTable()).isNotNull();
     assertThat(prepared.writes()).isEqualTo(many);
   }
 
@@ -42,26 +42,26 @@ final class LargeCommitTest {
     insert(commit(2, put("a", "2"), put("b", "2")));
     apply(commit(3, put("b", "3")));
 
-    MemTableView view = overlay.view();
+    MemTableView view = memTables.view();
     assertThat(view.unflushed()).hasSize(3);
     assertThat(revisionsAt(view, "a")).containsExactly(0L, 1L, 2L, 2L);
     assertThat(revisionsAt(view, "b")).containsExactly(0L, 0L, 2L, 3L);
-    assertThat(overlay.newestAbove(A, 1)).isEqualTo(2);
-    assertThat(overlay.newestAbove(A, 2)).isZero();
-    assertThat(overlay.newestAbove(Key.of("b"), 1)).isEqualTo(3);
+    assertThat(memTables.newestAbove(A, 1)).isEqualTo(2);
+    assertThat(memTables.newestAbove(A, 2)).isZero();
+    assertThat(memTables.newestAbove(Key.of("b"), 1)).isEqualTo(3);
     assertThat(view.bytes()).isEqualTo(4 + 4 + 4L * MemTable.OVERHEAD_BYTES);
-    Commit large = overlay.commit(2);
+    Commit large = memTables.commit(2);
     assertThat(large).isNotNull();
   }
 
   @Test
-  void insert_behindAnActiveGenerationThatIsEmpty() {
+  void insert_behindAnActiveMemTableThatIsEmpty() {
     insert(commit(1, put("a", "1")));
     insert(commit(2, put("a", "2")));
 
-    assertThat(overlay.view().unflushed()).hasSize(3);
-    assertThat(overlay.view().active().isEmpty()).isTrue();
-    assertThat(revisionsAt(overlay.view(), "a")).containsExactly(0L, 1L, 2L);
+    assertThat(memTables.view().unflushed()).hasSize(3);
+    assertThat(memTables.view().active().isEmpty()).isTrue();
+    assertThat(revisionsAt(memTables.view(), "a")).containsExactly(0L, 1L, 2L);
   }
 
   @Test
@@ -75,7 +75,7 @@ final class LargeCommitTest {
   @Test
   void mayInsert_notWithoutEnd() {
     long revision = 0;
-    while (overlay.mayInsert()) {
+    while (memTables.mayInsert()) {
       insert(commit(++revision, put("a", "v")));
       assertThat(revision).isLessThan(100);
     }
@@ -85,14 +85,14 @@ final class LargeCommitTest {
   @Test
   void needsFlush_countsOnlyWhatCameSinceTheFreeze() {
     insert(commit(1, put("a", "x".repeat(900))));
-    assertThat(overlay.needsFlush(LIMITS)).isTrue();
+    assertThat(memTables.needsFlush(LIMITS)).isTrue();
 
-    overlay.freeze();
-    assertThat(overlay.needsFlush(LIMITS)).isFalse();
+    memTables.freeze();
+    assertThat(memTables.needsFlush(LIMITS)).isFalse();
     apply(commit(2, put("a", "x".repeat(500))));
-    assertThat(overlay.needsFlush(LIMITS)).isFalse();
+    assertThat(memTables.needsFlush(LIMITS)).isFalse();
     insert(commit(3, put("a", "x".repeat(500))));
-    assertThat(overlay.needsFlush(LIMITS)).isTrue();
+    assertThat(memTables.needsFlush(LIMITS)).isTrue();
   }
 
   @Test
@@ -101,9 +101,9 @@ final class LargeCommitTest {
     insert(commit(2, put("b", "2"), put("a", "2")));
     apply(commit(3, put("a", "3")));
     apply(commit(4, put("a", "4"), put("d", "4")));
-    overlay.freeze();
+    memTables.freeze();
 
-    ImmutableMemTables frozen = new ImmutableMemTables(overlay.view().frozen());
+    ImmutableMemTables frozen = new ImmutableMemTables(memTables.view().immutable());
 
     List<String> lower = new ArrayList<>();
     List<String> upper = new ArrayList<>();
@@ -133,9 +133,9 @@ final class LargeCommitTest {
         IntStream.range(0, 30_000).mapToObj(i -> put("k" + (100_000 + i), "v")).toList();
     insert(commit(1, writes.toArray(Write[]::new)));
     insert(commit(2, writes.toArray(Write[]::new)));
-    overlay.freeze();
+    memTables.freeze();
 
-    ImmutableMemTables frozen = new ImmutableMemTables(overlay.view().frozen());
+    ImmutableMemTables frozen = new ImmutableMemTables(memTables.view().immutable());
 
     assertThat(frozen.isLarge()).isTrue();
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
@@ -165,7 +165,7 @@ final class LargeCommitTest {
   private void insert(Commit commit) {
     commitLock.lock();
     try {
-      overlay.insert(MemTable.prepare(commit.writes()), commit);
+      memTables.insert(MemTable.prepare(commit.writes()), commit);
     } finally {
       commitLock.unlock();
     }
@@ -174,7 +174,7 @@ final class LargeCommitTest {
   private void apply(Commit commit) {
     commitLock.lock();
     try {
-      overlay.apply(commit);
+      memTables.apply(commit);
     } finally {
       commitLock.unlock();
     }

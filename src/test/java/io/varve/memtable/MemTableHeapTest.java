@@ -73,7 +73,7 @@ final class MemTableHeapTest {
     return Key.of(String.format(Locale.ROOT, "key-%012d", number));
   }
 
-  /** Fills an overlay and prints what it takes. */
+  /** Fills a memtable and prints what it takes. */
   static final class Probe {
     private Probe() {}
 
@@ -84,23 +84,23 @@ final class MemTableHeapTest {
       int writes = Integer.parseInt(args[2]);
       fill(keys, valueBytes, writes, 1_000); // classes and code
       long before = usedHeap();
-      MemTable generation = fill(keys, valueBytes, writes, VERSIONS);
+      MemTable memTable = fill(keys, valueBytes, writes, VERSIONS);
       long after = usedHeap();
-      System.out.println(RESULT + (after - before) / generation.versions());
+      System.out.println(RESULT + (after - before) / memTable.versions());
     }
 
     private static MemTable fill(int keys, int valueBytes, int writes, int versions) {
-      MemTable generation = new MemTable();
+      MemTable memTable = new MemTable();
       for (int done = 0, revision = 1; done < versions; done += writes, revision++) {
         List<Write> commit = new ArrayList<>(writes);
         for (int w = 0; w < writes; w++) {
           commit.add(new Write(key((done + w) % keys), Value.copyOf(new byte[valueBytes])));
         }
-        generation.apply(
+        memTable.apply(
             new Commit(revision, revision - 1, revision, null, null, List.copyOf(commit)));
       }
-      generation.runs();
-      return generation;
+      memTable.runs();
+      return memTable;
     }
 
     private static long usedHeap() {

@@ -26,44 +26,44 @@ final class MemTablesTest {
   private static final long MANY_BYTES = 1L << 20;
 
   private final ReentrantLock commitLock = new ReentrantLock();
-  private MemTables overlay = new MemTables(commitLock, MANY_BYTES);
+  private MemTables memTables = new MemTables(commitLock, MANY_BYTES);
 
   @Test
   void apply_withoutTheLock() {
-    assertThatIllegalStateException().isThrownBy(() -> overlay.apply(commit(1)));
+    assertThatIllegalStateException().isThrownBy(() -> memTables.apply(commit(1)));
   }
 
   @Test
   void apply_revisionThatDoesNotRise() {
-    MemTable generation = new MemTable();
-    generation.apply(commit(2));
+    MemTable memTable = new MemTable();
+    memTable.apply(commit(2));
 
-    assertThatIllegalStateException().isThrownBy(() -> generation.apply(commit(2)));
-    assertThatIllegalStateException().isThrownBy(() -> generation.apply(commit(1)));
+    assertThatIllegalStateException().isThrownBy(() -> memTable.apply(commit(2)));
+    assertThatIllegalStateException().isThrownBy(() -> memTable.apply(commit(1)));
   }
 
   @Test
   void apply_countsHeapBytes() {
-    MemTable generation = new MemTable();
-    assertThat(generation.isEmpty()).isTrue();
+    MemTable memTable = new MemTable();
+    assertThat(memTable.isEmpty()).isTrue();
 
-    generation.apply(commit(1, put("a", "12345"), delete("bb")));
+    memTable.apply(commit(1, put("a", "12345"), delete("bb")));
 
     long user = 1 + 5 + 2;
-    assertThat(generation.bytes()).isEqualTo(user + 2L * MemTable.OVERHEAD_BYTES);
-    assertThat(generation.versions()).isEqualTo(2);
-    assertThat(generation.keyCount()).isEqualTo(2);
-    assertThat(generation.lastRevision()).isEqualTo(1);
-    assertThat(generation.isEmpty()).isFalse();
+    assertThat(memTable.bytes()).isEqualTo(user + 2L * MemTable.OVERHEAD_BYTES);
+    assertThat(memTable.versions()).isEqualTo(2);
+    assertThat(memTable.keyCount()).isEqualTo(2);
+    assertThat(memTable.lastRevision()).isEqualTo(1);
+    assertThat(memTable.isEmpty()).isFalse();
   }
 
   @Test
   void find_atEveryRevision() {
     apply(commit(1, put("a", "1")));
     apply(commit(3, put("a", "3")));
-    overlay.freeze();
+    memTables.freeze();
     apply(commit(5, delete("a")));
-    MemTableView view = overlay.view();
+    MemTableView view = memTables.view();
 
     assertThat(view.find(A, 0)).isNull();
     assertThat(valueAt(view, 1)).isEqualTo("1");
@@ -77,31 +77,31 @@ final class MemTablesTest {
 
   @Test
   void freeze_nothingToFreeze() {
-    assertThat(overlay.freeze()).isNull();
-    assertThat(overlay.view().unflushed()).hasSize(1);
+    assertThat(memTables.freeze()).isNull();
+    assertThat(memTables.view().unflushed()).hasSize(1);
   }
 
   @Test
   void freeze_returnsTheOldest() {
     apply(commit(1, put("a", "1")));
-    MemTable first = overlay.freeze();
-    assertThat(overlay.freeze()).as("the new one is empty").isSameAs(first);
+    MemTable first = memTables.freeze();
+    assertThat(memTables.freeze()).as("the new one is empty").isSameAs(first);
     apply(commit(2, put("a", "2")));
 
-    assertThat(overlay.freeze()).isSameAs(first);
-    assertThat(overlay.view().unflushed()).hasSize(3);
-    assertThat(overlay.view().oldestCommitMs()).isEqualTo(10);
+    assertThat(memTables.freeze()).isSameAs(first);
+    assertThat(memTables.view().unflushed()).hasSize(3);
+    assertThat(memTables.view().oldestCommitMs()).isEqualTo(10);
   }
 
   @Test
   void drop_notTheOldest() {
     apply(commit(1, put("a", "1")));
-    overlay.freeze();
+    memTables.freeze();
     apply(commit(2, put("a", "2")));
-    overlay.freeze();
-    MemTable second = overlay.view().unflushed().get(1);
+    memTables.freeze();
+    MemTable second = memTables.view().unflushed().get(1);
 
-    assertThatIllegalStateException().isThrownBy(() -> overlay.drop(second, 9));
+    assertThatIllegalStateException().isThrownBy(() -> memTables.drop(second, 9));
   }
 
   @Test
@@ -109,10 +109,10 @@ final class MemTablesTest {
     apply(commit(1, put("a", "1")));
     drop(1);
 
-    assertThat(overlay.view().unflushed()).hasSize(1);
-    assertThat(overlay.view().retired()).isEmpty();
-    assertThat(overlay.view().bytes()).isZero();
-    assertThat(overlay.conflictFloor()).isEqualTo(1);
+    assertThat(memTables.view().unflushed()).hasSize(1);
+    assertThat(memTables.view().flushed()).isEmpty();
+    assertThat(memTables.view().bytes()).isZero();
+    assertThat(memTables.conflictHorizon()).isEqualTo(1);
   }
 
   @Test
@@ -121,32 +121,32 @@ final class MemTablesTest {
     apply(commit(2, put("b", "2")));
     drop(1);
 
-    assertThat(overlay.view().find(A, 9)).as("readers look on disk").isNull();
-    assertThat(overlay.view().mayChange(A)).isFalse();
-    assertThat(overlay.view().bytes()).isZero();
-    assertThat(overlay.conflictFloor()).isZero();
-    assertThat(overlay.newestAbove(B, 1)).isEqualTo(2);
-    assertThat(overlay.newestAbove(A, 1)).isZero();
-    assertThat(overlay.newestIn(KeyRange.ALL, 1)).isEqualTo(new RangeWrite(B, 2, true));
-    assertThat(overlay.commit(2)).isNotNull();
+    assertThat(memTables.view().find(A, 9)).as("readers look on disk").isNull();
+    assertThat(memTables.view().mayChange(A)).isFalse();
+    assertThat(memTables.view().bytes()).isZero();
+    assertThat(memTables.conflictHorizon()).isZero();
+    assertThat(memTables.newestAbove(B, 1)).isEqualTo(2);
+    assertThat(memTables.newestAbove(A, 1)).isZero();
+    assertThat(memTables.newestIn(KeyRange.ALL, 1)).isEqualTo(new WriteInRange(B, 2, true));
+    assertThat(memTables.commit(2)).isNotNull();
   }
 
   @Test
   void drop_retiredOnesAreBounded() {
-    overlay = new MemTables(commitLock, 2 * MemTable.OVERHEAD_BYTES + 10);
+    memTables = new MemTables(commitLock, 2 * MemTable.OVERHEAD_BYTES + 10);
     apply(commit(1, put("a", "1")));
     drop(0);
     apply(commit(2, put("a", "2")));
     drop(0);
-    assertThat(overlay.view().retired()).hasSize(2);
-    assertThat(overlay.conflictFloor()).isZero();
+    assertThat(memTables.view().flushed()).hasSize(2);
+    assertThat(memTables.conflictHorizon()).isZero();
 
     apply(commit(3, put("a", "3")));
     drop(0);
 
-    assertThat(overlay.view().retired()).hasSize(2);
-    assertThat(overlay.conflictFloor()).as("older ones are told to run again").isEqualTo(1);
-    assertThat(overlay.newestAbove(A, 1)).isEqualTo(3);
+    assertThat(memTables.view().flushed()).hasSize(2);
+    assertThat(memTables.conflictHorizon()).as("older ones are told to run again").isEqualTo(1);
+    assertThat(memTables.newestAbove(A, 1)).isEqualTo(3);
   }
 
   @Test
@@ -157,67 +157,68 @@ final class MemTablesTest {
     drop(0);
     apply(commit(3, put("a", "3")));
 
-    overlay.trim(0);
-    assertThat(overlay.view().retired()).hasSize(2);
-    overlay.trim(1);
-    assertThat(overlay.view().retired()).hasSize(1);
-    assertThat(overlay.conflictFloor()).isEqualTo(1);
-    overlay.trim(Long.MAX_VALUE);
-    assertThat(overlay.view().retired()).isEmpty();
-    assertThat(overlay.conflictFloor()).isEqualTo(2);
-    assertThat(overlay.newestAbove(A, 2)).as("what is not flushed stays").isEqualTo(3);
+    memTables.trim(0);
+    assertThat(memTables.view().flushed()).hasSize(2);
+    memTables.trim(1);
+    assertThat(memTables.view().flushed()).hasSize(1);
+    assertThat(memTables.conflictHorizon()).isEqualTo(1);
+    memTables.trim(Long.MAX_VALUE);
+    assertThat(memTables.view().flushed()).isEmpty();
+    assertThat(memTables.conflictHorizon()).isEqualTo(2);
+    assertThat(memTables.newestAbove(A, 2)).as("what is not flushed stays").isEqualTo(3);
   }
 
   @Test
-  void newestAbove_overAllGenerations() {
+  void newestAbove_overAllMemTables() {
     apply(commit(1, put("a", "1")));
     drop(0);
     apply(commit(2, put("b", "2")));
-    overlay.freeze();
+    memTables.freeze();
     apply(commit(3, put("c", "3")));
 
-    assertThat(overlay.newestAbove(A, 0)).isEqualTo(1);
-    assertThat(overlay.newestAbove(A, 1)).isZero();
-    assertThat(overlay.newestAbove(B, 1)).isEqualTo(2);
-    assertThat(overlay.newestAbove(Key.of("c"), 2)).isEqualTo(3);
-    assertThat(overlay.newestAbove(Key.of("c"), 3)).isZero();
-    assertThat(overlay.newestAbove(Key.of("d"), 0)).isZero();
+    assertThat(memTables.newestAbove(A, 0)).isEqualTo(1);
+    assertThat(memTables.newestAbove(A, 1)).isZero();
+    assertThat(memTables.newestAbove(B, 1)).isEqualTo(2);
+    assertThat(memTables.newestAbove(Key.of("c"), 2)).isEqualTo(3);
+    assertThat(memTables.newestAbove(Key.of("c"), 3)).isZero();
+    assertThat(memTables.newestAbove(Key.of("d"), 0)).isZero();
   }
 
   @Test
   void newestAbove_ofSeveralWrites() {
     apply(commit(1, put("a", "1")));
     apply(commit(2, put("a", "2")));
-    overlay.freeze();
+    memTables.freeze();
     apply(commit(3, put("a", "3")));
 
-    assertThat(overlay.newestAbove(A, 0)).isEqualTo(3);
-    assertThat(overlay.newestAbove(A, 2)).isEqualTo(3);
+    assertThat(memTables.newestAbove(A, 0)).isEqualTo(3);
+    assertThat(memTables.newestAbove(A, 2)).isEqualTo(3);
   }
 
   @Test
   void newestIn_edges() {
     apply(commit(1, put("b", "1"), put("d", "1")));
-    overlay.freeze();
+    memTables.freeze();
     apply(commit(2, put("x", "2")));
 
-    assertThat(overlay.newestIn(new KeyRange(B, Key.of("c")), 0))
-        .isEqualTo(new RangeWrite(B, 1, true));
-    assertThat(overlay.newestIn(new KeyRange(A, B), 0)).isNull();
-    assertThat(overlay.newestIn(new KeyRange(B.successor(), Key.of("d")), 0)).isNull();
-    assertThat(overlay.newestIn(KeyRange.ALL, 0)).isEqualTo(new RangeWrite(Key.of("x"), 2, true));
-    assertThat(overlay.newestIn(KeyRange.ALL, 2)).isNull();
-    assertThat(overlay.newestIn(new KeyRange(A, Key.of("e")), 1)).isNull();
+    assertThat(memTables.newestIn(new KeyRange(B, Key.of("c")), 0))
+        .isEqualTo(new WriteInRange(B, 1, true));
+    assertThat(memTables.newestIn(new KeyRange(A, B), 0)).isNull();
+    assertThat(memTables.newestIn(new KeyRange(B.successor(), Key.of("d")), 0)).isNull();
+    assertThat(memTables.newestIn(KeyRange.ALL, 0))
+        .isEqualTo(new WriteInRange(Key.of("x"), 2, true));
+    assertThat(memTables.newestIn(KeyRange.ALL, 2)).isNull();
+    assertThat(memTables.newestIn(new KeyRange(A, Key.of("e")), 1)).isNull();
   }
 
   /**
    * A check without the lock may run while a commit is applied. It need not see that commit, but it
-   * must see everything before it, in older generations too.
+   * must see everything before it, in older memtables too.
    */
   @Test
-  void newestAbove_whileTheFirstCommitOfAGenerationIsApplied() {
+  void newestAbove_whileTheFirstCommitOfAMemTableIsApplied() {
     apply(commit(1, put("a", "1")));
-    overlay.freeze();
+    memTables.freeze();
     var looked = new int[1];
     var looking = new boolean[1];
     Runnable look =
@@ -227,15 +228,16 @@ final class MemTablesTest {
           }
           looking[0] = true;
           looked[0]++;
-          assertThat(overlay.newestAbove(A, 0)).isEqualTo(1);
-          assertThat(overlay.newestIn(KeyRange.single(A), 0)).isEqualTo(new RangeWrite(A, 1, true));
+          assertThat(memTables.newestAbove(A, 0)).isEqualTo(1);
+          assertThat(memTables.newestIn(KeyRange.single(A), 0))
+              .isEqualTo(new WriteInRange(A, 1, true));
           looking[0] = false;
         };
 
     apply(new Commit(2, 1, 20, null, null, watched(List.of(put("b", "2"), put("c", "2")), look)));
 
     assertThat(looked[0]).isGreaterThan(3);
-    assertThat(overlay.newestAbove(B, 1)).isEqualTo(2);
+    assertThat(memTables.newestAbove(B, 1)).isEqualTo(2);
   }
 
   private static List<Write> watched(List<Write> writes, Runnable onAccess) {
@@ -259,31 +261,31 @@ final class MemTablesTest {
     apply(commit(1, put("a", "1")));
     drop(0);
     apply(commit(4, put("a", "4")));
-    overlay.freeze();
+    memTables.freeze();
     apply(commit(7, put("a", "7")));
 
     for (long revision : new long[] {1, 4, 7}) {
-      Commit found = overlay.commit(revision);
+      Commit found = memTables.commit(revision);
       assertThat(found == null ? 0 : found.revision()).isEqualTo(revision);
     }
-    assertThat(overlay.commit(0)).isNull();
-    assertThat(overlay.commit(5)).isNull();
-    assertThat(overlay.commit(8)).isNull();
+    assertThat(memTables.commit(0)).isNull();
+    assertThat(memTables.commit(5)).isNull();
+    assertThat(memTables.commit(8)).isNull();
   }
 
   @Test
   void lastRecordAt_edges() {
-    MemTable generation = new MemTable();
-    assertThat(generation.lastRecordAt(99)).isNull();
-    generation.apply(commitAt(1, 10));
-    generation.apply(commitAt(2, 10));
-    generation.apply(commitAt(3, 20));
+    MemTable memTable = new MemTable();
+    assertThat(memTable.lastRecordAt(99)).isNull();
+    memTable.apply(commitAt(1, 10));
+    memTable.apply(commitAt(2, 10));
+    memTable.apply(commitAt(3, 20));
 
-    assertThat(generation.lastRecordAt(9)).isNull();
-    assertThat(revisionOf(generation.lastRecordAt(10))).isEqualTo(2);
-    assertThat(revisionOf(generation.lastRecordAt(19))).isEqualTo(2);
-    assertThat(revisionOf(generation.lastRecordAt(20))).isEqualTo(3);
-    assertThat(revisionOf(generation.lastRecordAt(Long.MAX_VALUE))).isEqualTo(3);
+    assertThat(memTable.lastRecordAt(9)).isNull();
+    assertThat(revisionOf(memTable.lastRecordAt(10))).isEqualTo(2);
+    assertThat(revisionOf(memTable.lastRecordAt(19))).isEqualTo(2);
+    assertThat(revisionOf(memTable.lastRecordAt(20))).isEqualTo(3);
+    assertThat(revisionOf(memTable.lastRecordAt(Long.MAX_VALUE))).isEqualTo(3);
   }
 
   private static long revisionOf(@Nullable LogRecord logged) {
@@ -293,7 +295,7 @@ final class MemTablesTest {
   private void apply(Commit commit) {
     commitLock.lock();
     try {
-      overlay.apply(commit);
+      memTables.apply(commit);
     } finally {
       commitLock.unlock();
     }
@@ -301,9 +303,9 @@ final class MemTablesTest {
 
   /** As a flush does it. */
   private void drop(long oldestSnapshot) {
-    MemTable oldest = overlay.freeze();
+    MemTable oldest = memTables.freeze();
     if (oldest != null) {
-      overlay.drop(oldest, oldestSnapshot);
+      memTables.drop(oldest, oldestSnapshot);
     }
   }
 

@@ -28,7 +28,7 @@ import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -107,10 +107,10 @@ final class CheckpointedStoreTest {
     assertThat(made.formatVersion()).isEqualTo(StoreFormat.INITIAL);
     assertThat(made.ceiling().value()).isGreaterThanOrEqualTo(model.newest());
     work(store, random, 100);
-    long handedOut = model.newest();
+    long lastAssigned = model.newest();
     store.close();
 
-    Revision ceiling = prepare(made, handedOut);
+    Revision ceiling = prepare(made, lastAssigned);
     model.loseAbove(revision);
     MvccStore restored = open("new", durability);
     model.checkNewest(restored);
@@ -120,7 +120,7 @@ final class CheckpointedStoreTest {
     assertThat(status.storeId()).isEqualTo(NEW_ID);
     assertThat(status.revisions().lost())
         .containsExactly(new LostRevisions(made.revision(), ceiling));
-    assertThat(ceiling.value()).isGreaterThanOrEqualTo(handedOut);
+    assertThat(ceiling.value()).isGreaterThanOrEqualTo(lastAssigned);
     StoreFailure.expect(
         ErrorCode.REVISION_LOST, () -> restored.snapshotAt(new Revision(revision + 1)));
     StoreFailure.expect(ErrorCode.REVISION_LOST, () -> restored.snapshotAt(ceiling));
@@ -254,7 +254,7 @@ final class CheckpointedStoreTest {
     store.checkpoint(copy());
     store.close();
     try (StorageService copied = engine("new")) {
-      assertThat(RestorePreparer.handedOut(copied)).isEqualTo(BLOCK);
+      assertThat(RestorePreparer.lastAssigned(copied)).isEqualTo(BLOCK);
     }
     assertThat(RestorePreparer.lastSynced(directory)).isEqualTo(1);
     assertThat(RestorePreparer.lastSynced(temporary)).isZero();
@@ -294,7 +294,7 @@ final class CheckpointedStoreTest {
   @Test
   void digest_refusesWhatItCannotRead() {
     try (StorageService damaged = engine("damaged")) {
-      try (SortedIngest rows = damaged.ingest(ColumnFamily.VERSIONS)) {
+      try (SstIngestion rows = damaged.ingest(ColumnFamily.VERSIONS)) {
         rows.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(1));
         rows.put(VersionedKeyCodec.encode(Key.of("a"), 1), new byte[] {(byte) 0x80});
         rows.commit();
@@ -343,15 +343,15 @@ final class CheckpointedStoreTest {
     return temporary.resolve("new/db");
   }
 
-  private Revision prepare(CheckpointDescriptor made, long handedOut) {
-    return prepare("new", made, handedOut);
+  private Revision prepare(CheckpointDescriptor made, long lastAssigned) {
+    return prepare("new", made, lastAssigned);
   }
 
-  private Revision prepare(String name, CheckpointDescriptor made, long handedOut) {
+  private Revision prepare(String name, CheckpointDescriptor made, long lastAssigned) {
     try (StorageService copied = engine(name)) {
-      Instant madeAt = Instant.ofEpochMilli(START_MS + MADE_MS);
+      Instant createdAt = Instant.ofEpochMilli(START_MS + MADE_MS);
       return RestorePreparer.prepare(
-          copied, made.revision(), madeAt, NEW_ID, handedOut, replacedLog);
+          copied, made.revision(), createdAt, NEW_ID, lastAssigned, replacedLog);
     }
   }
 

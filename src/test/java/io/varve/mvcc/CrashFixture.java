@@ -21,12 +21,12 @@ abstract class CrashFixture {
   /** The directory of the store. */
   @TempDir Path directory;
 
-  StorageLives lives;
+  RestartableStorage lives;
   private @Nullable FailingStorageService storage;
   private @Nullable MvccStore store;
 
   /** Creates the storage that the contract runs on. */
-  abstract StorageLives newLives();
+  abstract RestartableStorage newLives();
 
   @BeforeEach
   final void createStorage() {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What each view of the past shows of a held revision below the floor. */
+/** What each view of the past shows of a held revision below the safe point. */
 final class HeldViewsTest extends CrashFixture {
   private static final String HOLD = "00000000000000ff";
   private static final Duration BUDGET = Duration.ofMinutes(1);
@@ -40,8 +40,8 @@ final class HeldViewsTest extends CrashFixture {
   private Instant afterHold = Instant.EPOCH;
 
   @Override
-  StorageLives newLives() {
-    return new StorageLives.InMemory();
+  RestartableStorage newLives() {
+    return new RestartableStorage.InMemory();
   }
 
   @ParameterizedTest
@@ -57,7 +57,7 @@ final class HeldViewsTest extends CrashFixture {
     assertThat(read(store().snapshotAt(afterHold))).startsWith("held");
     assertThat(store().commit(held, KeyRanges.ALL, 1).writes()).hasSize(1);
     try (Snapshot now = store().snapshot();
-        CommitReader.Reader watch = store().durableCommits().after(held)) {
+        CommitReader.Reader watch = store().commitReader().after(held)) {
       assertThat(now.changes(KeyRange.ALL, ofRecord, ScanOptions.first(9)).changes()).hasSize(2);
       assertThat(now.hasChanged(KeyRange.single(Key.of("other")), ofRecord)).isFalse();
       Commit first = watch.next(1).commits().getFirst();
@@ -68,7 +68,7 @@ final class HeldViewsTest extends CrashFixture {
     store().holds().release(HOLD);
     prune(trim);
     expectPruned(ofRecord);
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().durableCommits().after(held));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commitReader().after(held));
   }
 
   @ParameterizedTest
@@ -78,7 +78,7 @@ final class HeldViewsTest extends CrashFixture {
 
     holdOverwriteAndPrune(trim);
 
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().durableCommits().after(held));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commitReader().after(held));
     assertThat(read(store().snapshotAt(held))).startsWith("held");
   }
 

@@ -109,7 +109,7 @@ abstract class HoldsContract extends CrashFixture {
   }
 
   @Test
-  void changes_sinceAHeldRevisionBelowTheFloor() {
+  void changes_sinceAHeldRevisionBelowTheSafePoint() {
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(put("deleted", "1"), put("put", "1"), put("same", "1"));
     Hold hold = hold(1, HOUR);
@@ -489,7 +489,7 @@ abstract class HoldsContract extends CrashFixture {
         steps++;
       }
     }
-    assertThat(steps).as("the rows, the floor and the versions are steps").isGreaterThan(6);
+    assertThat(steps).as("the rows, the safe point and the versions are steps").isGreaterThan(6);
   }
 
   private boolean flushes() {
@@ -617,7 +617,7 @@ abstract class HoldsContract extends CrashFixture {
     commit(put("a", "3"));
     MvccStore failed = store();
     failed.abandon("The test says so.");
-    open(settings(durability), failed.survivors());
+    open(settings(durability), failed.reopenState());
     commit(put("a", "4"));
     store().flush();
     prune();
@@ -654,7 +654,7 @@ abstract class HoldsContract extends CrashFixture {
   private void reopenAfterFailure() {
     MvccStore failed = store();
     failed.abandon("The test says so.");
-    open(settings(Durability.SYNC_ON_COMMIT), failed.survivors());
+    open(settings(Durability.SYNC_ON_COMMIT), failed.reopenState());
   }
 
   /** What was not ordered leaves nothing behind. */

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(NoLeaks.class)
 final class HoldsRocksDbTest extends HoldsContract {
   @Override
-  StorageLives newLives() {
-    return new RocksDbLives(directory);
+  RestartableStorage newLives() {
+    return new RestartableRocksDb(directory);
   }
 }

@@ -200,14 +200,14 @@ abstract class IdempotencyTableContract extends CrashFixture {
   void largeCommit_bringsItsOutcomes(Durability durability) {
     MemTableLimits limits = new MemTableLimits(16 << 20, 1_000_000, 64 << 20, 2);
     open(settings(durability).with(limits));
-    long before = store().overlayBytes();
+    long before = store().memTableBytes();
     commit(
         List.of(outcome("a", HOUR, "x".repeat(1_000))),
         put("k1", "1"),
         put("k2", "2"),
         put("k3", "3"));
 
-    assertThat(store().overlayBytes() - before)
+    assertThat(store().memTableBytes() - before)
         .as("heap bytes")
         .isEqualTo(3 * (3 + MemTable.OVERHEAD_BYTES) + 1_000 + 160);
     checkKept("ordered", "a", "x".repeat(1_000), 1, START);
@@ -322,7 +322,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     checkReused(recovered);
     checkTotals();
     clock.advance(HOUR);
-    var _ = store().expireOutcomes();
+    var _ = store().expireIdempotencyRecords();
     assertThat(rows(ROWS)).isZero();
     assertThat(rows(ENDS)).isZero();
     assertThat(outcomes().count()).isZero();
@@ -369,10 +369,10 @@ abstract class IdempotencyTableContract extends CrashFixture {
     }
     store().flush();
     checkRows(2_505);
-    assertThat(store().expireOutcomes()).as("nothing is over").isZero();
+    assertThat(store().expireIdempotencyRecords()).as("nothing is over").isZero();
     clock.advance(SECOND);
 
-    assertThat(store().expireOutcomes()).isEqualTo(2_500);
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(2_500);
 
     checkRows(5);
     assertThat(outcomes().bytes()).isEqualTo(5 * (ROW_HEAD + 1));
@@ -380,7 +380,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     checkRows(5);
     assertThat(outcomes().find(id("0/0"))).isNull();
     checkKept("long", "long 4", "l", 5, START);
-    assertThat(store().expireOutcomes()).isZero();
+    assertThat(store().expireIdempotencyRecords()).isZero();
   }
 
   @ParameterizedTest
@@ -391,9 +391,9 @@ abstract class IdempotencyTableContract extends CrashFixture {
     store().flush();
     clock.advance(SECOND);
     storage().failAt(1, afterEffect);
-    StoreFailure.expect(ErrorCode.STORAGE_IO, store()::expireOutcomes);
+    StoreFailure.expect(ErrorCode.STORAGE_IO, store()::expireIdempotencyRecords);
 
-    assertThat(store().expireOutcomes()).isEqualTo(afterEffect ? 0 : 1);
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(afterEffect ? 0 : 1);
     commit(List.of(outcome("c", HOUR, "z")));
     store().flush();
 
@@ -414,11 +414,11 @@ abstract class IdempotencyTableContract extends CrashFixture {
     store().flush();
     checkKept("flushed", "a", "newer", 2, START + 1_000);
     checkTotals();
-    assertThat(store().expireOutcomes()).as("the end of the old one").isEqualTo(1);
+    assertThat(store().expireIdempotencyRecords()).as("the end of the old one").isEqualTo(1);
     checkKept("expired", "a", "newer", 2, START + 1_000);
     checkRows(1);
     clock.advance(HOUR);
-    assertThat(store().expireOutcomes()).isEqualTo(1);
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
     checkRows(0);
     assertThat(outcomes().bytes()).isZero();
   }
@@ -438,7 +438,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     checkRows(1);
     assertThat(outcomes().bytes()).isEqualTo(ROW_HEAD + 5);
     clock.advance(SECOND);
-    var _ = store().expireOutcomes();
+    var _ = store().expireIdempotencyRecords();
     checkRows(0);
     assertThat(outcomes().bytes()).isZero();
   }
@@ -478,7 +478,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     checkRows(1);
     assertThat(outcomes().bytes()).isEqualTo(ROW_HEAD + 5);
     clock.advance(SECOND);
-    assertThat(store().expireOutcomes()).isEqualTo(1);
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
     checkRows(0);
     assertThat(outcomes().bytes()).isZero();
   }
@@ -489,16 +489,17 @@ abstract class IdempotencyTableContract extends CrashFixture {
   @ValueSource(booleans = {false, true})
   void requireRoom_upToTheCount(boolean flushed) {
     open(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(3, 1 << 20)));
-    outcomes().requireRoom();
+    outcomes().requireCapacity();
     commit(List.of(outcome("a", Duration.ofMillis(1_500), "x"), outcome("b", HOUR, "x")));
-    outcomes().requireRoom();
+    outcomes().requireCapacity();
     commit(List.of(outcome("c", HOUR, "x")));
     if (flushed) {
       store().flush();
     }
     clock.advance(SECOND);
 
-    StoreException full = StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireRoom);
+    StoreException full =
+        StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
 
     assertThat(full.context())
         .containsEntry("outcomes", 3L)
@@ -506,9 +507,9 @@ abstract class IdempotencyTableContract extends CrashFixture {
         .containsEntry("retryAfterMs", flushed ? 500L : 1L);
     clock.advance(SECOND);
     store().flush();
-    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireRoom);
-    assertThat(store().expireOutcomes()).isEqualTo(1);
-    outcomes().requireRoom();
+    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
+    assertThat(store().expireIdempotencyRecords()).isEqualTo(1);
+    outcomes().requireCapacity();
   }
 
   @ParameterizedTest
@@ -519,17 +520,18 @@ abstract class IdempotencyTableContract extends CrashFixture {
     if (flushed) {
       store().flush();
     }
-    outcomes().requireRoom();
+    outcomes().requireCapacity();
     commit(List.of(outcome("b", HOUR, "x".repeat(52))));
 
-    StoreException full = StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireRoom);
+    StoreException full =
+        StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
 
     assertThat(full.context()).containsEntry("outcomeBytes", 200L);
     assertThat(full.context()).containsEntry("retryAfterMs", flushed ? HOUR.toMillis() : 1L);
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(1_000, 200)));
-    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireRoom);
+    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
     reopen(settings(Durability.SYNC_ON_COMMIT));
-    outcomes().requireRoom();
+    outcomes().requireCapacity();
   }
 
   @Test
@@ -538,7 +540,8 @@ abstract class IdempotencyTableContract extends CrashFixture {
     commit(List.of(outcome("a", Duration.ofDays(1), "x")));
     store().flush();
 
-    assertThat(StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireRoom).context())
+    assertThat(
+            StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity).context())
         .containsEntry("retryAfterMs", HOUR.toMillis());
   }
 
@@ -553,10 +556,10 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
     commit(List.of(outcome("o9", HOUR, "x".repeat(900))));
 
-    assertThat(store().overlayBytes()).isEqualTo(10 * (900 + 160));
+    assertThat(store().memTableBytes()).isEqualTo(10 * (900 + 160));
     assertThat(flushesAskedFor).hasValue(1);
     store().flush();
-    assertThat(store().overlayBytes()).isZero();
+    assertThat(store().memTableBytes()).isZero();
   }
 
   // Opening.
@@ -602,7 +605,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
     checkKept("read-only", "a", "x", 1, START);
     clock.advance(SECOND);
-    assertThat(store().expireOutcomes()).isZero();
+    assertThat(store().expireIdempotencyRecords()).isZero();
     checkRows(1);
   }
 
@@ -657,7 +660,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
   }
 
   private IdempotencyTable outcomes() {
-    return store().outcomes();
+    return store().idempotency();
   }
 
   private void commit(List<IdempotencyRecord> outcomes, Write... writes) {

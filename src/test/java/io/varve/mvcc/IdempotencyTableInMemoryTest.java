@@ -6,7 +6,7 @@ import io.varve.storage.InMemoryStorageService;
 /** Tests for {@link IdempotencyTable} over {@link InMemoryStorageService}. */
 final class IdempotencyTableInMemoryTest extends IdempotencyTableContract {
   @Override
-  StorageLives newLives() {
-    return new StorageLives.InMemory();
+  RestartableStorage newLives() {
+    return new RestartableStorage.InMemory();
   }
 }

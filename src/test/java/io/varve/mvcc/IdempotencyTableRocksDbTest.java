@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(NoLeaks.class)
 final class IdempotencyTableRocksDbTest extends IdempotencyTableContract {
   @Override
-  StorageLives newLives() {
-    return new RocksDbLives(directory);
+  RestartableStorage newLives() {
+    return new RestartableRocksDb(directory);
   }
 }

@@ -74,7 +74,7 @@ final class LogRecoveryTest {
     commit(put("a", "1"));
     store().flush();
     commit(put("a", "2"));
-    store().noteSynced();
+    store().recordSyncedRevision();
     commit(put("a", "3"));
     crash();
 
@@ -107,7 +107,7 @@ final class LogRecoveryTest {
 
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     model.checkNewest(store());
-    assertThat(new StoreMeta(storage()).log().isMade()).isTrue();
+    assertThat(new StoreMeta(storage()).log().isCreated()).isTrue();
   }
 
   /** A new log would hide that commits are gone. */
@@ -117,7 +117,7 @@ final class LogRecoveryTest {
     commit(put("a", "1"));
     store().flush();
     commit(put("a", "2"));
-    store().noteSynced();
+    store().recordSyncedRevision();
     crash();
     storage().write(new StorageBatch().delete(ColumnFamily.META, ascii("log")));
     logs.lose(LOG + 1);
@@ -125,7 +125,7 @@ final class LogRecoveryTest {
     StoreException refused =
         StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> open(Durability.SYNC_ON_COMMIT));
     assertThat(refused.detail()).contains("revision 2", "revision 1", "accept-data-loss");
-    assertThat(new StoreMeta(storage()).log().isMade()).isFalse();
+    assertThat(new StoreMeta(storage()).log().isCreated()).isFalse();
 
     open(settings(Durability.SYNC_ON_COMMIT, logs).acceptingDataLoss(), null);
     model.loseAbove(1);
@@ -196,7 +196,7 @@ final class LogRecoveryTest {
     commit(put("a", "2"));
     store().flush();
     commit(put("a", "3"));
-    store().noteSynced();
+    store().recordSyncedRevision();
     crash();
     logs.lose(LOG + 1);
     MvccSettings settings = settings(Durability.SYNC_ON_COMMIT, logs).with(KEEP_ONE);
@@ -272,7 +272,7 @@ final class LogRecoveryTest {
     MvccStore failed = store();
     failed.engineFailed();
     failed.abandon("the test says so");
-    open(settings(next, logs), failed.survivors());
+    open(settings(next, logs), failed.reopenState());
 
     assertThat(store().visible()).isEqualTo(rev(3));
     assertThat(store().status().revisions().lost()).isEmpty();

@@ -125,7 +125,7 @@ abstract class MvccStoreContract extends CrashFixture {
     model.checkNewest(store());
     model.checkFrom(store(), 0);
     assertThat(store().status().revisions().flushed().value()).isPositive();
-    assertThat(store().overlayBytes()).isLessThan(1_000);
+    assertThat(store().memTableBytes()).isLessThan(1_000);
   }
 
   @Test
@@ -176,7 +176,7 @@ abstract class MvccStoreContract extends CrashFixture {
     open(settings(Durability.SYNC_ON_INTERVAL));
     commit(put("a", "1"));
     store().syncLog();
-    store().noteSynced();
+    store().recordSyncedRevision();
     assertThat(store().durable()).isEqualTo(new Revision(1));
     commit(put("a", "2"));
     assertThat(store().durable()).isEqualTo(new Revision(1));
@@ -203,7 +203,7 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(store().status().revisions().lost()).as("nobody saw the others").isEmpty();
   }
 
-  /** With the log on, sorted files must not outrun it. */
+  /** With the log on, SST files must not outrun it. */
   @Test
   void open_powerFailureAfterAFlush() {
     open(settings(Durability.SYNC_ON_INTERVAL));
@@ -319,10 +319,11 @@ abstract class MvccStoreContract extends CrashFixture {
   }
 
   /**
-   * The floor of a flush is on disk before its versions are; the commits themselves may be lost.
+   * The safe point of a flush is on disk before its versions are; the commits themselves may be
+   * lost.
    */
   @Test
-  void open_floorAboveWhatWasRecovered() {
+  void open_safePointAboveWhatWasRecovered() {
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(put("a", "1"));
     MemoryLogs before = disks.copy();
@@ -419,7 +420,7 @@ abstract class MvccStoreContract extends CrashFixture {
 
     StoreFailure.expect(ErrorCode.REVISION_IN_FUTURE, () -> store().snapshotAt(new Revision(2)));
     model.checkNewest(store());
-    assertThat(store().commits().overlay().newestAbove(Key.of("a"), 1)).isEqualTo(2);
+    assertThat(store().commits().memTables().newestAbove(Key.of("a"), 1)).isEqualTo(2);
     try (Snapshot speculative = store().snapshotOfOrdered()) {
       assertThat(text(speculative.get(Key.of("a")))).isEqualTo("2");
     }
@@ -529,7 +530,7 @@ abstract class MvccStoreContract extends CrashFixture {
   }
 
   @Test
-  void history_overlayAndFiles() {
+  void history_memTableAndFiles() {
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(put("a", "1"));
     commit(delete("a"));
@@ -582,7 +583,7 @@ abstract class MvccStoreContract extends CrashFixture {
     }
     model.checkFrom(store(), 0);
     assertThat(history("a", 9)).isEqualTo(before);
-    assertThat(store().overlayBytes()).isZero();
+    assertThat(store().memTableBytes()).isZero();
   }
 
   @Test
@@ -1115,8 +1116,8 @@ abstract class MvccStoreContract extends CrashFixture {
       store().flush();
     }
     clock.advance(Duration.ofMinutes(2));
-    LogPins.Pin early = store().durableCommits().pin(rev(2));
-    LogPins.Pin late = store().durableCommits().pin(rev(4));
+    LogPins.Pin early = store().commitReader().pin(rev(2));
+    LogPins.Pin late = store().commitReader().pin(rev(4));
     prune();
     assertThat(logged()).containsExactly(3L, 4L, 5L, 6L);
     early.close();
@@ -1224,7 +1225,7 @@ abstract class MvccStoreContract extends CrashFixture {
   void prune_makingRoom_forgetsNothing(String how) {
     MvccSettings settings = openWithYoungVersions();
 
-    PruneResult result = store().prune(PruneRequest.makingRoom(BUDGET));
+    PruneResult result = store().prune(PruneRequest.reclaimingSpace(BUDGET));
 
     assertThat(logged()).containsExactly(4L);
     assertThat(result.logRecordsUpTo()).isEqualTo(rev(4));
@@ -1292,7 +1293,7 @@ abstract class MvccStoreContract extends CrashFixture {
 
   @ParameterizedTest
   @EnumSource
-  void commit_isToldFromOverlayAndLog(Durability durability) {
+  void commit_isToldFromMemTableAndLog(Durability durability) {
     open(settings(durability));
     clock.set(1_000);
     long first = commit(put("a", "1"), delete("b"), put("c", "1"));
@@ -1546,7 +1547,7 @@ abstract class MvccStoreContract extends CrashFixture {
     }
   }
 
-  /** The commits that the log still has, of those that are in no overlay. */
+  /** The commits that the log still has, of those that are in no memtable. */
   private List<Long> logged() {
     List<Long> found = new ArrayList<>();
     for (long revision = 1; revision <= store().visible().value(); revision++) {

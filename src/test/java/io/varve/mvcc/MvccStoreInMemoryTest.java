@@ -5,7 +5,7 @@ import io.varve.storage.InMemoryStorageService;
 /** Tests for {@link MvccStore} over {@link InMemoryStorageService}. */
 final class MvccStoreInMemoryTest extends MvccStoreContract {
   @Override
-  StorageLives newLives() {
-    return new StorageLives.InMemory();
+  RestartableStorage newLives() {
+    return new RestartableStorage.InMemory();
   }
 }

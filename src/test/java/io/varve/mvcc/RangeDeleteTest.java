@@ -19,8 +19,8 @@ import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.storage.SortedIngest;
-import io.varve.storage.SortedRows;
+import io.varve.storage.SortedRowWriter;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
@@ -48,16 +48,16 @@ final class RangeDeleteTest {
   private final StorageService storage =
       new ForwardingStorageService(InMemoryStorageService.create()) {
         @Override
-        public SortedIngest ingest(ColumnFamily family) {
+        public SstIngestion ingest(ColumnFamily family) {
           return new Interrupted(super.ingest(family));
         }
       };
 
   /** Files that are taken in after an interruption. */
-  private final class Interrupted implements SortedIngest {
-    private final SortedIngest files;
+  private final class Interrupted implements SstIngestion {
+    private final SstIngestion files;
 
-    Interrupted(SortedIngest files) {
+    Interrupted(SstIngestion files) {
       this.files = files;
     }
 
@@ -82,7 +82,7 @@ final class RangeDeleteTest {
     }
 
     @Override
-    public SortedRows rest() {
+    public SortedRowWriter rest() {
       return files.rest();
     }
 

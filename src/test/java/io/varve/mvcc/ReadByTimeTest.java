@@ -70,7 +70,7 @@ final class ReadByTimeTest {
   }
 
   @Test
-  void snapshotAt_belowTheFloor() {
+  void snapshotAt_belowTheSafePoint() {
     commitAt(100, put("a", "1"), put("kept", "1"));
     commitAt(1_100, put("a", "2"));
     commitAt(1_200, put("a", "3"), put("kept too", "3"));
@@ -104,12 +104,12 @@ final class ReadByTimeTest {
     StoreCommits.commit(store, writes);
   }
 
-  /** Leaves nothing of the commits so far but sorted files. */
+  /** Leaves nothing of the commits so far but SST files. */
   private void forgetTheLog() {
     store.flush();
     commitAt(60_000, put("later", MvccStoreContract.filling(""))); // the newest file stays
     store.flush();
-    store.prune(PruneRequest.makingRoom(BUDGET));
+    store.prune(PruneRequest.reclaimingSpace(BUDGET));
   }
 
   private void pruneAllButTheNewest() {

@@ -129,7 +129,7 @@ final class ReplicaTest {
   }
 
   @Test
-  void versions_stay_untilTheFloorRises() {
+  void versions_stay_untilTheSafePointRises() {
     long old = StoreCommits.commit(leader, put("1"));
     StoreCommits.commit(leader, put("2"));
     now = now.plusSeconds(100);
@@ -142,7 +142,7 @@ final class ReplicaTest {
     }
 
     now = now.plusSeconds(100);
-    leader.replica().raiseFloor(Long.MAX_VALUE);
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
     follow();
     for (MvccStore store : List.of(leader, follower)) {
       store.flush();
@@ -159,7 +159,7 @@ final class ReplicaTest {
     long pruned = StoreCommits.commit(leader, put(MvccStoreContract.filling("2")));
     StoreCommits.commit(leader, put(MvccStoreContract.filling("3")));
     now = now.plusSeconds(100);
-    leader.replica().raiseFloor(Long.MAX_VALUE);
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
     follow();
 
     follower.flush();
@@ -167,16 +167,16 @@ final class ReplicaTest {
 
     assertThat(read(follower, held + 1)).isEqualTo(Value.of("1"));
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> read(follower, pruned));
-    assertThat(follower.durableCommits().base()).isLessThan(held);
+    assertThat(follower.commitReader().base()).isLessThan(held);
   }
 
   /** This store still has the revision, and another may have dropped it. */
   @Test
-  void holdBelowTheFloor_isRefused() {
+  void holdBelowTheSafePoint_isRefused() {
     long old = StoreCommits.commit(leader, put("1"));
     StoreCommits.commit(leader, put("2"));
     now = now.plusSeconds(100);
-    leader.replica().raiseFloor(Long.MAX_VALUE);
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
 
     assertThat(read(leader, old)).isEqualTo(Value.of("1"));
     StoreFailure.expect(
@@ -186,14 +186,14 @@ final class ReplicaTest {
 
   /** The next page of a scan on a follower may be asked of any node. */
   @Test
-  void floor_staysBelowTheReadersOfFollowers() {
+  void safePoint_staysBelowTheReadersOfFollowers() {
     long old = StoreCommits.commit(leader, put("1"));
     long last = StoreCommits.commit(leader, put("2"));
     follow();
     assertThat(follower.replica().oldestRead()).isEqualTo(last);
     try (var _ = follower.snapshotAt(new Revision(old))) {
       now = now.plusSeconds(100);
-      leader.replica().raiseFloor(follower.replica().oldestRead());
+      leader.replica().raiseSafePoint(follower.replica().oldestRead());
     }
     leader.flush();
     leader.prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
@@ -201,13 +201,13 @@ final class ReplicaTest {
   }
 
   @Test
-  void floor_risesOnce_whileNothingIsWritten() {
+  void safePoint_risesOnce_whileNothingIsWritten() {
     StoreCommits.commit(leader, put("1"));
     long written = leader.visible().value();
     Replica leading = leader.replica();
     for (int i = 0; i < 5; i++) {
       now = now.plusSeconds(100);
-      leading.raiseFloor(Long.MAX_VALUE);
+      leading.raiseSafePoint(Long.MAX_VALUE);
     }
     assertThat(leader.visible().value()).isBetween(written + 1, written + 2);
   }

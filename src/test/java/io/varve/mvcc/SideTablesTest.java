@@ -48,8 +48,8 @@ final class SideTablesTest extends CrashFixture {
   private final Random random = new Random(1);
 
   @Override
-  StorageLives newLives() {
-    return new RocksDbLives(directory);
+  RestartableStorage newLives() {
+    return new RestartableRocksDb(directory);
   }
 
   @BeforeEach

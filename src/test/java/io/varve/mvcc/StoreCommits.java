@@ -2,7 +2,7 @@ package io.varve.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.commit.CommitAttempt;
+import io.varve.commit.CommitCallbacks;
 import io.varve.commit.CommitTicket;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Short ways to commit to a store in tests, with nothing to be checked. */
 @NullMarked
 public final class StoreCommits {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private StoreCommits() {}
 
@@ -70,8 +70,8 @@ public final class StoreCommits {
                   id,
                   label,
                   store.commits().prepare(changes, outcomes),
-                  CommitAttempt.BLIND,
-                  PATIENCE);
+                  CommitCallbacks.BLIND,
+                  TIMEOUT);
     } catch (InterruptedException e) {
       throw new AssertionError("a test was interrupted", e);
     }

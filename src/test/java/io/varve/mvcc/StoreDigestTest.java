@@ -20,7 +20,7 @@ import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -177,7 +177,7 @@ final class StoreDigestTest {
     MvccStore store = open(storage);
     long revision = commit(store, put("k", Value.of("v")));
     var _ = store.flush();
-    try (SortedIngest rows = storage.ingest(ColumnFamily.VERSIONS)) {
+    try (SstIngestion rows = storage.ingest(ColumnFamily.VERSIONS)) {
       rows.put(VersionedKeyCodec.encode(Key.of("k"), revision), new byte[] {-1, -1});
       rows.commit();
     }

@@ -222,7 +222,7 @@ final class StoreManagerTest {
             all.transactions()
                 .<Revision>read(new ReadPoint.AtRevision(first), ReadView::readRevision))
         .isEqualTo(first);
-    assertThat(all.store().outcomes().find(OUTCOME))
+    assertThat(all.store().idempotency().find(OUTCOME))
         .isNotNull()
         .satisfies(kept -> assertThat(kept.revision()).isEqualTo(second.value()));
     assertThat(all.store().status().revisions().lost()).isEmpty();

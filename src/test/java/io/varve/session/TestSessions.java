@@ -1,6 +1,6 @@
 package io.varve.session;
 
-import io.varve.feed.Feed;
+import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedLimits;
 import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
@@ -108,7 +108,7 @@ public final class TestSessions {
             InstantSource.system()),
         new IdempotentRequests(store, Duration.ofSeconds(1)),
         new PageSnapshots(store, Duration.ofSeconds(10), 10, nanoTime),
-        new Feed(store.durableCommits(), FeedLimits.ofHeap(1 << 26), new SplittableRandom(1)),
+        new ChangeFeed(store.commitReader(), FeedLimits.ofHeap(1 << 26), new SplittableRandom(1)),
         new byte[32]);
   }
 }

@@ -54,9 +54,9 @@ public final class FailingStorageService extends ForwardingStorageService {
   }
 
   @Override
-  public SortedIngest ingest(ColumnFamily family) {
-    SortedIngest ingest = super.ingest(family);
-    return new SortedIngest() {
+  public SstIngestion ingest(ColumnFamily family) {
+    SstIngestion ingest = super.ingest(family);
+    return new SstIngestion() {
       @Override
       public void put(byte[] key, byte[] value) {
         ingest.put(key, value);
@@ -73,7 +73,7 @@ public final class FailingStorageService extends ForwardingStorageService {
       }
 
       @Override
-      public SortedRows rest() {
+      public SortedRowWriter rest() {
         return ingest.rest();
       }
 

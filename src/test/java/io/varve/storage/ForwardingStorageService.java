@@ -23,7 +23,7 @@ public class ForwardingStorageService implements StorageService {
   }
 
   @Override
-  public SortedIngest ingest(ColumnFamily family) {
+  public SstIngestion ingest(ColumnFamily family) {
     return delegate.ingest(family);
   }
 

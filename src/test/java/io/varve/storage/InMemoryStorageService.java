@@ -154,7 +154,7 @@ public final class InMemoryStorageService implements StorageService {
   }
 
   @Override
-  public SortedIngest ingest(ColumnFamily family) {
+  public SstIngestion ingest(ColumnFamily family) {
     if (family == ColumnFamily.META) {
       throw new IllegalArgumentException("Metadata is written in batches.");
     }
@@ -261,7 +261,7 @@ public final class InMemoryStorageService implements StorageService {
     T run();
   }
 
-  private final class Ingest implements SortedIngest {
+  private final class Ingest implements SstIngestion {
     private final Ingested rows;
     private final Ingested rest;
     private boolean closed;
@@ -287,7 +287,7 @@ public final class InMemoryStorageService implements StorageService {
     }
 
     @Override
-    public SortedRows rest() {
+    public SortedRowWriter rest() {
       return rest;
     }
 
@@ -314,7 +314,7 @@ public final class InMemoryStorageService implements StorageService {
     }
   }
 
-  private static final class Ingested implements SortedRows {
+  private static final class Ingested implements SortedRowWriter {
     private final ColumnFamily family;
     private final List<StorageBatch.Mutation> mutations = new ArrayList<>();
     private byte @Nullable [] lastKey;

@@ -314,7 +314,7 @@ public abstract class StorageServiceContract {
     byte[] low = {0x7F};
     byte[] high = {(byte) 0x80};
     byte[] highest = {(byte) 0xFF};
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.put(high, bytes("1"));
       ingest.commit();
     }
@@ -325,13 +325,13 @@ public abstract class StorageServiceContract {
 
   @Test
   void first_behindManyRemovedRows() {
-    try (SortedIngest puts = storage.ingest(VERSIONS)) {
+    try (SstIngestion puts = storage.ingest(VERSIONS)) {
       for (int i = 0; i < 5_000; i++) {
         puts.put(bytes(String.format(Locale.ROOT, "k%04d", i)), bytes("v"));
       }
       puts.commit();
     }
-    try (SortedIngest deletes = storage.ingest(VERSIONS)) {
+    try (SstIngestion deletes = storage.ingest(VERSIONS)) {
       for (int i = 1_000; i < 4_000; i++) {
         deletes.delete(bytes(String.format(Locale.ROOT, "k%04d", i)));
       }
@@ -346,7 +346,7 @@ public abstract class StorageServiceContract {
 
   @Test
   void ingest_isVisibleAfterItsCommit() {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.put(bytes("a"), bytes("1"));
       ingest.put(bytes("b"), bytes("2"));
       assertThat(ingest.bytes()).isEqualTo(4);
@@ -368,7 +368,7 @@ public abstract class StorageServiceContract {
           executor.submit(
               () -> {
                 for (int round = 1; round <= 20; round++) {
-                  try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+                  try (SstIngestion ingest = storage.ingest(VERSIONS)) {
                     for (int i = 0; i < keys; i++) {
                       byte[] key = bytes(String.format(Locale.ROOT, "%03d", i));
                       ingest.put(key, padded(round));
@@ -401,7 +401,7 @@ public abstract class StorageServiceContract {
   void ingest_deleteHidesEarlierPuts() {
     ingest(VERSIONS, "a=1", "b=1", "c=1");
 
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.delete(bytes("a"));
       ingest.put(bytes("b"), bytes("2"));
       ingest.delete(bytes("c"));
@@ -417,7 +417,7 @@ public abstract class StorageServiceContract {
   @Test
   void ingest_putAfterDelete() {
     ingest(VERSIONS, "a=1");
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.delete(bytes("a"));
       ingest.commit();
     }
@@ -431,7 +431,7 @@ public abstract class StorageServiceContract {
   void ingest_closedWithoutCommit() {
     ingest(VERSIONS, "a=1");
 
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.put(bytes("a"), bytes("2"));
       ingest.put(bytes("b"), bytes("2"));
     }
@@ -441,8 +441,8 @@ public abstract class StorageServiceContract {
 
   @Test
   void ingest_restIsWrittenByAnotherThread() throws Exception {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
-      SortedRows rest = ingest.rest();
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
+      SortedRowWriter rest = ingest.rest();
       Thread other =
           Thread.ofPlatform()
               .start(
@@ -466,7 +466,7 @@ public abstract class StorageServiceContract {
 
   @Test
   void ingest_onlyARest() {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.rest().put(bytes("c"), bytes("3"));
       ingest.commit();
     }
@@ -476,7 +476,7 @@ public abstract class StorageServiceContract {
 
   @Test
   void ingest_refusesARestThatIsNotAbove() {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.put(bytes("b"), bytes("2"));
       ingest.rest().put(bytes("b"), bytes("3"));
 
@@ -488,7 +488,7 @@ public abstract class StorageServiceContract {
 
   @Test
   void ingest_restClosedWithoutCommit() {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.put(bytes("a"), bytes("1"));
       ingest.rest().put(bytes("b"), bytes("2"));
     }
@@ -498,7 +498,7 @@ public abstract class StorageServiceContract {
 
   @Test
   void ingest_nothing() {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.commit();
     }
 
@@ -507,7 +507,7 @@ public abstract class StorageServiceContract {
 
   @Test
   void ingest_refusesKeysThatDoNotRise() {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       byte[] reused = bytes("m");
       ingest.put(reused, bytes("1"));
       reused[0] = 'a';
@@ -527,7 +527,7 @@ public abstract class StorageServiceContract {
 
   @Test
   void ingest_afterItsEnd() {
-    SortedIngest ingest = storage.ingest(VERSIONS);
+    SstIngestion ingest = storage.ingest(VERSIONS);
     ingest.commit();
 
     assertThatIllegalStateException().isThrownBy(() -> ingest.put(bytes("a"), bytes("1")));
@@ -548,7 +548,7 @@ public abstract class StorageServiceContract {
     byte[] value = new byte[2_000_000];
     Arrays.fill(value, (byte) 7);
 
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.put(key, value);
       ingest.put(bytes("small"), bytes("1"));
       ingest.commit();
@@ -574,7 +574,7 @@ public abstract class StorageServiceContract {
     write(batchOf("a", "b", "c"));
     ingest(VERSIONS, "v=1");
     write(new StorageBatch().delete(META, bytes("a")).delete(META, bytes("b")));
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.delete(bytes("v"));
       ingest.commit();
     }
@@ -639,7 +639,7 @@ public abstract class StorageServiceContract {
     try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
       Future<?> closed;
       try (StorageIterator cursor = storage.iterate(META);
-          SortedIngest ingest = storage.ingest(VERSIONS)) {
+          SstIngestion ingest = storage.ingest(VERSIONS)) {
         closed = executor.submit(() -> storage.close());
         awaitRefusal();
 
@@ -724,7 +724,7 @@ public abstract class StorageServiceContract {
     INGEST {
       @Override
       void run(StorageService storage) {
-        try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+        try (SstIngestion ingest = storage.ingest(VERSIONS)) {
           ingest.put(bytes("x"), bytes("1"));
           ingest.commit();
         }
@@ -805,7 +805,7 @@ public abstract class StorageServiceContract {
 
   /** Ingests rows given as {@code key=value}, in rising order. */
   protected final void ingest(ColumnFamily family, String... rows) {
-    try (SortedIngest ingest = storage.ingest(family)) {
+    try (SstIngestion ingest = storage.ingest(family)) {
       for (String row : rows) {
         int split = row.indexOf('=');
         ingest.put(bytes(row.substring(0, split)), bytes(row.substring(split + 1)));

@@ -675,7 +675,7 @@ final class CommitterTest {
             .with(new MemTableLimits(1_000_000, 2, 2_000_000)));
     commitHere("k", "1");
 
-    // The second commit is in the overlay, but was never queued for the log.
+    // The second commit is in a memtable, but was never queued for the log.
     assertThatExceptionOfType(IllegalStateException.class).isThrownBy(() -> commitHere("k", "2"));
     assertRefused(ErrorCode.STORE_UNAVAILABLE, () -> commitHere("k", "3"));
     assertThat(manager.value("k")).isEqualTo("1");
@@ -738,7 +738,7 @@ final class CommitterTest {
     assertThat(interrupted.get()).isTrue();
   }
 
-  // A full overlay.
+  // Full memtables.
 
   /** Room for one commit of 1000 bytes and none beside it. */
   private static final MemTableLimits TIGHT = new MemTableLimits(1, 1_000, 1_000);

@@ -128,12 +128,12 @@ public final class ControlledManager implements AutoCloseable {
           new MvccSettings(
               settings.directory(),
               settings.durability(),
-              settings.overlay(),
+              settings.memTableLimits(),
               settings.cacheMaxBytes(),
               settings.retention(),
               settings.log(),
               false,
-              settings.outcomes(),
+              settings.idempotencyLimits(),
               settings.holds(),
               block,
               settings.logs());

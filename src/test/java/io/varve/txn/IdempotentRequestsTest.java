@@ -231,7 +231,7 @@ final class IdempotentRequestsTest {
                   },
                   _ -> List.of(outcome(A, "never"))));
     }
-    assertThat(manager.store.outcomes().count()).isZero();
+    assertThat(manager.store.idempotency().count()).isZero();
     assertThat(send(A)).isEqualTo("1");
   }
 
@@ -279,7 +279,7 @@ final class IdempotentRequestsTest {
 
     assertThat(done.attempts()).isEqualTo(2);
     assertThat(send(A)).isEqualTo("again other2");
-    assertThat(manager.store.outcomes().count()).isEqualTo(1);
+    assertThat(manager.store.idempotency().count()).isEqualTo(1);
   }
 
   @Test
@@ -306,7 +306,7 @@ final class IdempotentRequestsTest {
     assertThat(full.context()).containsEntry("retryAfterMs", HOUR.toMillis());
     assertThat(send(A)).as("what is kept is told").isEqualTo("again 1");
     manager.clockMs.addAndGet(HOUR.toMillis());
-    assertThat(manager.store.expireOutcomes()).isEqualTo(1);
+    assertThat(manager.store.expireIdempotencyRecords()).isEqualTo(1);
     assertThat(send(B)).as("the refused claim is not held").isEqualTo("2");
   }
 
@@ -440,7 +440,7 @@ final class IdempotentRequestsTest {
         assertThat(send(id)).isEqualTo("again " + expected);
       }
     }
-    assertThat(manager.store.outcomes().count()).isEqualTo(ROUNDS);
+    assertThat(manager.store.idempotency().count()).isEqualTo(ROUNDS);
     assertThat(manager.transactions.activeTransactions()).isZero();
   }
 
@@ -496,6 +496,6 @@ final class IdempotentRequestsTest {
     assertThat(flushes.get()).isPositive();
     assertThat(manager.value("n")).isEqualTo("2000");
     manager.store.flush();
-    assertThat(manager.store.outcomes().count()).isEqualTo(2_000);
+    assertThat(manager.store.idempotency().count()).isEqualTo(2_000);
   }
 }

@@ -146,7 +146,8 @@ final class KeyExpiryTest {
   void storeThatRefusesWrites_failsTheRun() {
     putExpired("k", 1, 1, 1);
     var refusal = StoreErrors.unavailable("No writes.");
-    admission.rule(new WriteAdmission.Ruling(WriteAdmission.Admitted.NONE, () -> refusal, 0), 0);
+    admission.setPolicy(
+        new WriteAdmission.Policy(WriteAdmission.Admitted.NONE, () -> refusal, 0), 0);
 
     assertThatThrownBy(expiry::expireOverdue).isSameAs(refusal);
   }

@@ -13,7 +13,7 @@ import io.varve.mvcc.gc.PruneResult;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -42,7 +42,7 @@ final class PruneGivesWayTest {
     var storage =
         new ForwardingStorageService(InMemoryStorageService.create()) {
           @Override
-          public SortedIngest ingest(ColumnFamily family) {
+          public SstIngestion ingest(ColumnFamily family) {
             if (family == ColumnFamily.VERSIONS) {
               ingested.add(Thread.currentThread());
               flushers.forEach(PruneGivesWayTest::startAndAwaitBlocked);
@@ -77,7 +77,7 @@ final class PruneGivesWayTest {
 
   private MvccSettings settings() {
     return TestManager.smallSettings(directory, Durability.FLUSH_ONLY)
-        .with(MvccSettings.defaults(directory).overlay());
+        .with(MvccSettings.defaults(directory).memTableLimits());
   }
 
   private static void putAll(StoreTransactionManager manager) {

@@ -103,7 +103,7 @@ final class RenewalTest {
     for (int i = 1; i <= 12; i++) {
       touch(LATER_MS + i);
     }
-    assertThat(store.overlayBytes()).isLessThan(12 * 300);
+    assertThat(store.memTableBytes()).isLessThan(12 * 300);
     var _ = store.flush();
     prune();
     assertThat(manager.history(KEY, 10))

@@ -430,9 +430,9 @@ final class StoreTransactionManagerTest {
     assertThat(fixture.store.status().snapshots().open()).isZero();
   }
 
-  /** Flushes that collapse raise the floor right under the feet of a closure that begins. */
+  /** Flushes that collapse raise the safe point right under the feet of a closure that begins. */
   @Test
-  void execute_whileFlushesRaiseTheFloor() throws Exception {
+  void execute_whileFlushesRaiseTheSafePoint() throws Exception {
     reopen(
         TransactionFixture.settings(directory, Durability.FLUSH_ONLY)
             .with(new Retention(1, Duration.ZERO)),
@@ -503,7 +503,7 @@ final class StoreTransactionManagerTest {
   }
 
   @Test
-  void commit_overlayIsFull() {
+  void commit_memTablesAreFull() {
     reopen(
         TransactionFixture.settings(directory, Durability.FLUSH_ONLY)
             .with(new MemTableLimits(300, 1_000, 400)),

@@ -70,7 +70,7 @@ public final class AppliedIndexTracker {
     }
   }
 
-  /** The last entry whose effects are in sorted files, or one before it. */
+  /** The last entry whose effects are in SST files, or one before it. */
   public AppliedIndex flushed() {
     return noted;
   }
@@ -96,7 +96,7 @@ public final class AppliedIndexTracker {
 
   /** Forgets where the store was in the log of another group, to begin a new one with it. */
   public void beginGroup() {
-    replica().notePosition(AppliedIndex.START.toRow());
+    replica().storePosition(AppliedIndex.START.toRow());
     beginAt(AppliedIndex.START);
   }
 
@@ -157,7 +157,7 @@ public final class AppliedIndexTracker {
     applying.lock();
     try {
       if (place.entry().compareTo(noted.entry()) > 0) {
-        replica().notePosition(place.toRow());
+        replica().storePosition(place.toRow());
         quarantine.notePosition(place);
         noted = place;
       }

@@ -38,7 +38,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    * proposal of its own log, which notifies the waiting callers. While it follows, each is appended
    * to its log and applied.
    *
-   * Commits that a leader has ordered, but the group has not decided, are in its overlay and may
+   * Commits that a leader has ordered, but the group has not decided, are in its memtable and may
    * never take effect. So when it stops leading, the store is opened again from its own log.
    * Entries wait meanwhile.
    */
@@ -79,7 +79,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private volatile @Nullable Replica led;
 
   /** Used by one thread. */
-  private long floorRaisedNanos = System.nanoTime();
+  private long safePointRaisedNanos = System.nanoTime();
 
   /** Step-downs that were asked for, and are not done. Each may open the store again. */
   private final AtomicInteger stepDowns = new AtomicInteger();
@@ -374,7 +374,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    */
   private void settle(Replica replica) {
     try {
-      replica.settle();
+      replica.initializeLeader();
       var _ = sessions().current().pageSecret(); // followers sign page tokens with it too
     } catch (StoreException e) {
       log.debug("The next leader does this", e);
@@ -382,12 +382,12 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /** Lets the group drop versions below {@code atMost} now and then, while this store leads. */
-  public void raiseFloor(long atMost) {
+  public void raiseSafePoint(long atMost) {
     long now = System.nanoTime();
     Replica replica = led;
-    if (replica != null && now - floorRaisedNanos > RAISE_EVERY.toNanos()) {
-      floorRaisedNanos = now;
-      replica.raiseFloor(atMost);
+    if (replica != null && now - safePointRaisedNanos > RAISE_EVERY.toNanos()) {
+      safePointRaisedNanos = now;
+      replica.raiseSafePoint(atMost);
     }
   }
 

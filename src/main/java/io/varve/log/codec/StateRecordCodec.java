@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  *                          flags: 00 released, nothing follows   01 held   02 held, a label follows
  * kind 03, a token secret: | bytes of the secret, to the end; at least one |
  * kind 04, a retention:    | keep-versions, varint | keep-age in ms, varint |
- * kind 06, a floor:        | revision, varint |
+ * kind 06, a safe point:   | revision, varint |
  * </pre>
  */
 final class StateRecordCodec {
   private static final int KIND_HOLD = 2;
   private static final int KIND_SECRET = 3;
   private static final int KIND_RETENTION = 4;
-  private static final int KIND_FLOOR = 6;
+  private static final int KIND_SAFE_POINT = 6;
 
   private static final int RELEASED = 0;
   private static final int HELD = 1;
@@ -46,7 +46,7 @@ final class StateRecordCodec {
       case LogRecord.HoldChange _ -> KIND_HOLD;
       case LogRecord.PageTokenSecret _ -> KIND_SECRET;
       case LogRecord.RetentionChange _ -> KIND_RETENTION;
-      case LogRecord.FloorChange _ -> KIND_FLOOR;
+      case LogRecord.SafePointChange _ -> KIND_SAFE_POINT;
       case Commit _ -> throw noStateRecord();
     };
   }
@@ -59,7 +59,7 @@ final class StateRecordCodec {
       case LogRecord.RetentionChange change ->
           Varints.size(change.retention().keepVersions())
               + Varints.size(change.retention().keepAge().toMillis());
-      case LogRecord.FloorChange change -> Varints.size(change.upTo());
+      case LogRecord.SafePointChange change -> Varints.size(change.upTo());
       case Commit _ -> throw noStateRecord();
     };
   }
@@ -72,7 +72,7 @@ final class StateRecordCodec {
         Varints.put(target, change.retention().keepVersions());
         Varints.put(target, change.retention().keepAge().toMillis());
       }
-      case LogRecord.FloorChange change -> Varints.put(target, change.upTo());
+      case LogRecord.SafePointChange change -> Varints.put(target, change.upTo());
       case Commit _ -> throw noStateRecord();
     }
   }
@@ -111,7 +111,8 @@ final class StateRecordCodec {
           Retention retention = new Retention(keepVersions, keepAge);
           yield new LogRecord.RetentionChange(revision, previous, timeMs, retention);
         }
-        case KIND_FLOOR -> new LogRecord.FloorChange(revision, previous, timeMs, Varints.get(rest));
+        case KIND_SAFE_POINT ->
+            new LogRecord.SafePointChange(revision, previous, timeMs, Varints.get(rest));
         default -> throw LogRecordCodec.damaged(revision, "has unknown kind " + head.kind(), null);
       };
     } catch (IllegalArgumentException | ArithmeticException e) {

@@ -5,8 +5,8 @@ package io.varve.model.status;
  * that an engine does not have.
  *
  * @param estimatedVersions entries in the column family of versions, estimated
- * @param liveSstBytes bytes of sorted files that hold live data
- * @param totalSstBytes bytes of all sorted files on disk
+ * @param liveSstBytes bytes of SST files that hold live data
+ * @param totalSstBytes bytes of all SST files on disk
  * @param memtableBytes bytes of memtables that are not flushed or are still pinned
  * @param level0Files files of the column family of versions at level 0
  * @param level0RoomBytes bytes that a compaction of all of level 0 writes before it frees any
@@ -16,7 +16,7 @@ package io.varve.model.status;
  * @param blockCacheBytes bytes in the block cache
  * @param blockCachePinnedBytes bytes in the block cache that are in use and cannot be evicted
  * @param blockCacheCapacityBytes capacity of the block cache in bytes
- * @param tableReaderBytes bytes that open sorted files take outside of the block cache
+ * @param tableReaderBytes bytes that open SST files take outside of the block cache
  * @param liveVersions versions of the engine's own file list that are still in use
  * @param runningCompactions running compactions
  * @param backgroundErrors background errors since the store was opened

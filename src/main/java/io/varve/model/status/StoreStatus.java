@@ -35,7 +35,7 @@ public record StoreStatus(
    *
    * @param visible the newest revision that can be read
    * @param durable the newest revision that survives a power failure
-   * @param flushed the newest revision in sorted files
+   * @param flushed the newest revision in SST files
    * @param prunedTo the smallest revision at which every read is exact
    * @param lost revisions that were lost in crashes or replaced by restores
    */
@@ -47,11 +47,11 @@ public record StoreStatus(
       List<LostRevisions> lost) {}
 
   /**
-   * Commits that are not in sorted files yet.
+   * Commits that are not in SST files yet.
    *
    * @param bytes estimated heap bytes of these commits
    * @param versions versions that they wrote
-   * @param keys keys of these versions; a key in two generations counts twice
+   * @param keys keys of these versions; a key in two memtables counts twice
    * @param oldestMs time of the oldest commit, ms since 1970, or 0 if there is none
    */
   public record Unflushed(long bytes, long versions, long keys, long oldestMs) {}

@@ -115,35 +115,35 @@ public final class GarbageCollector {
         meta.fullPrune() == null ? 0 : Math.max(log.bounds().base(), pruner.scannedTo());
   }
 
-  /** Prunes; {@code giveWay} is called between steps, and may let a flush run. */
-  public PruneResult prune(PruneRequest request, Runnable giveWay) {
+  /** Prunes; {@code yieldPoint} is called between steps, and may let a flush run. */
+  public PruneResult prune(PruneRequest request, Runnable yieldPoint) {
     long started = System.nanoTime();
-    VersionPruner.Tally tally = new VersionPruner.Tally();
+    VersionPruner.Counts counts = new VersionPruner.Counts();
     Retention asked = request.retention();
     boolean complete;
     if (request.dryRun()) {
       Retention rule = asked == null ? retention : asked;
       StoreMeta.FullPrune scan = StoreMeta.FullPrune.start(rule);
       complete =
-          pruner.followKeys(scan, run(rule, request, giveWay), tally, _ -> {})
+          pruner.pruneByScan(scan, run(rule, request, yieldPoint), counts, _ -> {})
               != ScanEnd.OUT_OF_TIME;
     } else {
       if (asked != null) {
         oneTime.request(asked, cutoff.of(asked), flushed());
       }
-      complete = prune(request, giveWay, tally);
-      complete &= oneTime.resume(request.budget(), giveWay, tally);
+      complete = prune(request, yieldPoint, counts);
+      complete &= oneTime.resume(request.budget(), yieldPoint, counts);
       complete &= trimLog(request.log());
-      complete &= pruneSideTables(run(retention, request, giveWay));
+      complete &= pruneSideTables(run(retention, request, yieldPoint));
       garbage.store();
     }
     memTables.trim(registry.oldestReader());
     return new PruneResult(
-        tally.keys,
-        tally.versions,
-        tally.bytes,
+        counts.keys,
+        counts.versions,
+        counts.bytes,
         new Revision(log.bounds().base() == 0 ? 0 : log.bounds().base() + 1),
-        new Revision(registry.floor()),
+        new Revision(registry.safePoint()),
         new Revision(pruner.position()),
         complete,
         request.dryRun(),
@@ -153,24 +153,24 @@ public final class GarbageCollector {
   /** Removes the rows of {@code meta} that have outlived their versions. */
   private boolean pruneSideTables(PruneRun run) {
     times.thin(registry);
-    return expiries.sweep(run::flushed, run::mayGoOn) && timeSweep.resume(run);
+    return expiries.sweep(run::flushed, run::yieldAndCheckTime) && timeSweep.resume(run);
   }
 
-  private boolean prune(PruneRequest request, Runnable giveWay, VersionPruner.Tally tally) {
-    PruneRun run = run(retention, request, giveWay);
-    pruner.retryDeferred(run, tally);
+  private boolean prune(PruneRequest request, Runnable yieldPoint, VersionPruner.Counts counts) {
+    PruneRun run = run(retention, request, yieldPoint);
+    pruner.retryDeferred(run, counts);
     // A scan for what was skipped judges the keys of newer records too: these come after it.
     boolean scansFirst = skippedTo > 0 && meta.fullPrune() != null;
-    boolean complete = scansFirst || pruner.followLog(run, tally, this::orderScan);
+    boolean complete = scansFirst || pruner.pruneByLog(run, counts, this::scheduleScan);
     StoreMeta.FullPrune pending = meta.fullPrune();
     ScanProgress scan =
-        pending == null ? ScanProgress.COMPLETE : scanAllKeys(pending, request, giveWay, tally);
+        pending == null ? ScanProgress.COMPLETE : scanAllKeys(pending, request, yieldPoint, counts);
     if (scan != ScanProgress.COMPLETE) {
       // A request with a rule of its own does not wait for the keep-age of the settings.
       return complete && scan == ScanProgress.TOO_EARLY && request.retention() != null;
     }
     return scansFirst
-        ? pruner.followLog(run(retention, request, giveWay), tally, this::orderScan)
+        ? pruner.pruneByLog(run(retention, request, yieldPoint), counts, this::scheduleScan)
         : complete;
   }
 
@@ -181,16 +181,16 @@ public final class GarbageCollector {
   private ScanProgress scanAllKeys(
       StoreMeta.FullPrune stored,
       PruneRequest request,
-      Runnable giveWay,
-      VersionPruner.Tally tally) {
+      Runnable yieldPoint,
+      VersionPruner.Counts counts) {
     Retention rule = retention;
     StoreMeta.FullPrune start = StoreMeta.FullPrune.start(rule);
     StoreMeta.FullPrune from = stored.retention().equals(rule) ? stored : start;
-    PruneRun scan = run(rule, request, giveWay);
+    PruneRun scan = run(rule, request, yieldPoint);
     if (from.isAtStart()) {
       scanning = new FullScan(scan.cutoff(), flushed());
     }
-    ScanEnd end = pruner.followKeys(from, scan, tally, meta::writeFullPrune);
+    ScanEnd end = pruner.pruneByScan(from, scan, counts, meta::writeFullPrune);
     boolean mustRepeat = wasTooEarly(scan);
     if (end == ScanEnd.DONE) {
       if (scanning != null) {
@@ -234,7 +234,7 @@ public final class GarbageCollector {
           return false;
         }
       }
-      case DONE_WITH -> log.trimBelow(belowHolds, LogRetention.NOTHING);
+      case PRUNED -> log.trimBelow(belowHolds, LogRetention.NOTHING);
       case FLUSHED -> {
         log.trimBelow(done, LogRetention.NOTHING);
         if (isWorthAScan(log.trimmableBytes(flushed()))) {
@@ -268,14 +268,14 @@ public final class GarbageCollector {
   }
 
   /** Begins a scan of all keys, in place of unreadable records up to {@code revision}. */
-  private void orderScan(long revision) {
+  private void scheduleScan(long revision) {
     meta.writeFullPrune(StoreMeta.FullPrune.start(retention));
     skippedTo = Math.max(skippedTo, revision);
   }
 
-  private PruneRun run(Retention rule, PruneRequest request, Runnable giveWay) {
+  private PruneRun run(Retention rule, PruneRequest request, Runnable yieldPoint) {
     return new PruneRun(
-        rule, cutoff.of(rule), flushed, request.dryRun(), request.budget(), giveWay);
+        rule, cutoff.of(rule), flushed, request.dryRun(), request.budget(), yieldPoint);
   }
 
   private long flushed() {

@@ -8,12 +8,12 @@ import java.util.stream.LongStream;
 /**
  * The smallest revision at which every read is exact, on disk and in memory.
  *
- * <p>To drop versions, a caller plans with {@link #held()}, calls {@link #raise} with the floor of
- * the plan, and keeps what the returned revisions need. Used by one maintenance thread.
+ * <p>To drop versions, a caller plans with {@link #held()}, calls {@link #raise} with the safe
+ * point of the plan, and keeps what the returned revisions need. Used by one maintenance thread.
  */
 public record GcSafePoint(StoreMeta meta, SnapshotRegistry snapshots) {
   public long current() {
-    return snapshots.floor();
+    return snapshots.safePoint();
   }
 
   /** Every revision in use, sorted. */
@@ -22,15 +22,16 @@ public record GcSafePoint(StoreMeta meta, SnapshotRegistry snapshots) {
   }
 
   /**
-   * Persists and publishes a floor, and returns every revision in use before or after, sorted. The
-   * answer includes readers that registered in between; later ones are refused below the floor.
+   * Persists and publishes a safe point, and returns every revision in use before or after, sorted.
+   * The answer includes readers that registered in between; later ones are refused below the safe
+   * point.
    */
-  public long[] raise(long floor, long visible, long[] plannedWith) {
-    Invariant.check(floor <= visible, "the floor is visible", visible, floor);
-    if (floor > snapshots.floor()) {
-      meta.writePrunedTo(floor);
+  public long[] raise(long safePoint, long visible, long[] plannedWith) {
+    Invariant.check(safePoint <= visible, "the safe point is visible", visible, safePoint);
+    if (safePoint > snapshots.safePoint()) {
+      meta.writePrunedTo(safePoint);
     }
-    long[] now = snapshots.raiseFloor(floor);
+    long[] now = snapshots.raiseSafePoint(safePoint);
     return union(plannedWith, now);
   }
 

@@ -9,7 +9,7 @@ public enum LogTrimPolicy {
   BY_SETTINGS,
 
   /** All files that are done with: flushed, looked at by prune, and needed by no hold. */
-  DONE_WITH,
+  PRUNED,
 
   /**
    * All files that are done with, whatever holds need. Flushed ones that prune has not looked at go

@@ -44,16 +44,19 @@ final class OneTimePrune {
   }
 
   /** Continues the stored request, if any. Returns false if the time ran out. */
-  boolean resume(Duration budget, Runnable giveWay, VersionPruner.Tally tally) {
+  boolean resume(Duration budget, Runnable yieldPoint, VersionPruner.Counts counts) {
     StoreMeta.RequestedPrune request = meta.requestedPrune();
     if (request == null || isWaiting()) {
       return true;
     }
     Retention rule = request.scan().retention();
-    PruneRun run = new PruneRun(rule, request.cutoff(), request::upTo, false, budget, giveWay);
+    PruneRun run = new PruneRun(rule, request.cutoff(), request::upTo, false, budget, yieldPoint);
     VersionPruner.ScanEnd end =
-        pruner.followKeys(
-            request.scan(), run, tally, progress -> meta.writeRequestedPrune(request.at(progress)));
+        pruner.pruneByScan(
+            request.scan(),
+            run,
+            counts,
+            progress -> meta.writeRequestedPrune(request.at(progress)));
     waitsFor =
         end == VersionPruner.ScanEnd.HELD_BACK
             ? LongStream.of(snapshots.held()).filter(held -> held < request.cutoff()).toArray()

@@ -17,7 +17,7 @@ public record PruneRequest(
     @Nullable Retention retention, boolean dryRun, Duration budget, LogTrimPolicy log) {
   /** A prune on request. */
   public PruneRequest(@Nullable Retention retention, boolean dryRun, Duration budget) {
-    this(retention, dryRun, budget, LogTrimPolicy.DONE_WITH);
+    this(retention, dryRun, budget, LogTrimPolicy.PRUNED);
   }
 
   /** The prune of the scheduled job. */
@@ -26,7 +26,7 @@ public record PruneRequest(
   }
 
   /** The prune that is run when there is no room left. */
-  public static PruneRequest makingRoom(Duration budget) {
+  public static PruneRequest reclaimingSpace(Duration budget) {
     return new PruneRequest(null, false, budget, LogTrimPolicy.FLUSHED);
   }
 }

@@ -10,7 +10,7 @@ final class PruneRun {
   private final long cutoff;
   private final LongSupplier flushed;
   private final boolean dry;
-  private final Runnable giveWay;
+  private final Runnable yieldPoint;
   private long deadlineNanos;
 
   /**
@@ -19,7 +19,7 @@ final class PruneRun {
    * @param flushed the flushed revision, which a flush may move between two steps
    * @param dry whether to judge only
    * @param budget how long it may take, not counting the time that it gives way
-   * @param giveWay called between two steps to let other work go first
+   * @param yieldPoint called between two steps to let other work go first
    */
   PruneRun(
       Retention retention,
@@ -27,19 +27,19 @@ final class PruneRun {
       LongSupplier flushed,
       boolean dry,
       Duration budget,
-      Runnable giveWay) {
+      Runnable yieldPoint) {
     this.retention = retention;
     this.cutoff = cutoff;
     this.flushed = flushed;
     this.dry = dry;
-    this.giveWay = giveWay;
+    this.yieldPoint = yieldPoint;
     this.deadlineNanos = System.nanoTime() + budget.toNanos();
   }
 
   /** Lets waiting work go first. Returns whether there is time for another step after that. */
-  boolean mayGoOn() {
+  boolean yieldAndCheckTime() {
     long began = System.nanoTime();
-    giveWay.run();
+    yieldPoint.run();
     long now = System.nanoTime();
     // Otherwise a store that flushes without a pause would never be pruned.
     deadlineNanos += now - began;

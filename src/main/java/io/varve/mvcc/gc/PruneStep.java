@@ -8,7 +8,7 @@ import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * @param storage the engine
- * @param floor the floor to raise before anything is removed
+ * @param safePoint the safe point to raise before anything is removed
  * @param expiries the table whose rows go with their versions
  * @param garbage counts what is removed
  * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PruneStep(
     StorageService storage,
-    GcSafePoint floor,
+    GcSafePoint safePoint,
     ExpiryTable expiries,
     GarbageCompactor garbage,
     Predicate<Key> hasUnflushed) {
@@ -59,54 +59,55 @@ record PruneStep(
    * @param bytes bytes of their keys and values
    * @param deferred keys of which something would have gone but for a snapshot
    */
-  record Outcome(long keys, long versions, long bytes, Set<Key> deferred) {}
+  record Result(long keys, long versions, long bytes, Set<Key> deferred) {}
 
   /** A version: its key in the engine, and the bytes of that and of its value. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Row(byte[] key, long expiresAtMs, long bytes, long renewedRevision) {}
 
-  /** The versions of a key, newest first; {@code buried} if the newest is a tombstone. */
-  private record Chain(Key key, List<Row> rows, boolean buried) {
-    RetentionFilter.Verdict judge(RetentionFilter fate) {
+  /** The versions of a key, newest first; {@code isDeleted} if the newest is a tombstone. */
+  private record Chain(Key key, List<Row> rows, boolean isDeleted) {
+    RetentionFilter.Verdict evaluate(RetentionFilter filter) {
       long[] revisions = new long[rows.size()];
       long[] renewed = new long[revisions.length];
       for (int i = 0; i < revisions.length; i++) {
         renewed[i] = rows.get(i).renewedRevision();
         revisions[i] = VersionedKeyCodec.revision(rows.get(i).key());
       }
-      return fate.judge(revisions, renewed, buried);
+      return filter.evaluate(revisions, renewed, isDeleted);
     }
   }
 
   /** Judges all of {@code keys}, and removes what may go in one ingestion. */
-  Outcome run(Collection<Key> keys, Rule rule) {
+  Result run(Collection<Key> keys, Rule rule) {
     List<Chain> chains = read(keys, rule.flushed());
-    long[] held = floor.held();
+    long[] held = safePoint.held();
     RetentionFilter plan = new RetentionFilter(rule.keepVersions(), rule.cutoff(), held);
     long raised = 0;
     for (Chain chain : chains) {
-      raised = Math.max(raised, chain.judge(plan).floor());
+      raised = Math.max(raised, chain.evaluate(plan).safePoint());
     }
-    RetentionFilter fate =
+    RetentionFilter filter =
         rule.dryRun()
             ? plan
             : new RetentionFilter(
-                rule.keepVersions(), rule.cutoff(), floor.raise(raised, rule.flushed(), held));
-    return remove(keys.size(), chains, fate, rule);
+                rule.keepVersions(), rule.cutoff(), safePoint.raise(raised, rule.flushed(), held));
+    return remove(keys.size(), chains, filter, rule);
   }
 
-  private Outcome remove(int keys, List<Chain> chains, RetentionFilter fate, Rule rule) {
+  private Result remove(int keys, List<Chain> chains, RetentionFilter filter, Rule rule) {
     Set<Key> deferred = new TreeSet<>();
     List<Expiry> expiring = new ArrayList<>();
     long versions = 0;
     GarbageCompactor.Range removed = GarbageCompactor.Range.NONE;
-    try (SortedIngest removals = storage.ingest(ColumnFamily.VERSIONS)) {
+    try (SstIngestion removals = storage.ingest(ColumnFamily.VERSIONS)) {
       if (!rule.dryRun()) {
-        removals.put(VersionedKeyCodec.FLOOR, VersionedKeyCodec.revisionBytes(floor.current()));
+        removals.put(
+            VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(safePoint.current()));
         removals.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(rule.position()));
       }
       for (Chain chain : chains) {
-        RetentionFilter.Verdict verdict = chain.judge(fate);
+        RetentionFilter.Verdict verdict = chain.evaluate(filter);
         if (verdict.deferred()) {
           deferred.add(chain.key());
         }
@@ -128,7 +129,7 @@ record PruneStep(
         garbage.add(removed);
       }
     }
-    return new Outcome(keys, versions, removed.bytes(), deferred);
+    return new Result(keys, versions, removed.bytes(), deferred);
   }
 
   private static void addExpiry(List<Expiry> expiring, Key key, Row row) {
@@ -143,10 +144,10 @@ record PruneStep(
     Key[] sorted = keys.toArray(Key[]::new);
     Arrays.sort(sorted);
     List<Chain> chains = new ArrayList<>();
-    try (RisingCursor rows = new RisingCursor(storage)) {
+    try (ForwardCursor rows = new ForwardCursor(storage)) {
       for (Key key : sorted) {
         Chain chain = read(key, upTo, rows);
-        if (chain.rows().size() > 1 || chain.buried()) {
+        if (chain.rows().size() > 1 || chain.isDeleted()) {
           chains.add(chain);
         }
       }
@@ -154,7 +155,7 @@ record PruneStep(
     return chains;
   }
 
-  private Chain read(Key key, long upTo, RisingCursor rows) {
+  private Chain read(Key key, long upTo, ForwardCursor rows) {
     byte[] prefix = VersionedKeyCodec.lowerBound(key);
     List<Row> found = new ArrayList<>(2);
     boolean tombstone = false;
@@ -188,14 +189,14 @@ record PruneStep(
    * seconds to read, and where prune is to make room, these files could fill the disk. So the
    * cursor is opened again now and then; only this thread changes flushed versions.
    */
-  private static final class RisingCursor implements AutoCloseable {
+  private static final class ForwardCursor implements AutoCloseable {
     private final StorageService storage;
     private StorageIterator rows;
     private byte @Nullable [] row;
     private boolean isPastEnd;
     private long readBytes;
 
-    RisingCursor(StorageService storage) {
+    ForwardCursor(StorageService storage) {
       this.storage = storage;
       this.rows = storage.iterate(ColumnFamily.VERSIONS);
     }

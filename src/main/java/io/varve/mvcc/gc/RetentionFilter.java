@@ -17,7 +17,7 @@ public final class RetentionFilter {
    * A version also stays while a renewal of it does. Only renewals of it lie between the two.
    *
    * Dropping a version makes every revision from its own up to its successor's inexact, so the
-   * floor is the highest successor. A tombstone with nothing under it can go unnoticed.
+   * safe point is the highest successor. A tombstone with nothing under it can go unnoticed.
    */
   private final int keepVersions;
   private final long cutoff;
@@ -39,23 +39,23 @@ public final class RetentionFilter {
    *
    * @param drops for each version, newest first, whether it goes
    * @param dropped how many go
-   * @param floor the smallest revision that reads exactly afterwards, as far as this key goes
+   * @param safePoint the smallest revision that reads exactly afterwards, as far as this key goes
    * @param deferred whether something would have gone but for a snapshot
    */
   @SuppressWarnings("ArrayRecordComponent")
   public // handed over once, never compared
-  record Verdict(boolean[] drops, int dropped, long floor, boolean deferred) {}
+  record Verdict(boolean[] drops, int dropped, long safePoint, boolean deferred) {}
 
   /**
    * Judges the versions of a key, newest first.
    *
    * @param renewed for each version the revision that it renews, or 0
    */
-  public Verdict judge(long[] revisions, long[] renewed, boolean newestIsTombstone) {
+  public Verdict evaluate(long[] revisions, long[] renewed, boolean newestIsTombstone) {
     boolean buried = newestIsTombstone && revisions[0] <= cutoff;
     boolean[] drops = new boolean[revisions.length];
     int dropped = 0;
-    long floor = 0;
+    long safePoint = 0;
     boolean deferred = false;
     long keptValue = 0;
     for (int i = 1; i < revisions.length; i++) {
@@ -70,13 +70,13 @@ public final class RetentionFilter {
       }
       drops[i] = true;
       dropped++;
-      floor = Math.max(floor, successor);
+      safePoint = Math.max(safePoint, successor);
     }
     if (buried && dropped == revisions.length - 1) {
       drops[0] = true;
       dropped++;
     }
-    return new Verdict(drops, dropped, floor, deferred);
+    return new Verdict(drops, dropped, safePoint, deferred);
   }
 
   private boolean isNeeded(long revision, long successor) {

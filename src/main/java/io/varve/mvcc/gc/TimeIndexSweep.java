@@ -53,7 +53,7 @@ final class TimeIndexSweep {
       return true;
     }
     while (!current.markStep()) {
-      if (!run.mayGoOn()) {
+      if (!run.yieldAndCheckTime()) {
         return false;
       }
     }

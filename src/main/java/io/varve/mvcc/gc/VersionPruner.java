@@ -77,15 +77,15 @@ final class VersionPruner {
   }
 
   /** Counts over the steps of a run. */
-  static final class Tally {
+  static final class Counts {
     long keys;
     long versions;
     long bytes;
 
-    private void add(PruneStep.Outcome outcome) {
-      keys += outcome.keys();
-      versions += outcome.versions();
-      bytes += outcome.bytes();
+    private void add(PruneStep.Result result) {
+      keys += result.keys();
+      versions += result.versions();
+      bytes += result.bytes();
     }
   }
 
@@ -116,14 +116,14 @@ final class VersionPruner {
     scannedTo = Math.max(scannedTo, revision);
   }
 
-  void retryDeferred(PruneRun run, Tally tally) {
+  void retryDeferred(PruneRun run, Counts counts) {
     List<Key> keys = new ArrayList<>(deferred.keySet());
-    for (int from = 0; from < keys.size() && run.mayGoOn(); from += KEYS_PER_STEP) {
+    for (int from = 0; from < keys.size() && run.yieldAndCheckTime(); from += KEYS_PER_STEP) {
       List<Key> part = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_STEP));
-      PruneStep.Outcome outcome = step.run(part, run.rule(position()));
-      tally.add(outcome);
+      PruneStep.Result result = step.run(part, run.rule(position()));
+      counts.add(result);
       for (Key key : part) {
-        if (!outcome.deferred().contains(key)) {
+        if (!result.deferred().contains(key)) {
           deferred.remove(key);
         }
       }
@@ -133,22 +133,22 @@ final class VersionPruner {
   /**
    * Continues through the log. Returns true if nothing is left that this run may look at.
    *
-   * @param orderScan called with a revision up to which the log cannot be read in full
+   * @param scheduleScan called with a revision up to which the log cannot be read in full
    */
-  boolean followLog(PruneRun run, Tally tally, LongConsumer orderScan) {
+  boolean pruneByLog(PruneRun run, Counts counts, LongConsumer scheduleScan) {
     long limit = Math.min(run.cutoff(), run.flushed());
     while (scannedTo < limit) {
-      if (!run.mayGoOn() || deferred.size() >= MAX_DEFERRED) {
+      if (!run.yieldAndCheckTime() || deferred.size() >= MAX_DEFERRED) {
         return false;
       }
       Map<Key, Long> candidates = new HashMap<>();
-      long reached = collect(limit, candidates, orderScan);
+      long reached = collect(limit, candidates, scheduleScan);
       long partOf = rangesOf;
       rangesOf = 0; // should the step fail, the next one begins these ranges anew
-      PruneStep.Outcome outcome = step.run(candidates.keySet(), run.rule(position()));
+      PruneStep.Result result = step.run(candidates.keySet(), run.rule(position()));
       rangesOf = partOf;
-      tally.add(outcome);
-      for (Key key : outcome.deferred()) {
+      counts.add(result);
+      for (Key key : result.deferred()) {
         deferred.putIfAbsent(key, candidates.getOrDefault(key, reached));
       }
       scannedTo = reached;
@@ -160,12 +160,12 @@ final class VersionPruner {
    * Adds the keys of the next records, each with its first record. Returns the last revision looked
    * at.
    */
-  private long collect(long limit, Map<Key, Long> candidates, LongConsumer orderScan) {
+  private long collect(long limit, Map<Key, Long> candidates, LongConsumer scheduleScan) {
     // A scan of all keys finds what was trimmed before it was looked at.
     long reached = Math.max(scannedTo, log.bounds().base());
     int records = 0;
     try (LogCursor cursor = log.readAfter(reached)) {
-      Runnable skipRest = () -> orderScan.accept(limit);
+      Runnable skipRest = () -> scheduleScan.accept(limit);
       for (LogRecord next = read(cursor, skipRest); next != null; next = read(cursor, skipRest)) {
         if (next.revision() > limit) {
           return limit;
@@ -221,7 +221,7 @@ final class VersionPruner {
     return areDone;
   }
 
-  /** Why a call of {@link #followKeys} has returned. */
+  /** Why a call of {@link #pruneByScan} has returned. */
   enum ScanEnd {
     DONE,
     /** It has seen every key, and left versions that snapshots need for another pass. */
@@ -230,17 +230,17 @@ final class VersionPruner {
   }
 
   /** Continues a full scan, and passes {@code store} the place to continue from after each step. */
-  ScanEnd followKeys(
+  ScanEnd pruneByScan(
       StoreMeta.FullPrune progress,
       PruneRun run,
-      Tally tally,
+      Counts counts,
       Consumer<StoreMeta.FullPrune> store) {
     StoreMeta.FullPrune at = progress;
-    while (run.mayGoOn()) {
+    while (run.yieldAndCheckTime()) {
       KeyBatch batch = collectKeys(at.next(), null);
-      PruneStep.Outcome outcome = step.run(batch.keys(), run.rule(position()));
-      tally.add(outcome);
-      boolean anyDeferred = at.anyDeferred() || !outcome.deferred().isEmpty();
+      PruneStep.Result result = step.run(batch.keys(), run.rule(position()));
+      counts.add(result);
+      boolean anyDeferred = at.anyDeferred() || !result.deferred().isEmpty();
       if (batch.next() == null) {
         if (!anyDeferred) {
           return ScanEnd.DONE;

@@ -21,28 +21,28 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the commits that survive any crash, in order: from the overlay while they are there, else
+ * Reads the commits that survive any crash, in order: from the memtables while they are there, else
  * from the log. Thread-safe.
  */
 public final class CommitReader {
-  private final MemTables overlay;
+  private final MemTables memTables;
   private final LongSupplier damagedUpTo;
   private final CommitLog log;
-  private final Watermarks visibility;
+  private final Watermarks watermarks;
   private final SnapshotManager snapshots;
   private final LogPins pins;
 
   public CommitReader(
-      MemTables overlay,
+      MemTables memTables,
       CommitLog log,
       LongSupplier damagedUpTo,
-      Watermarks visibility,
+      Watermarks watermarks,
       SnapshotManager snapshots,
       LogPins pins) {
-    this.overlay = overlay;
+    this.memTables = memTables;
     this.damagedUpTo = damagedUpTo;
     this.log = log;
-    this.visibility = visibility;
+    this.watermarks = watermarks;
     this.snapshots = snapshots;
     this.pins = pins;
   }
@@ -53,11 +53,11 @@ public final class CommitReader {
    * @param commits the commits, oldest first
    * @param upTo every commit up to this revision is among them or came before them
    */
-  public record Stretch(List<Commit> commits, long upTo) {}
+  public record Batch(List<Commit> commits, long upTo) {}
 
   /** The newest revision that is visible and durable. */
   public long newest() {
-    return visibility.settled();
+    return watermarks.settled();
   }
 
   /** The revision above which commits are still in the log, without known damage. */
@@ -69,8 +69,8 @@ public final class CommitReader {
    * Calls {@code listener} whenever {@link #newest} may have risen, on a thread that commits: it
    * must return at once. There is one listener; a later one replaces it.
    */
-  public void onMoved(Runnable listener) {
-    visibility.onSettled(listener);
+  public void onAdvance(Runnable listener) {
+    watermarks.onSettled(listener);
   }
 
   /**
@@ -103,8 +103,8 @@ public final class CommitReader {
   }
 
   private CommitRecord describe(Revision revision, KeyRanges shown, int maxWrites) {
-    // In this order: a commit leaves the overlay only after it is in the log.
-    Commit commit = overlay.commit(revision.value());
+    // In this order: a commit leaves the memtables only after it is in the log.
+    Commit commit = memTables.commit(revision.value());
     if (commit == null) {
       commit = logged(revision);
     }
@@ -187,14 +187,14 @@ public final class CommitReader {
      * maxBytes} of heap, so the first commit is always included. Throws REVISION_PRUNED if they
      * were trimmed from the log meanwhile.
      */
-    public Stretch next(long maxBytes) {
+    public Batch next(long maxBytes) {
       long newest = newest();
       if (newest <= after) {
-        return new Stretch(List.of(), after);
+        return new Batch(List.of(), after);
       }
-      Part part = new Part(newest, maxBytes);
-      // In this order: a commit leaves the overlay only after it is in the log.
-      overlay.forEachAfter(after, logged -> part.follows(logged, after) && part.add(logged));
+      BatchBuilder part = new BatchBuilder(newest, maxBytes);
+      // In this order: a commit leaves the memtables only after it is in the log.
+      memTables.forEachAfter(after, logged -> part.follows(logged, after) && part.add(logged));
       if (!part.isBegun) {
         try {
           readLog(part);
@@ -205,10 +205,10 @@ public final class CommitReader {
         close();
         after = part.isFull ? part.commits.getLast().revision() : newest;
       }
-      return new Stretch(part.commits, after);
+      return new Batch(part.commits, after);
     }
 
-    private void readLog(Part part) {
+    private void readLog(BatchBuilder part) {
       if (cursor == null) {
         cursor = log.readAfter(after);
       }
@@ -237,14 +237,14 @@ public final class CommitReader {
   }
 
   /** Collects commits up to a revision and a number of bytes. */
-  private static final class Part {
+  private static final class BatchBuilder {
     private final List<Commit> commits = new ArrayList<>();
     private final long newest;
     private long bytesLeft;
     private boolean isBegun;
     private boolean isFull;
 
-    Part(long newest, long maxBytes) {
+    BatchBuilder(long newest, long maxBytes) {
       this.newest = newest;
       this.bytesLeft = maxBytes;
     }

@@ -15,8 +15,8 @@ import java.util.List;
  * samples show how many of them a key has. Exact in a small store.
  */
 public final class KeyCountEstimator {
-  private static final int STRETCHES = 16;
-  private static final int STRETCH_ROWS = 256;
+  private static final int SAMPLES = 16;
+  private static final int SAMPLE_ROWS = 256;
 
   private final StorageService storage;
   private long rows;
@@ -30,7 +30,7 @@ public final class KeyCountEstimator {
   public static long of(StorageService storage) {
     KeyCountEstimator estimate = new KeyCountEstimator(storage);
     try {
-      boolean all = estimate.count(VersionedKeyCodec.FIRST_VERSION, STRETCHES * STRETCH_ROWS);
+      boolean all = estimate.count(VersionedKeyCodec.FIRST_VERSION, SAMPLES * SAMPLE_ROWS);
       return all ? estimate.keys : estimate.extrapolate();
     } catch (StoreException e) {
       if (e.code() != ErrorCode.STORAGE_CORRUPTED && e.code() != ErrorCode.STORAGE_IO) {
@@ -43,14 +43,14 @@ public final class KeyCountEstimator {
   private long extrapolate() {
     List<byte[]> starts = new ArrayList<>(storage.sampleKeys(ColumnFamily.VERSIONS));
     starts.sort(Arrays::compareUnsigned);
-    int stride = Math.max(1, starts.size() / STRETCHES);
+    int stride = Math.max(1, starts.size() / SAMPLES);
     if (!starts.isEmpty()) {
       // What was counted at the beginning would outweigh the stretches.
       rows = 0;
       keys = 0;
     }
     for (int i = 0; i < starts.size(); i += stride) {
-      count(starts.get(i), STRETCH_ROWS);
+      count(starts.get(i), SAMPLE_ROWS);
     }
     double keysPerRow = (double) keys / rows;
     return Math.round(storage.stats().estimatedVersions() * keysPerRow);

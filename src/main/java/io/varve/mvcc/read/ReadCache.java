@@ -13,9 +13,9 @@ public final class ReadCache {
   /*
    * The danger is a stale fill: a reader with an old view looks a key up, a flush writes a newer
    * version, and then the reader caches the old one again. So each key has a stamp, shared with
-   * others of the same hash. A reader reads the stamp before it takes its view of the overlay. A
+   * others of the same hash. A reader reads the stamp before it takes its view of the memtables. A
    * flush raises the stamp and replaces the entry while it holds the lock of the key's stripe. It
-   * does so after its files are ingested and before its generation leaves the view. A reader fills
+   * does so after its files are ingested and before its memtable leaves the view. A reader fills
    * the cache under the same lock, and only if the stamp has not moved. Besides, its view must have
    * held no version of the key, and it must have looked for the newest flushed one.
    */
@@ -57,8 +57,8 @@ public final class ReadCache {
   }
 
   /**
-   * Returns the stamp of a key. Must be read before the overlay view is taken, and passed to {@link
-   * #fill} afterwards.
+   * Returns the stamp of a key. Must be read before the memtable view is taken, and passed to
+   * {@link #fill} afterwards.
    */
   int stamp(Key key) {
     return stamps.get(stampOf(hash(key)));

@@ -25,12 +25,12 @@ final class RecentDeletes {
   private static final int MAX_LIVE = 64;
 
   /** Deletes after which a stretch is looked through. */
-  static final int LOOK_AFTER = 1024;
+  static final int DELETES_PER_SCAN = 1024;
 
   private final TombstoneRunCache runs;
   private final VersionScan scan;
   private final SnapshotRegistry snapshots;
-  private final Watermarks visibility;
+  private final Watermarks watermarks;
   private final int deletes;
 
   /** The deletes counted since the last span was complete. Used under the commit lock. */
@@ -40,19 +40,19 @@ final class RecentDeletes {
   private final AtomicReference<@Nullable Span> waiting = new AtomicReference<>();
 
   /** The last range that was looked through to its end. A hint: any thread may have set it. */
-  private volatile @Nullable KeyRange looked;
+  private volatile @Nullable KeyRange lastScanned;
 
   /** {@code deletes}: the number of deletes after which a stretch is looked through. */
   RecentDeletes(
       TombstoneRunCache runs,
       VersionScan scan,
       SnapshotRegistry snapshots,
-      Watermarks visibility,
+      Watermarks watermarks,
       int deletes) {
     this.runs = runs;
     this.scan = scan;
     this.snapshots = snapshots;
-    this.visibility = visibility;
+    this.watermarks = watermarks;
     this.deletes = deletes;
   }
 
@@ -82,7 +82,7 @@ final class RecentDeletes {
 
   /**
    * Updates the runs of deleted keys and counts the deletes of a commit. Must be called under the
-   * commit lock, after {@code commit} went into the overlay and before it becomes visible.
+   * commit lock, after {@code commit} went into a memtable and before it becomes visible.
    */
   void written(Commit commit) {
     commit.deletedRanges().forEach(range -> runs.deleted(range, commit.revision()));
@@ -104,16 +104,16 @@ final class RecentDeletes {
    * Looks through the waiting stretch, if all of its deletes are visible. Never throws: an error
    * there shows when a client reads.
    */
-  void look() {
+  void scanPending() {
     Span span = waiting.get();
-    long visible = visibility.visible();
+    long visible = watermarks.visible();
     if (span == null || span.revision > visible || !waiting.compareAndSet(span, null)) {
       return;
     }
     try (SnapshotRegistry.Lease lease = snapshots.register(visible)) {
       KeyRange range = joined(span.range(), lease.revision());
-      if (scan.look(range, lease.revision(), MAX_LIVE, span.keys)) {
-        looked = range;
+      if (scan.cacheTombstoneRuns(range, lease.revision(), MAX_LIVE, span.keys)) {
+        lastScanned = range;
       }
     } catch (RuntimeException _) {
       // The store closes, prune overtook this, or a file is damaged: nothing is learned.
@@ -122,19 +122,21 @@ final class RecentDeletes {
 
   /** Extends a range up to the one looked through before, if no live key lies between them. */
   private KeyRange joined(KeyRange range, long snapshot) {
-    KeyRange before = looked;
+    KeyRange before = lastScanned;
     if (before == null || before.end() == null || range.start() == null) {
       return range;
     }
     if (before.end().compareTo(range.start()) < 0) {
       KeyRange between = new KeyRange(before.end(), range.start());
-      return scan.look(between, snapshot, 1, 0) ? new KeyRange(before.end(), range.end()) : range;
+      return scan.cacheTombstoneRuns(between, snapshot, 1, 0)
+          ? new KeyRange(before.end(), range.end())
+          : range;
     }
     if (before.start() != null
         && range.end() != null
         && range.end().compareTo(before.start()) < 0) {
       KeyRange between = new KeyRange(range.end(), before.start());
-      return scan.look(between, snapshot, 1, 0)
+      return scan.cacheTombstoneRuns(between, snapshot, 1, 0)
           ? new KeyRange(range.start(), before.start())
           : range;
     }

@@ -168,8 +168,8 @@ public final class Snapshot implements AutoCloseable {
   /**
    * Marks a snapshot on which no commit depends, so that conflict checks need not reach back to it.
    */
-  void onlyKeeps() {
-    lease.onlyKeeps();
+  void retentionOnly() {
+    lease.retentionOnly();
   }
 
   private <T extends @Nullable Object> T read(Supplier<T> reading) {

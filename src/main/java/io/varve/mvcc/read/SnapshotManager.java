@@ -29,9 +29,9 @@ public final class SnapshotManager {
   private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
   private final SnapshotRegistry registry;
-  private final Watermarks visibility;
+  private final Watermarks watermarks;
   private final RevisionAllocator revisions;
-  private final StoreStateMachine gate;
+  private final StoreStateMachine state;
   private final LostRevisionTable lost;
   private final CommitTimes times;
   private final StoreFormat format;
@@ -48,18 +48,18 @@ public final class SnapshotManager {
       MemTables memTables,
       ReadCache cache,
       SnapshotRegistry registry,
-      Watermarks visibility,
+      Watermarks watermarks,
       RevisionAllocator revisions,
-      StoreStateMachine gate,
+      StoreStateMachine state,
       LostRevisionTable lost,
       CommitTimes times,
       StoreFormat format,
       FirstCorruption damage,
       InstantSource clock) {
     this.registry = registry;
-    this.visibility = visibility;
+    this.watermarks = watermarks;
     this.revisions = revisions;
-    this.gate = gate;
+    this.state = state;
     this.lost = lost;
     this.times = times;
     this.format = format;
@@ -68,7 +68,7 @@ public final class SnapshotManager {
     TombstoneRunCache runs = new TombstoneRunCache(memTables);
     this.scan = new VersionScan(memTables, runs, storage);
     this.recentDeletes =
-        new RecentDeletes(runs, scan, registry, visibility, RecentDeletes.LOOK_AFTER);
+        new RecentDeletes(runs, scan, registry, watermarks, RecentDeletes.DELETES_PER_SCAN);
     this.reader = new VersionReader(memTables, cache, storage, times);
     this.recent = new LogChangeScan(log, reader);
   }
@@ -104,7 +104,7 @@ public final class SnapshotManager {
 
   /** Caches the runs of keys that were deleted lately. To be called when a commit is visible. */
   public void afterVisible() {
-    recentDeletes.look();
+    recentDeletes.scanPending();
   }
 
   /** Renews {@code key} as {@link Snapshot#renew} does, after all ordered commits. */
@@ -129,16 +129,16 @@ public final class SnapshotManager {
   }
 
   public Snapshot newest() {
-    return reading(registerNewest(visibility::visible));
+    return reading(registerNewest(watermarks::visible));
   }
 
   public Snapshot ofOrdered() {
     return reading(
-        registerNewest(() -> gate.isOpen() ? revisions.lastCommitted() : visibility.visible()));
+        registerNewest(() -> state.isOpen() ? revisions.lastCommitted() : watermarks.visible()));
   }
 
   private SnapshotRegistry.Lease registerNewest(LongSupplier newest) {
-    gate.requireNotClosed();
+    state.requireNotClosed();
     while (true) {
       try {
         return registry.register(newest.getAsLong());
@@ -162,23 +162,23 @@ public final class SnapshotManager {
 
   /** Refuses a revision that a crash took back, and one above the newest visible one. */
   void requireReached(Revision revision) {
-    gate.requireNotClosed();
+    state.requireNotClosed();
     lost.require(revision);
-    long visible = visibility.visible();
+    long visible = watermarks.visible();
     if (revision.value() > visible) {
       throw StoreErrors.revisionInFuture(revision.value(), new Revision(visible));
     }
   }
 
   public Snapshot at(Instant time) {
-    gate.requireNotClosed();
+    state.requireNotClosed();
     long revision = times.lastRevisionAt(time.toEpochMilli());
     lost.require(time, revision, times::timeOf);
     requireReached(time);
-    long floor = registry.floor();
-    if (revision != 0 && revision < floor && times.isThinned(time)) {
+    long safePoint = registry.safePoint();
+    if (revision != 0 && revision < safePoint && times.isThinned(time)) {
       // The revision may be an earlier one than that of the time, and may be held.
-      throw StoreErrors.revisionPruned(new Revision(revision), new Revision(floor));
+      throw StoreErrors.revisionPruned(new Revision(revision), new Revision(safePoint));
     }
     return reading(registry.register(revision));
   }
@@ -187,7 +187,7 @@ public final class SnapshotManager {
   private void requireReached(Instant time) {
     Instant earliest = time.minus(MAX_CLOCK_SKEW);
     Instant now = clock.instant();
-    long visible = visibility.visible();
+    long visible = watermarks.visible();
     if (earliest.isAfter(now) && (visible == 0 || earliest.isAfter(times.timeOf(visible)))) {
       throw StoreErrors.timeInFuture(time, now, new Revision(visible));
     }
@@ -195,6 +195,6 @@ public final class SnapshotManager {
 
   /** Keeps {@code revision} readable, or the newest visible one if it is null. */
   public SnapshotRegistry.Lease register(@Nullable Revision revision) {
-    return revision == null ? registerNewest(visibility::visible) : registerAt(revision);
+    return revision == null ? registerNewest(watermarks::visible) : registerAt(revision);
   }
 }

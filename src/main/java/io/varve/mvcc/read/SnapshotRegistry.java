@@ -8,18 +8,18 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The revisions in use by readers, which prune, flush and conflict checks must respect. */
 public final class SnapshotRegistry {
   /*
-   * A reader registers its revision and then reads the floor. A flush or prune that drops versions
-   * publishes the raised floor and then reads the registry. Whichever comes second sees the other:
-   * either the reader is refused, or its revision is respected. The floor is volatile and the set
+   * A reader registers its revision and then reads the safe point. A flush or prune that drops versions
+   * publishes the raised safe point and then reads the registry. Whichever comes second sees the other:
+   * either the reader is refused, or its revision is respected. The safe point is volatile and the set
    * concurrent, so the four steps have one order.
    *
-   * Below the floor a revision can still be read if another confirmed reader holds that
+   * Below the safe point a revision can still be read if another confirmed reader holds that
    * revision, or an earlier one with the same keys, since its versions were kept for that one. Only
    * confirmed readers count: two that were both about to be refused must not vouch for each other.
    */
   private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
   private final SameKeys sameKeys;
-  private volatile long floor;
+  private volatile long safePoint;
 
   /**
    * When {@link #oldestReaderAgeNanos} was last called: near enough as the start of a later lease.
@@ -41,7 +41,7 @@ public final class SnapshotRegistry {
     private final long revision;
     private final long sinceNanos = lastLookNanos;
     private volatile boolean confirmed;
-    private volatile boolean onlyKeeps;
+    private volatile boolean retentionOnly;
 
     private Lease(long revision) {
       this.revision = revision;
@@ -52,8 +52,8 @@ public final class SnapshotRegistry {
     }
 
     /** Marks a lease whose holder only keeps versions, and never commits on what it read. */
-    public void onlyKeeps() {
-      onlyKeeps = true;
+    public void retentionOnly() {
+      retentionOnly = true;
     }
 
     @Override
@@ -63,7 +63,7 @@ public final class SnapshotRegistry {
   }
 
   /**
-   * Registers a reader at {@code revision}; throws {@code REVISION_PRUNED} below the floor.
+   * Registers a reader at {@code revision}; throws {@code REVISION_PRUNED} below the safe point.
    * Revision 0 is the empty store and always exact.
    */
   Lease register(long revision) {
@@ -84,26 +84,26 @@ public final class SnapshotRegistry {
    * commit, so a check after a read covers the whole read.
    */
   void requireReadable(Revision revision) {
-    long now = floor;
+    long now = safePoint;
     if (isPruned(revision.value(), now)) {
       throw StoreErrors.revisionPruned(revision, new Revision(now));
     }
   }
 
   /**
-   * Registers a revision again, whatever the floor is. It must have been registered whenever
+   * Registers a revision again, whatever the safe point is. It must have been registered whenever
    * versions could be dropped. The lease only keeps versions.
    */
   public Lease resume(long revision) {
     Lease lease = new Lease(revision);
-    lease.onlyKeeps = true;
+    lease.retentionOnly = true;
     lease.confirmed = true;
     leases.add(lease);
     return lease;
   }
 
-  private boolean isPruned(long revision, long floorNow) {
-    return revision < floorNow && revision != 0 && !isHeld(revision);
+  private boolean isPruned(long revision, long safePointNow) {
+    return revision < safePointNow && revision != 0 && !isHeld(revision);
   }
 
   private boolean isHeld(long revision) {
@@ -117,13 +117,15 @@ public final class SnapshotRegistry {
   }
 
   /** The smallest revision at which every read is exact. */
-  public long floor() {
-    return floor;
+  public long safePoint() {
+    return safePoint;
   }
 
-  /** Publishes a floor, at or above the one before, and returns every revision held after that. */
-  public long[] raiseFloor(long raised) {
-    floor = Math.max(floor, raised);
+  /**
+   * Publishes a safe point, at or above the one before, and returns every revision held after that.
+   */
+  public long[] raiseSafePoint(long raised) {
+    safePoint = Math.max(safePoint, raised);
     return held();
   }
 
@@ -143,7 +145,7 @@ public final class SnapshotRegistry {
    */
   public long oldestReader() {
     return leases.stream()
-        .filter(lease -> !lease.onlyKeeps)
+        .filter(lease -> !lease.retentionOnly)
         .mapToLong(Lease::revision)
         .reduce(Long.MAX_VALUE, Math::min);
   }
@@ -158,7 +160,7 @@ public final class SnapshotRegistry {
     lastLookNanos = now;
     long oldest = 0;
     for (Lease lease : leases) {
-      if (!lease.onlyKeeps) {
+      if (!lease.retentionOnly) {
         oldest = Math.max(oldest, now - lease.sinceNanos);
       }
     }

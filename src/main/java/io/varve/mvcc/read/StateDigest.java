@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param sha256 64 lower-case hexadecimal digits
  */
 public record StateDigest(long keys, String sha256) {
-  private static final int KEYS_BETWEEN_LOOKS = 1024;
+  private static final int KEYS_PER_INTERRUPT_CHECK = 1024;
 
   /** Bounds the memory of a digest: a page exceeds these bytes by at most one entry. */
   private static final ScanOptions PAGE = new ScanOptions(1000, 1 << 20, false);
@@ -49,7 +49,7 @@ public record StateDigest(long keys, String sha256) {
    * @param afterPage called after each page of keys; may throw to end the computation
    */
   public static StateDigest of(Snapshot snapshot, Runnable afterPage) {
-    snapshot.onlyKeeps();
+    snapshot.retentionOnly();
     MessageDigest hash = newHash();
     long keys = 0;
     KeyRange rest = KeyRange.ALL;
@@ -81,7 +81,7 @@ public record StateDigest(long keys, String sha256) {
         Value value = cursor.value();
         if (value != null) {
           add(hash, key, cursor.revision(), TtlRenewalResolver.resolveFlushed(storage, key, value));
-          if (++keys % KEYS_BETWEEN_LOOKS == 0 && Thread.currentThread().isInterrupted()) {
+          if (++keys % KEYS_PER_INTERRUPT_CHECK == 0 && Thread.currentThread().isInterrupted()) {
             throw StoreErrors.shuttingDown();
           }
         }
@@ -95,7 +95,7 @@ public record StateDigest(long keys, String sha256) {
     long flushed = VersionedKeyCodec.flushed(storage);
     if (flushed < revision.value()) {
       throw StoreErrors.corrupted(
-          "its sorted files end at revision " + flushed + ", below " + revision + ".", null);
+          "its SST files end at revision " + flushed + ", below " + revision + ".", null);
     }
   }
 

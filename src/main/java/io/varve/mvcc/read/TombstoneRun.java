@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TombstoneRun {
   /** Deleted keys to step over between two lookups of a known run. */
-  private static final int ASK_EVERY = 16;
+  private static final int KEYS_PER_LOOKUP = 16;
 
   private final TombstoneRunCache runs;
   private final boolean reverse;
@@ -32,7 +32,8 @@ final class TombstoneRun {
   /** Returns {@code range} without the run of deleted keys at its start, if one is known. */
   KeyRange first(KeyRange range) {
     Key start = range.start();
-    KeyRange rest = reverse || start == null ? null : runs.behind(start, range, false, snapshot);
+    KeyRange rest =
+        reverse || start == null ? null : runs.restAfterRun(start, range, false, snapshot);
     if (rest == null) {
       return range;
     }
@@ -45,7 +46,8 @@ final class TombstoneRun {
    * null.
    */
   @Nullable KeyRange dead(Key key, KeyRange range) {
-    KeyRange rest = keys % ASK_EVERY == 0 ? runs.behind(key, range, reverse, snapshot) : null;
+    KeyRange rest =
+        keys % KEYS_PER_LOOKUP == 0 ? runs.restAfterRun(key, range, reverse, snapshot) : null;
     if (rest == null) {
       keys++;
       return null;

@@ -22,13 +22,12 @@ final class TombstoneRunCache {
    * A run [from, to) was learned by a scan at a revision: no key in it was live there. It holds for
    * each snapshot at or above that revision that sees no put into it.
    *
-   * A put takes its key out of the run after it is in the overlay and before it is visible. So a
+   * A put takes its key out of the run after it is in a memtable and before it is visible. So a
    * reader whose snapshot sees the put finds the run without the key, whenever it looks; a reader
    * that finds the old run has a snapshot below the put.
    *
-   * A scan may learn a run although commits came after its snapshot. Under the lock it asks the
-   * overlay for puts above the snapshot; one that enters the overlay later waits for the lock and
-   * takes its key out then. Where the overlay does not reach back to the snapshot, nothing is
+   * A scan may learn a run although commits came after its snapshot. Under the lock it asks the memtables for puts above the snapshot; one that enters the memtables later waits for the lock and
+   * takes its key out then. Where the memtables do not reach back to the snapshot, nothing is
    * learned. A delete changes nothing: the key stays dead.
    *
    * A queue that is consumed at its head adds a short run behind a long one again and again. Runs
@@ -49,7 +48,7 @@ final class TombstoneRunCache {
     }
   }
 
-  private final MemTables overlay;
+  private final MemTables memTables;
   private final int minKeys;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -59,13 +58,13 @@ final class TombstoneRunCache {
   @GuardedBy("lock")
   private int count;
 
-  TombstoneRunCache(MemTables overlay) {
-    this(overlay, MIN_KEYS);
+  TombstoneRunCache(MemTables memTables) {
+    this(memTables, MIN_KEYS);
   }
 
   /** For tests, which have fewer keys. */
-  TombstoneRunCache(MemTables overlay, int minKeys) {
-    this.overlay = overlay;
+  TombstoneRunCache(MemTables memTables, int minKeys) {
+    this.memTables = memTables;
     this.minKeys = minKeys;
   }
 
@@ -73,8 +72,8 @@ final class TombstoneRunCache {
    * Returns the rest of {@code range} behind the run that holds {@code key}, in the order of the
    * scan. Returns null if there is no such run that {@code snapshot} can use, or only a short one.
    */
-  @Nullable KeyRange behind(Key key, KeyRange range, boolean reverse, long snapshot) {
-    Run run = floor(key);
+  @Nullable KeyRange restAfterRun(Key key, KeyRange range, boolean reverse, long snapshot) {
+    Run run = containing(key);
     long keys = 0;
     @Nullable Key edge = null;
     while (run != null && run.revision <= snapshot) {
@@ -83,12 +82,12 @@ final class TombstoneRunCache {
       if (edge == null) {
         break;
       }
-      run = reverse ? endingAt(edge) : floor(edge);
+      run = reverse ? endingAt(edge) : containing(edge);
     }
     return keys < minKeys ? null : rest(range, key, edge, reverse);
   }
 
-  private @Nullable Run floor(Key key) {
+  private @Nullable Run containing(Key key) {
     Map.Entry<Key, Run> entry = runs.floorEntry(key);
     return entry != null && entry.getValue().holds(key) ? entry.getValue() : null;
   }
@@ -125,13 +124,13 @@ final class TombstoneRunCache {
       return;
     }
     // Most of the check without the lock, which commits wait for.
-    long checked = overlay.lastCommit();
-    if (overlay.mayHavePut(range, snapshot)) {
+    long checked = memTables.lastCommit();
+    if (memTables.mayHavePut(range, snapshot)) {
       return;
     }
     lock.lock();
     try {
-      if (!overlay.mayHavePut(range, Math.max(checked, snapshot))) {
+      if (!memTables.mayHavePut(range, Math.max(checked, snapshot))) {
         add(from, to, snapshot, keys);
       }
     } finally {
@@ -141,7 +140,7 @@ final class TombstoneRunCache {
 
   /**
    * Learns that a commit has deleted a range. Must be called under the commit lock, after the
-   * commit went into the overlay and before {@link #written} is called for it.
+   * commit went into a memtable and before {@link #written} is called for it.
    */
   void deleted(KeyRange range, long revision) {
     Key from = range.first();
@@ -160,7 +159,7 @@ final class TombstoneRunCache {
   private void add(Key givenFrom, @Nullable Key givenTo, long snapshot, long keys) {
     Key from = givenFrom;
     @Nullable Key to = givenTo;
-    Run left = floor(from);
+    Run left = containing(from);
     if (left != null && left.revision <= snapshot) {
       if (left.to == null) {
         return;
@@ -234,7 +233,7 @@ final class TombstoneRunCache {
 
   /**
    * Splits the runs at keys that were put, which are live now. Must be called after {@code writes}
-   * went into the overlay and before they become visible.
+   * went into a memtable and before they become visible.
    */
   void written(List<Write> writes) {
     lock.lock();
@@ -249,7 +248,7 @@ final class TombstoneRunCache {
         if (writes.get(i).value() != null
             && key.compareTo(lowest) >= 0
             && (bound == null || key.compareTo(bound) < 0)) {
-          takeOut(key);
+          splitAt(key);
         }
       }
     } finally {
@@ -262,8 +261,8 @@ final class TombstoneRunCache {
    * part counts half of them, and a run that is refilled disappears.
    */
   @GuardedBy("lock")
-  private void takeOut(Key key) {
-    Run run = floor(key);
+  private void splitAt(Key key) {
+    Run run = containing(key);
     if (run == null) {
       return;
     }

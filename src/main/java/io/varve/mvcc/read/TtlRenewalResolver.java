@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Resolves {@linkplain Value#renewal renewals} to the values that they renew. {@code
  * RetentionFilter} keeps such a value as long as one of its renewals. Thread-safe.
  */
-record TtlRenewalResolver(MemTables overlay, StorageService storage) {
+record TtlRenewalResolver(MemTables memTables, StorageService storage) {
   /** Values up to this size are written again instead: that is cheap, and saves reads a lookup. */
   static final int MAX_COPIED_BYTES = 1024;
 
@@ -34,7 +34,7 @@ record TtlRenewalResolver(MemTables overlay, StorageService storage) {
 
   /** Returns the value of a renewal, or null if both were pruned a moment ago. */
   @Nullable Value find(Key key, Value renewal) {
-    VersionNode unflushed = overlay.view().find(key, renewal.renewedRevision());
+    VersionNode unflushed = memTables.view().find(key, renewal.renewedRevision());
     return unflushed != null && unflushed.revision() == renewal.renewedRevision()
         ? renewed(unflushed.value(), renewal)
         : findFlushed(storage, key, renewal);

@@ -16,7 +16,7 @@ public final class UnchangedKeysCheck {
 
   private final CommitLog log;
 
-  /** The last result: a watcher that is behind the floor asks for each of its commits. */
+  /** The last result: a watcher that is behind the safe point asks for each of its commits. */
   private volatile Next known = new Next(-1, 0);
 
   public UnchangedKeysCheck(CommitLog log) {

@@ -22,9 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads single keys: the overlay first, then the read cache, then one seek. Thread-safe. */
+/** Reads single keys: the memtables first, then the read cache, then one seek. Thread-safe. */
 record VersionReader(
-    MemTables overlay, ReadCache cache, StorageService storage, CommitTimes times) {
+    MemTables memTables, ReadCache cache, StorageService storage, CommitTimes times) {
   /** The entry of {@code key} at {@code snapshot}, which the caller has registered, or null. */
   @Nullable Entry get(Key key, long snapshot) {
     Entry stored = stored(key, snapshot);
@@ -34,18 +34,18 @@ record VersionReader(
   }
 
   LatestVersionCheck checkVersions(long snapshot) {
-    MemTableView view = overlay.view();
+    MemTableView view = memTables.view();
     return new LatestVersionCheck(snapshot, view, storage.iterate(ColumnFamily.VERSIONS));
   }
 
   TtlRenewalResolver renewals() {
-    return new TtlRenewalResolver(overlay, storage);
+    return new TtlRenewalResolver(memTables, storage);
   }
 
   /** As {@link #get}, but the value may be a renewal. */
   @Nullable Entry stored(Key key, long snapshot) {
     int stamp = cache.stamp(key);
-    MemTableView view = overlay.view();
+    MemTableView view = memTables.view();
     VersionNode unflushed = view.find(key, snapshot);
     if (unflushed != null) {
       return entry(key, unflushed.revision(), unflushed.value());
@@ -89,10 +89,10 @@ record VersionReader(
    * Stops once their values hold {@code maxBytes}.
    */
   List<HistoryEntry> history(Key key, long snapshot, int limit, long maxBytes) {
-    MemTableView view = overlay.view();
+    MemTableView view = memTables.view();
     History versions = new History(key, view, snapshot, limit, maxBytes);
-    for (MemTable generation : view.unflushed()) {
-      VersionNode node = VersionNode.at(generation.newest(key), versions.below - 1);
+    for (MemTable memTable : view.unflushed()) {
+      VersionNode node = VersionNode.at(memTable.newest(key), versions.below - 1);
       while (node != null && !versions.isFull()) {
         versions.add(node.revision(), times.timeOf(node.revision()), node.value());
         node = node.older();

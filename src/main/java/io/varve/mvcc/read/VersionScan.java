@@ -3,8 +3,8 @@ package io.varve.mvcc.read;
 import io.varve.memtable.MemTableCursor;
 import io.varve.memtable.MemTableView;
 import io.varve.memtable.MemTables;
-import io.varve.memtable.RangeWrite;
 import io.varve.memtable.VersionNode;
+import io.varve.memtable.WriteInRange;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
@@ -23,11 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads ranges: merges the unflushed generations with the flushed versions. Thread-safe. */
+/** Reads ranges: merges the unflushed memtables with the flushed versions. Thread-safe. */
 record VersionScan(
-    MemTables overlay, TombstoneRunCache deleted, StorageService storage, ExpiryFilter filter) {
+    MemTables memTables, TombstoneRunCache deleted, StorageService storage, ExpiryFilter filter) {
   /*
-   * A scan goes in steps. Each takes a fresh overlay view and then a fresh iterator, in this order,
+   * A scan goes in steps. Each takes a fresh memtable view and then a fresh iterator, in this order,
    * so that a version which is flushed in between is met once and never missed; and it holds
    * neither of them for longer than a step, so that a slow scan pins no memtable and no file. What
    * keeps its versions alive across steps is the snapshot that the caller has registered.
@@ -40,19 +40,19 @@ record VersionScan(
   /** One key at a time, without its value. */
   private static final ScanOptions KEYS = new ScanOptions(1, Long.MAX_VALUE, false, true);
 
-  VersionScan(MemTables overlay, TombstoneRunCache deleted, StorageService storage) {
-    this(overlay, deleted, storage, ExpiryFilter.NONE);
+  VersionScan(MemTables memTables, TombstoneRunCache deleted, StorageService storage) {
+    this(memTables, deleted, storage, ExpiryFilter.NONE);
   }
 
   /** Returns a scan whose pages and counts leave out what {@code other} hides. */
   VersionScan with(ExpiryFilter other) {
-    return new VersionScan(overlay, deleted, storage, other);
+    return new VersionScan(memTables, deleted, storage, other);
   }
 
   /** The next page of {@code range} at {@code snapshot}, which the caller has registered. */
   ScanPage page(KeyRange range, ScanOptions options, long snapshot) {
-    Page page = new Page(options, renewals(), stretch(range, options, snapshot), filter);
-    var _ = scan(page.stretch.first(range), options, snapshot, page);
+    Page page = new Page(options, renewals(), tombstoneRun(range, options, snapshot), filter);
+    var _ = scan(page.run.first(range), options, snapshot, page);
     // The rest does not begin at the next live key: a transaction has read all that is before it.
     return new ScanPage(
         List.copyOf(page.entries),
@@ -61,14 +61,14 @@ record VersionScan(
 
   /** Counts the first {@code limit} keys of {@code range}. */
   KeyCount count(KeyRange range, long limit, long snapshot) {
-    Count count = new Count(limit, stretch(range, KEYS, snapshot), filter);
-    KeyRange rest = scan(count.stretch.first(range), KEYS, snapshot, count);
+    Count count = new Count(limit, tombstoneRun(range, KEYS, snapshot), filter);
+    KeyRange rest = scan(count.run.first(range), KEYS, snapshot, count);
     return new KeyCount(count.keys, rest);
   }
 
   boolean hasKeys(KeyRange range, long snapshot) {
     // A few flushed keys usually give the answer, and then the unflushed ones need not be sorted.
-    MemTableView view = overlay.view();
+    MemTableView view = memTables.view();
     try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
       FlushedCursor flushed = new FlushedCursor(rows, range, snapshot, KEYS);
       for (int i = 0; i < FEW_KEYS && flushed.key() != null; i++) {
@@ -100,12 +100,12 @@ record VersionScan(
 
   /** Whether a key of {@code range} was put or deleted above {@code since}. */
   boolean hasChanged(KeyRange range, long since, long snapshot) {
-    RangeWrite newest = overlay.newestIn(range, since);
+    WriteInRange newest = memTables.newestIn(range, since);
     if (newest != null && newest.isCertain() && newest.revision() <= snapshot) {
       return true;
     }
-    // In this order: the floor rises before commits leave the overlay.
-    if (newest == null && since >= overlay.conflictFloor()) {
+    // In this order: the conflict horizon rises before commits leave the memtables.
+    if (newest == null && since >= memTables.conflictHorizon()) {
       return false;
     }
     return firstChanged(range, since, false, snapshot) != null;
@@ -116,9 +116,9 @@ record VersionScan(
    * the end: it gives up at {@code maxLive} live keys, and after far more keys than the {@code
    * expected} ones.
    */
-  boolean look(KeyRange range, long snapshot, int maxLive, long expected) {
-    Count count = new Count(maxLive, stretch(range, KEYS, snapshot), filter);
-    KeyRange rest = count.stretch.first(range);
+  boolean cacheTombstoneRuns(KeyRange range, long snapshot, int maxLive, long expected) {
+    Count count = new Count(maxLive, tombstoneRun(range, KEYS, snapshot), filter);
+    KeyRange rest = count.run.first(range);
     for (long steps = 2 + 2 * expected / STEP_KEYS;
         steps > 0 && rest != null && !rest.isEmpty() && !count.isFull();
         steps--) {
@@ -128,21 +128,22 @@ record VersionScan(
       return true;
     }
     if (!count.isFull() && rest.start() != null) {
-      count.stretch.endsBefore(rest.start());
+      count.run.endsBefore(rest.start());
     }
     return false;
   }
 
   private TtlRenewalResolver renewals() {
-    return new TtlRenewalResolver(overlay, storage);
+    return new TtlRenewalResolver(memTables, storage);
   }
 
-  private TombstoneRun stretch(KeyRange range, ScanOptions options, long snapshot) {
+  private TombstoneRun tombstoneRun(KeyRange range, ScanOptions options, long snapshot) {
     return new TombstoneRun(deleted, range, options.reverse(), snapshot);
   }
 
   /** Passes keys to {@code pass} until it is full. Returns what is left of the range, or null. */
-  private @Nullable KeyRange scan(KeyRange range, ScanOptions options, long snapshot, Pass pass) {
+  private @Nullable KeyRange scan(
+      KeyRange range, ScanOptions options, long snapshot, Visitor pass) {
     KeyRange rest = range;
     while (rest != null && !rest.isEmpty() && !pass.isFull()) {
       rest = step(rest, options, snapshot, pass);
@@ -150,11 +151,12 @@ record VersionScan(
     return rest == null || rest.isEmpty() ? null : rest;
   }
 
-  private @Nullable KeyRange step(KeyRange range, ScanOptions options, long snapshot, Pass wanted) {
+  private @Nullable KeyRange step(
+      KeyRange range, ScanOptions options, long snapshot, Visitor wanted) {
     boolean reverse = options.reverse();
     long deadline = System.nanoTime() + STEP_NANOS;
-    MemTableView view = overlay.view();
-    Pass pass = view.hasDeletedRanges() ? new Deleting(wanted, view, snapshot) : wanted;
+    MemTableView view = memTables.view();
+    Visitor pass = view.hasDeletedRanges() ? new RangeDeleteFilter(wanted, view, snapshot) : wanted;
     try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
       MemTableCursor unflushed = new MemTableCursor(view, range, reverse);
       FlushedCursor flushed = new FlushedCursor(rows, range, snapshot, options);
@@ -211,7 +213,7 @@ record VersionScan(
   }
 
   /** Processes the keys that a scan meets, in its order. */
-  interface Pass {
+  interface Visitor {
     boolean isFull();
 
     /**
@@ -228,7 +230,8 @@ record VersionScan(
   }
 
   /** Shows keys that were deleted with a range to another pass as deleted. */
-  private record Deleting(Pass pass, MemTableView view, long snapshot) implements Pass {
+  private record RangeDeleteFilter(Visitor pass, MemTableView view, long snapshot)
+      implements Visitor {
     @Override
     public boolean isFull() {
       return pass.isFull();
@@ -254,12 +257,12 @@ record VersionScan(
   }
 
   /** Takes live keys, and steps over runs of deleted ones. */
-  private abstract static class LiveKeys implements Pass {
-    final TombstoneRun stretch;
+  private abstract static class LiveKeys implements Visitor {
+    final TombstoneRun run;
     final ExpiryFilter filter;
 
     LiveKeys(TombstoneRun stretch, ExpiryFilter filter) {
-      this.stretch = stretch;
+      this.run = stretch;
       this.filter = filter;
     }
 
@@ -268,24 +271,24 @@ record VersionScan(
     @Override
     public @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range) {
       if (value == null) {
-        return stretch.dead(key, range);
+        return run.dead(key, range);
       }
       if (!filter.hides(value)) {
         filter.noteRead(key, revision, value);
         add(key, revision, value);
       }
-      stretch.live(key); // even if hidden: other snapshots share the runs of deleted keys
+      run.live(key); // even if hidden: other snapshots share the runs of deleted keys
       return null;
     }
 
     @Override
     public void endsBefore(Key key) {
-      stretch.endsBefore(key);
+      run.endsBefore(key);
     }
 
     @Override
     public void endsWith(KeyRange range) {
-      stretch.endsWith(range);
+      run.endsWith(range);
     }
   }
 
@@ -314,8 +317,8 @@ record VersionScan(
 
     @Override
     public @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range) {
-      boolean hasRoom = entries.size() < options.limit() && bytes < options.maxBytes();
-      if (hasRoom || value == null || filter.hides(value)) {
+      boolean hasCapacity = entries.size() < options.limit() && bytes < options.maxBytes();
+      if (hasCapacity || value == null || filter.hides(value)) {
         return super.take(key, revision, value, range);
       }
       hasMore = true;
@@ -352,7 +355,7 @@ record VersionScan(
   }
 
   /** Collects keys that were put or deleted above a revision. */
-  static final class Changes implements Pass {
+  static final class Changes implements Visitor {
     private final ScanOptions options;
     private final TtlRenewalResolver renewals;
     private final long since;

@@ -105,8 +105,8 @@ public final class LogOpener {
     boolean isOpen = false;
     try {
       StoreMeta.LogRow row = meta.log();
-      boolean mayBeMade = mayWrite && (!row.isMade() || acceptDataLoss);
-      claim = logs.directory().claim(identity(row), mayBeMade);
+      boolean mayCreate = mayWrite && (!row.isCreated() || acceptDataLoss);
+      claim = logs.directory().claim(identity(row), mayCreate);
       OpenedLog opened =
           mayWrite ? open(row, threads, synced, before) : openToRead(row, threads, synced, before);
       isOpen = true;
@@ -142,7 +142,7 @@ public final class LogOpener {
       if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
         throw e;
       }
-      return withoutLog(threads, row.isMade() ? whereMissing(e) : missing, synced, before);
+      return withoutLog(threads, row.isCreated() ? whereMissing(e) : missing, synced, before);
     }
   }
 
@@ -159,15 +159,15 @@ public final class LogOpener {
   private OpenedLog open(
       StoreMeta.LogRow row, LogThreads threads, long synced, @Nullable ReopenState before)
       throws IOException {
-    if (isOfGroup()) {
-      return openOfGroup(row, threads);
+    if (isReplica()) {
+      return openAsReplica(row, threads);
     }
-    if (!row.isMade()) {
+    if (!row.isCreated()) {
       SegmentedCommitLog used = findUsed(row, threads);
       if (used == null) {
         requireFlushed(synced);
       }
-      return opened(used == null ? make(row, threads) : used, threads, synced, before);
+      return opened(used == null ? create(row, threads) : used, threads, synced, before);
     }
     SegmentedCommitLog log;
     try {
@@ -200,7 +200,7 @@ public final class LogOpener {
       String damage)
       throws IOException {
     missing = damage;
-    return opened(make(meta.replaceLog(row), threads), threads, synced, before);
+    return opened(create(meta.replaceLog(row), threads), threads, synced, before);
   }
 
   private static String beginsAfterFlushed(SegmentedCommitLog log) {
@@ -211,22 +211,22 @@ public final class LogOpener {
    * Opens the log of a store in a group. A log that is damaged or not trusted, or does not reach
    * the flushed revision, is made anew: the group has all of its records and sends what came after.
    */
-  private OpenedLog openOfGroup(StoreMeta.LogRow row, LogThreads threads) throws IOException {
-    boolean isKept = row.isMade() && requireNonNull(logs.replication()).trustsOwnLog();
-    SegmentedCommitLog log = isKept ? readWhole(row, threads) : null;
+  private OpenedLog openAsReplica(StoreMeta.LogRow row, LogThreads threads) throws IOException {
+    boolean isKept = row.isCreated() && requireNonNull(logs.replication()).trustsOwnLog();
+    SegmentedCommitLog log = isKept ? readIfComplete(row, threads) : null;
     if (log == null) {
-      log = make(row, threads);
+      log = create(row, threads);
     }
     long end = log.bounds().last();
     if (!log.isWriting()) {
       log.startWriting(end, false);
     }
-    long handedOut = Math.max(end, meta.ceiling().revision());
-    RecoveryPlan plan = new RecoveryPlan(end, end, handedOut, null, null, false);
-    return new OpenedLog(whole(log), threads, claim, plan);
+    long lastAssigned = Math.max(end, meta.ceiling().revision());
+    RecoveryPlan plan = new RecoveryPlan(end, end, lastAssigned, null, null, false);
+    return new OpenedLog(decorate(log), threads, claim, plan);
   }
 
-  private @Nullable SegmentedCommitLog readWhole(StoreMeta.LogRow row, LogThreads threads)
+  private @Nullable SegmentedCommitLog readIfComplete(StoreMeta.LogRow row, LogThreads threads)
       throws IOException {
     try {
       SegmentedCommitLog log = read(row, threads);
@@ -245,7 +245,7 @@ public final class LogOpener {
 
   private SegmentedCommitLog read(StoreMeta.LogRow row, LogThreads threads) throws IOException {
     // A clean stop lowers the ceiling to the last revision. A cluster does not keep the ceiling.
-    boolean isAllFlushed = !isOfGroup() && flushed > 0 && meta.ceiling().revision() == flushed;
+    boolean isAllFlushed = !isReplica() && flushed > 0 && meta.ceiling().revision() == flushed;
     FlushState start = new FlushState(flushed, isAllFlushed);
     SegmentedCommitLog log = SegmentedCommitLog.open(files(row), settings(row, threads), start);
     current = log;
@@ -265,7 +265,7 @@ public final class LogOpener {
     try {
       SegmentedCommitLog found = read(row, threads);
       if (found.bounds().last() > found.bounds().base()) {
-        meta.logWasMade(row, null);
+        meta.markLogCreated(row, null);
         return found;
       }
       found.close();
@@ -291,7 +291,7 @@ public final class LogOpener {
       }
       deleteReplaced();
     }
-    return new OpenedLog(whole(log), threads, claim, plan);
+    return new OpenedLog(decorate(log), threads, claim, plan);
   }
 
   /** Describes which file lacks something that was on stable storage; null if none does. */
@@ -307,7 +307,7 @@ public final class LogOpener {
     return damage;
   }
 
-  private CommitLog whole(SegmentedCommitLog log) {
+  private CommitLog decorate(SegmentedCommitLog log) {
     if (logs.replication() != null) {
       return logs.replication().over(log);
     }
@@ -338,14 +338,14 @@ public final class LogOpener {
     }
   }
 
-  private SegmentedCommitLog make(StoreMeta.LogRow row, LogThreads threads) throws IOException {
+  private SegmentedCommitLog create(StoreMeta.LogRow row, LogThreads threads) throws IOException {
     logs.directory().delete(identity(row).directoryName());
     SegmentedCommitLog log =
         SegmentedCommitLog.create(files(row), settings(row, threads), flushed, lastCommitMs());
     current = log;
     // What was written between the two is found by a scan of all keys.
     boolean skips = flushed > pruned();
-    meta.logWasMade(row, skips ? StoreMeta.FullPrune.start(retention) : null);
+    meta.markLogCreated(row, skips ? StoreMeta.FullPrune.start(retention) : null);
     return log;
   }
 
@@ -354,7 +354,7 @@ public final class LogOpener {
     String replaced = meta.replacedLog();
     if (replaced != null) {
       logs.directory().delete(replaced);
-      meta.forgetReplacedLog();
+      meta.deleteReplacedLog();
     }
   }
 
@@ -366,7 +366,7 @@ public final class LogOpener {
    * Whether the store is one of a group. Then its members have the records on stable storage, and a
    * flush syncs the log here.
    */
-  private boolean isOfGroup() {
+  private boolean isReplica() {
     return logs.replication() != null;
   }
 
@@ -378,7 +378,7 @@ public final class LogOpener {
     return new LogSettings(
         identity(row),
         logs.segmentBytes(),
-        durability == Durability.SYNC_ON_COMMIT && !isOfGroup(),
+        durability == Durability.SYNC_ON_COMMIT && !isReplica(),
         clock,
         new SecureRandom()::nextLong,
         threads.writer(),
@@ -402,7 +402,7 @@ public final class LogOpener {
               end,
               carried,
               Math.max(synced, before.durable()),
-              new StoreMeta.Ceiling(before.handedOut(), lostSight),
+              new StoreMeta.Ceiling(before.lastAssigned(), lostSight),
               damage);
     }
     return RecoveryPlan.of(found, acceptDataLoss);

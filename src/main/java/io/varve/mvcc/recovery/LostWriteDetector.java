@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LostWriteDetector(StorageService storage, CommitLogOptions logs, Path directory) {
   /** Whether the engine has lost synced writes that the log does not replay. */
-  public boolean exists() {
+  public boolean hasLoss() {
     if (new StoreMeta(storage).storeId() == null) {
       return false;
     }
@@ -33,7 +33,7 @@ public record LostWriteDetector(StorageService storage, CommitLogOptions logs, P
   }
 
   /** Throws {@code STORAGE_CORRUPTED} if there is a loss. */
-  public void refuse() {
+  public void requireNoLoss() {
     String metadata = ofMetadata();
     String loss = metadata == null ? ofVersions() : metadata;
     if (loss != null) {
@@ -50,7 +50,7 @@ public record LostWriteDetector(StorageService storage, CommitLogOptions logs, P
     if (cluster != null && (position == null || cluster.revisionAt(position) <= flushed)) {
       return null; // the Raft log has all that follows
     }
-    long base = meta.log().isMade() ? baseOfLog(meta) : 0;
+    long base = meta.log().isCreated() ? baseOfLog(meta) : 0;
     return base > flushed ? beginsAfterFlushed(base) : null;
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param recovered the newest commit that is left
  * @param onDisk the newest of them that is on disk
- * @param handedOut the highest revision that may have been assigned before
+ * @param lastAssigned the highest revision that may have been assigned before
  * @param readOnlyReason why the store opens read-only, or null
  * @param lost the revisions that were visible once and are gone, or null
  * @param isDamaged whether records are missing that were on stable storage
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record RecoveryPlan(
     long recovered,
     long onDisk,
-    long handedOut,
+    long lastAssigned,
     @Nullable String readOnlyReason,
     @Nullable LostRevisions lost,
     boolean isDamaged) {
@@ -51,18 +51,18 @@ public record RecoveryPlan(
   static RecoveryPlan of(Found found, boolean acceptDataLoss) {
     long onDisk = Math.max(found.flushed(), found.logEnd());
     long recovered = Math.max(onDisk, found.carried());
-    long handedOut = Math.max(recovered, Math.max(found.ceiling().revision(), found.synced()));
+    long lastAssigned = Math.max(recovered, Math.max(found.ceiling().revision(), found.synced()));
     boolean missing =
         found.damage() != null || found.flushed() > found.logEnd() || onDisk < found.synced();
     if (missing && !acceptDataLoss) {
-      return new RecoveryPlan(recovered, onDisk, handedOut, reason(found), null, true);
+      return new RecoveryPlan(recovered, onDisk, lastAssigned, reason(found), null, true);
     }
     boolean wasSeen = missing || found.ceiling().visibleEarly();
     LostRevisions lost =
-        wasSeen && handedOut > recovered
-            ? new LostRevisions(new Revision(recovered), new Revision(handedOut))
+        wasSeen && lastAssigned > recovered
+            ? new LostRevisions(new Revision(recovered), new Revision(lastAssigned))
             : null;
-    return new RecoveryPlan(recovered, onDisk, handedOut, null, lost, missing);
+    return new RecoveryPlan(recovered, onDisk, lastAssigned, null, lost, missing);
   }
 
   private static String reason(Found found) {

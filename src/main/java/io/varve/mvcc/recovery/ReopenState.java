@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  *
  * @param storeId the id of the store that failed
  * @param durable what the next store must find on disk, or else durable commits were lost
- * @param handedOut the highest revision that was assigned
+ * @param lastAssigned the highest revision that was assigned
  * @param visible the newest visible commit
  * @param unflushedOldestFirst commits in the heap that the next store takes over; none where the
  *     log has them
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 public record ReopenState(
     StoreId storeId,
     long durable,
-    long handedOut,
+    long lastAssigned,
     long visible,
     List<MemTable> unflushedOldestFirst) {
   /** Whether the next store must write commits that are only in the heap. */
@@ -38,8 +38,8 @@ public record ReopenState(
 
   /** Passes on the visible records above {@code revision}, in order. */
   public void forEachAbove(long revision, Consumer<LogRecord> action) {
-    for (MemTable generation : unflushedOldestFirst) {
-      generation.forEachRecord(
+    for (MemTable memTable : unflushedOldestFirst) {
+      memTable.forEachRecord(
           logged -> {
             if (logged.revision() > revision && logged.revision() <= visible) {
               action.accept(logged);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns a copy of a checkpoint into a store of its own, before it is opened as one. */
 public final class RestorePreparer {
   /*
-   * The copy has, in sorted files, everything up to the revision of the checkpoint; flushes of
+   * The copy has, in SST files, everything up to the revision of the checkpoint; flushes of
    * later commits waited until it was made. So nothing above that revision is there, and it needs
    * no log: its own is made when it is first opened.
    *
@@ -31,8 +31,8 @@ public final class RestorePreparer {
    * Prepares {@code copy}; durable when it returns. Throws {@code STORAGE_CORRUPTED} if it is no
    * copy of a checkpoint of {@code revision}, and {@code UNKNOWN_FORMAT}.
    *
-   * @param madeAt when the making of the checkpoint began: up to then nothing is missing
-   * @param handedOut the highest revision that the replaced store may have assigned
+   * @param createdAt when the making of the checkpoint began: up to then nothing is missing
+   * @param lastAssigned the highest revision that the replaced store may have assigned
    * @param replacedLog the name of the log of that store, which is deleted when the new one is
    *     first opened; null if it is not known
    * @return the new ceiling: the next commit gets a revision above it
@@ -40,26 +40,27 @@ public final class RestorePreparer {
   public static Revision prepare(
       StorageService copy,
       Revision revision,
-      Instant madeAt,
+      Instant createdAt,
       StoreId newId,
-      long handedOut,
+      long lastAssigned,
       @Nullable String replacedLog) {
     StoreFormat.require(copy.get(ColumnFamily.META, StoreFormat.key()));
     StoreMeta meta = new StoreMeta(copy);
     long flushed = VersionedKeyCodec.flushed(copy);
     if (flushed != revision.value()) {
       throw StoreErrors.corrupted(
-          "its sorted files end at revision " + flushed + ", not at " + revision + ".", null);
+          "its SST files end at revision " + flushed + ", not at " + revision + ".", null);
     }
     long ceiling =
-        LongStream.of(handedOut, meta.ceiling().revision(), revision.value()).max().getAsLong();
+        LongStream.of(lastAssigned, meta.ceiling().revision(), revision.value()).max().getAsLong();
     Revision upTo = new Revision(Math.min(ceiling, Revision.MAX_VALUE));
-    meta.beginAnew(newId, new LostRevisions(revision, upTo), madeAt.toEpochMilli(), replacedLog);
+    meta.resetForRestore(
+        newId, new LostRevisions(revision, upTo), createdAt.toEpochMilli(), replacedLog);
     return upTo;
   }
 
   /** The highest revision that a store may have assigned. It must not be open for writing. */
-  public static long handedOut(StorageService storage) {
+  public static long lastAssigned(StorageService storage) {
     long ceiling = new StoreMeta(storage).ceiling().revision();
     return Math.max(ceiling, VersionedKeyCodec.flushed(storage));
   }

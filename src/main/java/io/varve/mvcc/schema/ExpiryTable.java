@@ -95,12 +95,12 @@ public final class ExpiryTable {
   }
 
   /** Returns the expiries of a flush, and adds a row for each that it does not supersede. */
-  public List<Expiry> addFlushed(StorageBatch rows, ImmutableMemTables frozen) {
-    long revision = frozen.lastRevision();
+  public List<Expiry> addFlushed(StorageBatch rows, ImmutableMemTables immutable) {
+    long revision = immutable.lastRevision();
     List<Expiry> flushed =
         recent.stream().filter(expiry -> expiry.revision().value() <= revision).toList();
     for (Expiry expiry : flushed) {
-      if (frozen.isNewest(expiry.key(), expiry.revision().value())) {
+      if (immutable.isNewest(expiry.key(), expiry.revision().value())) {
         rows.put(ColumnFamily.META, row(expiry), new byte[0]);
       }
     }

@@ -40,7 +40,7 @@ public final class IdempotencyTable {
   /*
    * An outcome is a part of its commit: it is in the same log record, so either both survive a
    * crash or neither does. It is found as soon as the commit is ordered, visible or not, so a
-   * caller must look at its revision. It stays in the heap, and counts as heap of the overlay,
+   * caller must look at its revision. It stays in the heap, and counts as heap of the memtables,
    * until a flush writes its row, in the synced batch that comes before the flushed revision moves.
    * A start replays what was not flushed, outcomes included; a flush that is done twice finds the
    * row of the same revision, or of a later one, and leaves it.
@@ -146,16 +146,18 @@ public final class IdempotencyTable {
   }
 
   /** Throws {@code STORE_UNAVAILABLE} if no more outcomes can be kept until some expire. */
-  public void requireRoom() {
-    requireRoom(limits.maxBytes());
+  public void requireCapacity() {
+    requireCapacity(limits.maxBytes());
   }
 
-  /** Throws as {@link #requireRoom()} does, but leaves a quarter of the bytes to small outcomes. */
-  public void requireRoomForLarge() {
-    requireRoom(limits.maxBytes() - limits.maxBytes() / 4);
+  /**
+   * Throws as {@link #requireCapacity()} does, but leaves a quarter of the bytes to small outcomes.
+   */
+  public void requireCapacityForLarge() {
+    requireCapacity(limits.maxBytes() - limits.maxBytes() / 4);
   }
 
-  private void requireRoom(long maxBytes) {
+  private void requireCapacity(long maxBytes) {
     Total rows = total;
     long count = rows.count() + recent.size();
     long bytes = rows.bytes() + recentBytes.get();
@@ -188,9 +190,9 @@ public final class IdempotencyTable {
     return expiredBytes.get();
   }
 
-  /** Writes {@code rows} and the outcomes of the generations, in one synced batch. */
-  public void flush(StorageBatch rows, ImmutableMemTables frozen) {
-    Collection<CommittedIdempotencyRecord> flushed = newestOf(frozen);
+  /** Writes {@code rows} and the outcomes of the memtables, in one synced batch. */
+  public void flush(StorageBatch rows, ImmutableMemTables immutable) {
+    Collection<CommittedIdempotencyRecord> flushed = newestOf(immutable);
     writing.lock();
     try {
       // Not the total in the heap: a write that reported a failure may have succeeded.
@@ -211,9 +213,9 @@ public final class IdempotencyTable {
   }
 
   /** Returns the newest outcome of each id: earlier ones can no longer be found. */
-  private static Collection<CommittedIdempotencyRecord> newestOf(ImmutableMemTables frozen) {
+  private static Collection<CommittedIdempotencyRecord> newestOf(ImmutableMemTables immutable) {
     Map<IdempotencyId, CommittedIdempotencyRecord> outcomes = new LinkedHashMap<>();
-    frozen.forEachRecord(
+    immutable.forEachRecord(
         logged -> {
           for (IdempotencyRecord outcome : logged.outcomes()) {
             outcomes.put(

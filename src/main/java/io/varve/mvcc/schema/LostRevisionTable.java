@@ -76,8 +76,8 @@ public final class LostRevisionTable {
   }
 
   /**
-   * Notes a loss; {@link #settle} must follow. One that is loaded already stays as it is; that
-   * happens if nothing was committed after it.
+   * Notes a loss; {@link #closeNewLosses} must follow. One that is loaded already stays as it is;
+   * that happens if nothing was committed after it.
    */
   public void add(LostRevisions range) {
     if (!ranges().contains(range)) {
@@ -104,7 +104,7 @@ public final class LostRevisionTable {
   /**
    * Notes the current time as the end of losses that are new to this start, and loads all losses.
    */
-  public void settle() {
+  public void closeNewLosses() {
     load();
     StorageBatch rows = new StorageBatch();
     for (Loss loss : losses) {

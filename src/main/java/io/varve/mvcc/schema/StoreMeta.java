@@ -63,7 +63,7 @@ public record StoreMeta(StorageService storage) {
   private static final byte[] LOG_KEY = ascii("log");
   private static final byte[] REPLACED_LOG_KEY = ascii("replaced-log");
 
-  private static final byte[] GROUP_FLOOR_KEY = ascii("group-floor");
+  private static final byte[] CLUSTER_SAFE_POINT_KEY = ascii("group-floor");
   private static final byte[] POSITION_KEY = ascii("group-position");
 
   private static final int RETENTION_BYTES = Integer.BYTES + Long.BYTES;
@@ -80,9 +80,9 @@ public record StoreMeta(StorageService storage) {
    * The log of a store.
    *
    * @param id its id; each log that takes the place of another has the next one
-   * @param isMade whether it is there; if not, it is made before the first commit
+   * @param isCreated whether it is there; if not, it is made before the first commit
    */
-  public record LogRow(long id, boolean isMade) {
+  public record LogRow(long id, boolean isCreated) {
     private static final LogRow FIRST = new LogRow(1, false);
   }
 
@@ -148,7 +148,7 @@ public record StoreMeta(StorageService storage) {
   }
 
   private static StoreId storeId(byte[] row) {
-    return sound("store-id", () -> new StoreId(new String(row, StandardCharsets.US_ASCII)));
+    return validated("store-id", () -> new StoreId(new String(row, StandardCharsets.US_ASCII)));
   }
 
   int format() {
@@ -175,14 +175,14 @@ public record StoreMeta(StorageService storage) {
 
   private static StorageBatch putLog(StorageBatch rows, LogRow log) {
     ByteBuffer row = ByteBuffer.allocate(Long.BYTES + 1).putLong(log.id());
-    return put(rows, LOG_KEY, row.put((byte) (log.isMade() ? 1 : 0)).array());
+    return put(rows, LOG_KEY, row.put((byte) (log.isCreated() ? 1 : 0)).array());
   }
 
   /** The name of the directory of the log, or null if there is none yet. */
   public @Nullable String logName() {
     byte[] id = get(STORE_ID_KEY);
     LogRow log = log();
-    return id == null || !log.isMade()
+    return id == null || !log.isCreated()
         ? null
         : new LogIdentity(storeId(id), log.id()).directoryName();
   }
@@ -192,7 +192,7 @@ public record StoreMeta(StorageService storage) {
    *
    * @param scan a scan of all keys for what the log does not name, or null
    */
-  public void logWasMade(LogRow log, @Nullable FullPrune scan) {
+  public void markLogCreated(LogRow log, @Nullable FullPrune scan) {
     StorageBatch rows = putLog(new StorageBatch(), new LogRow(log.id(), true));
     write(scan == null ? rows : putFullPrune(rows, scan));
   }
@@ -210,12 +210,12 @@ public record StoreMeta(StorageService storage) {
     return row == null ? null : new String(row, StandardCharsets.US_ASCII);
   }
 
-  public void forgetReplacedLog() {
+  public void deleteReplacedLog() {
     write(new StorageBatch().delete(ColumnFamily.META, REPLACED_LOG_KEY));
   }
 
-  public long groupFloor() {
-    return VersionedKeyCodec.revisionOf(get(GROUP_FLOOR_KEY));
+  public long clusterSafePoint() {
+    return VersionedKeyCodec.revisionOf(get(CLUSTER_SAFE_POINT_KEY));
   }
 
   public byte @Nullable [] position() {
@@ -226,7 +226,7 @@ public record StoreMeta(StorageService storage) {
     write(put(new StorageBatch(), POSITION_KEY, position));
   }
 
-  public void forgetPosition() {
+  public void deletePosition() {
     write(new StorageBatch().delete(ColumnFamily.META, POSITION_KEY));
   }
 
@@ -243,7 +243,8 @@ public record StoreMeta(StorageService storage) {
               ? rows.delete(ColumnFamily.META, HoldCodec.key(change.id()))
               : HoldCodec.put(rows, change.hold());
       case LogRecord.PageTokenSecret change -> put(rows, SECRET_KEY, change.secret());
-      case LogRecord.FloorChange change -> put(rows, GROUP_FLOOR_KEY, longs(change.upTo()));
+      case LogRecord.SafePointChange change ->
+          put(rows, CLUSTER_SAFE_POINT_KEY, longs(change.upTo()));
       case LogRecord.RetentionChange change ->
           put(
               rows,
@@ -275,7 +276,7 @@ public record StoreMeta(StorageService storage) {
    * Makes these the rows of another store, which continues from an older state. The store before
    * has committed revisions in {@code gone}, or may have. Writes one batch.
    */
-  public void beginAnew(
+  public void resetForRestore(
       StoreId id, LostRevisions gone, long sinceMs, @Nullable String replacedLog) {
     StorageBatch rows = putLog(new StorageBatch(), LogRow.FIRST);
     if (replacedLog == null) {
@@ -388,7 +389,8 @@ public record StoreMeta(StorageService storage) {
   }
 
   private static Retention retention(ByteBuffer row) {
-    return sound("retention", () -> new Retention(row.getInt(), Duration.ofMillis(row.getLong())));
+    return validated(
+        "retention", () -> new Retention(row.getInt(), Duration.ofMillis(row.getLong())));
   }
 
   /** The fields of a row, which must have exactly this many bytes. */
@@ -400,14 +402,14 @@ public record StoreMeta(StorageService storage) {
   }
 
   static Revision revision(String name, long value) {
-    return sound(name, () -> new Revision(value));
+    return validated(name, () -> new Revision(value));
   }
 
   /**
    * Returns what {@code made} reads from a row. Throws {@code STORAGE_CORRUPTED} if it refuses the
    * row.
    */
-  private static <T> T sound(String name, Supplier<T> made) {
+  private static <T> T validated(String name, Supplier<T> made) {
     try {
       return made.get();
     } catch (IllegalArgumentException e) {

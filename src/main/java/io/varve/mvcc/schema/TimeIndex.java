@@ -1,7 +1,7 @@
 package io.varve.mvcc.schema;
 
 import io.varve.log.LogRecord;
-import io.varve.memtable.AppendList;
+import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
@@ -47,8 +47,8 @@ public record TimeIndex(StorageService storage) {
   public void addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
     Row row = removeAbove(rows, oldestFirst.getFirst().records().get(0).previous());
     long timeMs = row == null ? 0 : row.timeOf(row.commits().lastRevision());
-    for (MemTable generation : oldestFirst) {
-      AppendList<LogRecord> records = generation.records();
+    for (MemTable memTable : oldestFirst) {
+      AppendOnlyList<LogRecord> records = memTable.records();
       for (int i = 0; i < records.size(); i++) {
         LogRecord logged = records.get(i);
         timeMs = Math.max(timeMs, logged.timeMs());

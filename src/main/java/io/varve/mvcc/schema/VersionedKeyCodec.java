@@ -30,7 +30,7 @@ public final class VersionedKeyCodec {
    * meta}. Here it is in the same ingestion as the removal, so that no damage to the engine's WAL
    * can separate the two.
    */
-  public static final byte[] FLOOR = reserved("floor");
+  public static final byte[] SAFE_POINT = reserved("floor");
 
   /** Reserved row: the flushed revision, 8 bytes. */
   public static final byte[] FLUSHED = reserved("flushed");

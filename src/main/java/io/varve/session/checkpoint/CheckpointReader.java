@@ -55,7 +55,7 @@ public final class CheckpointReader {
 
   /** The highest revision that the store in {@code database} may have given out. */
   long handedOut(Path database) {
-    return reading(database, RestorePreparer::handedOut);
+    return reading(database, RestorePreparer::lastAssigned);
   }
 
   /** The name of the log of the store in {@code database}, or null if it has none. */

@@ -144,7 +144,7 @@ final class RocksDbChecksums {
       throw failed(current, e);
     }
     try (InputStream content = Files.newInputStream(file)) {
-      long end = WriteAheadLogs.validBytes(content.readNBytes(Math.toIntExact(bytes)));
+      long end = WalVerifier.validBytes(content.readNBytes(Math.toIntExact(bytes)));
       if (end < bytes) {
         throw damaged(file, "the record at byte " + end + " is invalid.");
       }
@@ -156,7 +156,7 @@ final class RocksDbChecksums {
   /** Verifies the write-ahead logs in {@code directory}, whose last record may be incomplete. */
   static void verifyWriteAheadLogs(Path directory) {
     try {
-      WriteAheadLogs.requireWhole(directory);
+      WalVerifier.requireIntact(directory);
     } catch (NoSuchFileException _) {
       // A flush has just made one obsolete.
     } catch (IOException e) {

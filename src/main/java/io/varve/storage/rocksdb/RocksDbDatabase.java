@@ -24,8 +24,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * An open database with its column families and the options for writing their sorted files. Its
- * native objects belong to the handles it was opened with.
+ * An open database with its column families and the options for writing their SST files. Its native
+ * objects belong to the handles it was opened with.
  */
 record RocksDbDatabase(
     RocksDB db,
@@ -134,7 +134,7 @@ record RocksDbDatabase(
    * Bytes that a compaction of all of level 0 of the versions writes before it frees any. The files
    * of level 0 overlap, so it rewrites all of them together with the next level.
    */
-  long level0RoomBytes() throws RocksDBException {
+  long level0CompactionBytes() throws RocksDBException {
     Map<String, String> stats = stats(ColumnFamily.VERSIONS);
     long level0 = levelBytes(stats, 0);
     long next = 0;

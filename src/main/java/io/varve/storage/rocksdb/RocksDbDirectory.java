@@ -19,7 +19,7 @@ import org.rocksdb.RocksDBException;
 
 /**
  * The directory of a store. Checks that it holds a store or is new before RocksDB changes anything
- * there, and manages the staging directory for sorted files.
+ * there, and manages the staging directory for SST files.
  */
 record RocksDbDirectory(Path path) {
   /**
@@ -65,12 +65,12 @@ record RocksDbDirectory(Path path) {
       if (!Files.exists(path.resolve("CURRENT"))) {
         return checkUnfinished();
       }
-      new Manifest(path).requireWhole();
+      new ManifestVerifier(path).requireIntact();
       boolean isUnfinished = checkFamilies();
       if (acceptsLoss) {
-        WriteAheadLogs.acceptDamage(path);
+        WalVerifier.acceptDamage(path);
       } else {
-        requireWholeLogs();
+        requireIntactWals();
       }
       return isUnfinished;
     } catch (AccessDeniedException e) {
@@ -80,9 +80,9 @@ record RocksDbDirectory(Path path) {
     }
   }
 
-  private void requireWholeLogs() throws IOException {
+  private void requireIntactWals() throws IOException {
     try {
-      WriteAheadLogs.requireWhole(path);
+      WalVerifier.requireIntact(path);
     } catch (StoreException e) {
       throw StoreErrors.corruptedWithAlternative(StoreErrors.damage(e), StoreErrors.ACCEPT_LOSS);
     }
@@ -97,8 +97,8 @@ record RocksDbDirectory(Path path) {
       throw StoreErrors.corrupted("directory " + path + " has no file CURRENT.", null);
     }
     try {
-      new Manifest(path).requireWhole();
-      requireWholeLogs();
+      new ManifestVerifier(path).requireIntact();
+      requireIntactWals();
     } catch (IOException e) {
       throw StoreErrors.io("check the files in " + path, e.toString(), e);
     }
@@ -108,7 +108,7 @@ record RocksDbDirectory(Path path) {
     for (Path file : list(path)) {
       if (!UNFINISHED.matcher(file.getFileName().toString()).matches()) {
         if (Files.exists(staging())) { // only a Varve store has it, so CURRENT was lost
-          new Manifest(path).requireWhole();
+          new ManifestVerifier(path).requireIntact();
         }
         throw StoreErrors.notAVarveStore(
             path.toString(),

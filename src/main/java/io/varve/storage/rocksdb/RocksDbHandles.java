@@ -13,11 +13,11 @@ import org.rocksdb.RocksDBException;
  */
 final class RocksDbHandles {
   private final Deque<AbstractNativeReference> newestFirst = new ArrayDeque<>();
-  private OpenStores.@Nullable Claim claim;
+  private InProcessDirectoryLocks.@Nullable Claim claim;
   private @Nullable RocksDbLock lock;
 
   /** Takes ownership of the claim on the directory of the store. */
-  void own(OpenStores.Claim directory) {
+  void own(InProcessDirectoryLocks.Claim directory) {
     claim = directory;
   }
 

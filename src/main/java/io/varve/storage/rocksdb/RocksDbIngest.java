@@ -1,8 +1,8 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.storage.FirstCorruption;
-import io.varve.storage.SortedIngest;
-import io.varve.storage.SortedRows;
+import io.varve.storage.SortedRowWriter;
+import io.varve.storage.SstIngestion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +12,13 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Writes sorted files into the staging directory and moves them into a column family in one step.
+ * Writes SST files into the staging directory and moves them into a column family in one step.
  * Stays inside the gate from its creation until it is closed.
  *
  * <p>RocksDB syncs each file when it is finished and again when it is ingested, then the directory,
  * then the manifest, so a commit is durable when it returns. It does not sync the write-ahead log.
  */
-final class RocksDbIngest implements SortedIngest {
+final class RocksDbIngest implements SstIngestion {
   /** The parts that all ingestions into one column family share. */
   record Target(
       RocksDB db,
@@ -27,7 +27,7 @@ final class RocksDbIngest implements SortedIngest {
       IngestExternalFileOptions ingestion) {}
 
   private final Target target;
-  private final OperationGate gate;
+  private final CloseBarrier barrier;
   private final int entry;
   private final FirstCorruption damage;
   private final SstWriter rows;
@@ -39,10 +39,10 @@ final class RocksDbIngest implements SortedIngest {
    * ingestion.
    */
   RocksDbIngest(
-      Target target, String filePrefix, OperationGate gate, int entry, FirstCorruption damage) {
+      Target target, String filePrefix, CloseBarrier barrier, int entry, FirstCorruption damage) {
     this.damage = damage;
     this.target = target;
-    this.gate = gate;
+    this.barrier = barrier;
     this.entry = entry;
     this.rows = new SstWriter(target.format(), filePrefix);
     this.rest = new SstWriter(target.format(), filePrefix + "rest-");
@@ -64,7 +64,7 @@ final class RocksDbIngest implements SortedIngest {
   }
 
   @Override
-  public SortedRows rest() {
+  public SortedRowWriter rest() {
     return rest;
   }
 
@@ -84,7 +84,7 @@ final class RocksDbIngest implements SortedIngest {
           .ingestExternalFile(
               target.family(), files.stream().map(Path::toString).toList(), target.ingestion());
     } catch (RocksDBException e) {
-      throw damage.note(RocksDbErrors.translate("take sorted files in", e));
+      throw damage.note(RocksDbErrors.translate("take SST files in", e));
     }
   }
 
@@ -100,7 +100,7 @@ final class RocksDbIngest implements SortedIngest {
       try {
         rest.close();
       } finally {
-        gate.exit(entry);
+        barrier.exit(entry);
       }
     }
   }

@@ -12,7 +12,7 @@ import org.rocksdb.RocksIterator;
 
 /** A cursor over a column family. Stays inside the gate from its creation until it is closed. */
 final class RocksDbIterator implements StorageIterator {
-  private final OperationGate gate;
+  private final CloseBarrier barrier;
   private final int entry;
   private final FirstCorruption damage;
   private final ReadOptions options;
@@ -28,11 +28,11 @@ final class RocksDbIterator implements StorageIterator {
       RocksDB db,
       ColumnFamilyHandle family,
       ReadOptions options,
-      OperationGate gate,
+      CloseBarrier barrier,
       int entry,
       FirstCorruption damage) {
     this.damage = damage;
-    this.gate = gate;
+    this.barrier = barrier;
     this.entry = entry;
     this.options = NativeHandles.track(options);
     this.cursor = NativeHandles.track(db.newIterator(family, options));
@@ -124,7 +124,7 @@ final class RocksDbIterator implements StorageIterator {
       NativeHandles.close(cursor);
       NativeHandles.close(options);
     } finally {
-      gate.exit(entry);
+      barrier.exit(entry);
     }
   }
 

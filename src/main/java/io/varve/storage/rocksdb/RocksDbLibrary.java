@@ -100,7 +100,7 @@ public final class RocksDbLibrary {
     Path file = directory.resolve(NAME);
     Path unpacked = directory.resolve("new");
     Files.deleteIfExists(unpacked); // left by a killed process
-    if (isWhole(file)) {
+    if (isIntact(file)) {
       return;
     }
     try (InputStream source = open()) {
@@ -111,7 +111,7 @@ public final class RocksDbLibrary {
     }
   }
 
-  private static boolean isWhole(Path file) throws IOException {
+  private static boolean isIntact(Path file) throws IOException {
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       return false;
     }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * changed. Must be closed before the database is opened.
  */
 public final class RocksDbLock implements AutoCloseable {
-  private final OpenStores.Claim claim;
+  private final InProcessDirectoryLocks.Claim claim;
   private final @Nullable FileChannel channel;
 
-  private RocksDbLock(OpenStores.Claim claim, @Nullable FileChannel channel) {
+  private RocksDbLock(InProcessDirectoryLocks.Claim claim, @Nullable FileChannel channel) {
     this.claim = claim;
     this.channel = channel;
   }
@@ -28,7 +28,8 @@ public final class RocksDbLock implements AutoCloseable {
    * locked out. Throws {@code STORE_LOCKED} if this process or another one has the lock.
    */
   public static RocksDbLock take(Path directory) {
-    OpenStores.Claim claim = OpenStores.claim(directory); // or closing the file would unlock it
+    InProcessDirectoryLocks.Claim claim =
+        InProcessDirectoryLocks.claim(directory); // or closing the file would unlock it
     boolean taken = false;
     try {
       var lock = new RocksDbLock(claim, lock(directory));

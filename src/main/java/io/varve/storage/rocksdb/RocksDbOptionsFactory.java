@@ -225,7 +225,7 @@ final class RocksDbOptionsFactory {
         .setMinWriteBufferNumberToMerge(1)
         .setInplaceUpdateSupport(false)
         .setForceConsistencyChecks(true)
-        // Set for the last level too: a writer of sorted files uses that option.
+        // Set for the last level too: a writer of SST files uses that option.
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
     return options;

@@ -7,7 +7,7 @@ import io.varve.model.StoreException;
 import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.FirstCorruption;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageIterator;
@@ -52,9 +52,9 @@ public final class RocksDbStorageService implements StorageService {
 
   private final RocksDbHandles handles;
   private final RocksDbDirectory directory;
-  private final Manifest manifest;
+  private final ManifestVerifier manifest;
   private final RocksDbOptionsFactory options;
-  private final OperationGate gate = new OperationGate();
+  private final CloseBarrier barrier = new CloseBarrier();
   private final FirstCorruption damage = new FirstCorruption();
   private final AtomicBoolean isDamageMarked = new AtomicBoolean();
   private final RocksDbDatabase database;
@@ -115,23 +115,23 @@ public final class RocksDbStorageService implements StorageService {
   /**
    * Opens a store like {@link #open(RocksDbSettings)}; lets a test change the options of RocksDB.
    */
-  static RocksDbStorageService open(RocksDbSettings settings, Consumer<DBOptions> watch) {
-    return open(settings, false, watch);
+  static RocksDbStorageService open(RocksDbSettings settings, Consumer<DBOptions> customizer) {
+    return open(settings, false, customizer);
   }
 
   private static RocksDbStorageService open(
-      RocksDbSettings settings, boolean acceptsLoss, Consumer<DBOptions> watch) {
+      RocksDbSettings settings, boolean acceptsLoss, Consumer<DBOptions> customizer) {
     RocksDbLibrary.load();
     var directory = new RocksDbDirectory(settings.directory());
     directory.create();
     return open(
         settings,
         (options, handles) -> {
-          handles.own(OpenStores.claim(directory.path()));
+          handles.own(InProcessDirectoryLocks.claim(directory.path()));
           boolean createMissing = directory.prepare(acceptsLoss);
           DBOptions dbOptions = options.database(createMissing);
-          watch.accept(dbOptions);
-          StoreException known = new DamageMarker(directory.path()).recheck();
+          customizer.accept(dbOptions);
+          StoreException known = new CorruptionMarker(directory.path()).recheck();
           options.setAutoCompactions(known == null);
           var store = new RocksDbStorageService(directory, options, handles, dbOptions, false);
           if (known != null) {
@@ -225,7 +225,7 @@ public final class RocksDbStorageService implements StorageService {
     this.readOnly = readOnly;
     this.handles = handles;
     this.directory = directory;
-    this.manifest = new Manifest(directory.path());
+    this.manifest = new ManifestVerifier(directory.path());
     this.options = options;
     this.synced = options.write();
     ReadOptions pointRead = options.pointRead(); // before the database, so closed after it
@@ -238,7 +238,7 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public void write(StorageBatch batch) {
-    changing(
+    guardedWrite(
         "write",
         () -> {
           if (!batch.isEmpty()) {
@@ -251,35 +251,36 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   @Override
-  public SortedIngest ingest(ColumnFamily family) {
+  public SstIngestion ingest(ColumnFamily family) {
     if (family == ColumnFamily.META) {
       throw new IllegalArgumentException("Metadata is written in batches.");
     }
     requireWritable();
     RocksDbIngest.Target target = database.ingestTarget(family);
     String prefix = directory.staging().resolve(ingestions.incrementAndGet() + "-").toString();
-    return holding(entry -> new RocksDbIngest(target, prefix, gate, entry, damage));
+    return openGuarded(entry -> new RocksDbIngest(target, prefix, barrier, entry, damage));
   }
 
   @Override
   public byte @Nullable [] get(ColumnFamily family, byte[] key) {
-    return inside("read a key", () -> pointReads.get(database.family(family), key));
+    return guarded("read a key", () -> pointReads.get(database.family(family), key));
   }
 
   @Override
   public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
-    return inside("read a row", () -> pointReads.first(database.family(family), from, to));
+    return guarded("read a row", () -> pointReads.first(database.family(family), from, to));
   }
 
   @Override
   public StorageIterator iterate(ColumnFamily family) {
     ColumnFamilyHandle handle = database.family(family);
-    return holding(entry -> new RocksDbIterator(db, handle, options.read(), gate, entry, damage));
+    return openGuarded(
+        entry -> new RocksDbIterator(db, handle, options.read(), barrier, entry, damage));
   }
 
   @Override
   public List<byte[]> sampleKeys(ColumnFamily family) {
-    return inside(
+    return guarded(
         "list its files",
         () ->
             db.getLiveFilesMetaData().stream()
@@ -290,7 +291,8 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
-    changing("compact", () -> db.compactRange(database.family(family), first, last, compaction));
+    guardedWrite(
+        "compact", () -> db.compactRange(database.family(family), first, last, compaction));
   }
 
   @Override
@@ -298,7 +300,7 @@ public final class RocksDbStorageService implements StorageService {
     if (Files.exists(target)) {
       throw new IllegalArgumentException("A checkpoint needs a directory of its own.");
     }
-    changing(
+    guardedWrite(
         "make a checkpoint",
         () -> {
           try (Checkpoint checkpoint = Checkpoint.create(db)) {
@@ -309,7 +311,7 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public List<StorageFile> files() {
-    return inside("list its files", database::files);
+    return guarded("list its files", database::files);
   }
 
   /** Works outside the gate, since it uses no native object of the database. */
@@ -348,7 +350,7 @@ public final class RocksDbStorageService implements StorageService {
         throw e;
       }
       log.warn("{} Flushing the memtable, which replaces that file.", StoreErrors.damage(e));
-      changing(
+      guardedWrite(
           "flush its metadata",
           () -> {
             try (FlushOptions waiting = new FlushOptions()) {
@@ -360,7 +362,7 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public StorageStats stats() {
-    return inside(
+    return guarded(
         "read its own numbers",
         () -> {
           ColumnFamilyHandle versions = database.family(ColumnFamily.VERSIONS);
@@ -370,7 +372,7 @@ public final class RocksDbStorageService implements StorageService {
               db.getAggregatedLongProperty("rocksdb.total-sst-files-size"),
               db.getAggregatedLongProperty("rocksdb.size-all-mem-tables"),
               Long.parseLong(db.getProperty(versions, "rocksdb.num-files-at-level0")),
-              database.level0RoomBytes(),
+              database.level0CompactionBytes(),
               db.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
               database.compactionMs(),
               database.cache().getUsage(),
@@ -389,7 +391,7 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public @Nullable StoreException damage() {
-    return inside(
+    return guarded(
         "look for damage",
         () -> {
           if (damage.get() == null && db.getLongProperty("rocksdb.background-errors") > 0) {
@@ -397,7 +399,7 @@ public final class RocksDbStorageService implements StorageService {
           }
           StoreException found = damage.get();
           if (found != null && !readOnly && !isDamageMarked.getAndSet(true)) {
-            new DamageMarker(directory.path()).write(found);
+            new CorruptionMarker(directory.path()).write(found);
           }
           return found;
         });
@@ -419,7 +421,7 @@ public final class RocksDbStorageService implements StorageService {
       if (!closed) {
         closed = true;
         compaction.setCanceled(true); // otherwise the gate would wait until it is done
-        gate.close();
+        barrier.close();
         shutDown();
       }
     } catch (RocksDBException e) {
@@ -446,10 +448,10 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   /** Runs a call that changes the store inside the gate. */
-  private void changing(String operation, SstWriter.NativeStep step) {
+  private void guardedWrite(String operation, SstWriter.NativeStep step) {
     requireWritable();
     var _ =
-        inside(
+        guarded(
             operation,
             () -> {
               step.run();
@@ -463,20 +465,20 @@ public final class RocksDbStorageService implements StorageService {
     }
   }
 
-  private <T extends @Nullable Object> T inside(String operation, NativeCall<T> call) {
-    int entry = gate.enter();
+  private <T extends @Nullable Object> T guarded(String operation, NativeCall<T> call) {
+    int entry = barrier.enter();
     try {
       return call.run();
     } catch (RocksDBException e) {
       throw damage.note(RocksDbErrors.translate(operation, e));
     } finally {
-      gate.exit(entry);
+      barrier.exit(entry);
     }
   }
 
   /** Opens an object that stays inside the gate until it is closed. */
-  private <T> T holding(IntFunction<T> opening) {
-    int entry = gate.enter();
+  private <T> T openGuarded(IntFunction<T> opening) {
+    int entry = barrier.enter();
     boolean opened = false;
     try {
       T result = opening.apply(entry);
@@ -484,7 +486,7 @@ public final class RocksDbStorageService implements StorageService {
       return result;
     } finally {
       if (!opened) {
-        gate.exit(entry);
+        barrier.exit(entry);
       }
     }
   }

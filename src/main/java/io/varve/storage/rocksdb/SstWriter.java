@@ -1,7 +1,7 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.model.StoreErrors;
-import io.varve.storage.SortedRows;
+import io.varve.storage.SortedRowWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +14,9 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
-/** Writes rows to sorted files in the staging directory. Used by one thread at a time. */
-final class SstWriter implements SortedRows {
-  private static final String OPERATION = "write sorted files";
+/** Writes rows to SST files in the staging directory. Used by one thread at a time. */
+final class SstWriter implements SortedRowWriter {
+  private static final String OPERATION = "write SST files";
 
   /** The options for writing files. */
   record Format(Options options, EnvOptions fileSystem, long fileBytes) {}

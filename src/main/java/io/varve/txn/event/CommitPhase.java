@@ -9,8 +9,7 @@ public enum CommitPhase {
   /** Waiting for the commit lock, and for room in the log. */
   QUEUE,
   /**
-   * Getting a revision and a place in the overlay; if commits are not synced, also all that
-   * follows.
+   * Getting a revision and a place in a memtable; if commits are not synced, also all that follows.
    */
   APPLY,
   /** Waiting until the record is in the log, and synced if commits are. */

@@ -214,7 +214,7 @@ public final class TransactionRegistry {
       return;
     }
     try {
-      if (!over.mayBeCommitted(state) || store.outcomes().find(outcomeId(over.ref())) == null) {
+      if (!over.mayBeCommitted(state) || store.idempotency().find(outcomeId(over.ref())) == null) {
         ended.add(over.ref(), over.end(state));
       }
     } finally {
@@ -262,7 +262,7 @@ public final class TransactionRegistry {
             transaction.pendingKeys());
     List<IdempotencyRecord> outcomes = new ArrayList<>(more.apply(ahead));
     if (transaction.options().isolation() != Isolation.READ_ONLY) {
-      store.outcomes().requireRoom();
+      store.idempotency().requireCapacity();
       outcomes.add(outcome(called.ref(), ahead, durableWithCommit));
     }
     return switch (transaction.commit(outcomes)) {
@@ -359,7 +359,7 @@ public final class TransactionRegistry {
       return remembered;
     }
     CommittedIdempotencyRecord outcome =
-        ID.matcher(ref.id()).matches() ? store.outcomes().find(outcomeId(ref)) : null;
+        ID.matcher(ref.id()).matches() ? store.idempotency().find(outcomeId(ref)) : null;
     if (outcome == null) {
       throw TransactionErrors.transactionNotFound();
     }

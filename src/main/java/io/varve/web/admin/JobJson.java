@@ -37,7 +37,7 @@ final class JobJson {
               description = "The size of the keys and values written, in bytes.",
               example = "1048576")
           long bytes,
-      @Schema(description = "The newest revision in the sorted files.", example = "913")
+      @Schema(description = "The newest revision in the SST files.", example = "913")
           long lastRevision,
       @Schema(description = "The duration of the last flush, in milliseconds.", example = "38")
           long lastDurationMs,

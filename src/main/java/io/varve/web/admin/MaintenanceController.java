@@ -54,7 +54,7 @@ final class MaintenanceController {
     this.pools = pools;
   }
 
-  @Operation(summary = "Write unflushed data to sorted files")
+  @Operation(summary = "Write unflushed data to SST files")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "200", description = "The result of this flush.")
   @PostMapping(path = "/v1/admin/flush", produces = MediaType.APPLICATION_JSON_VALUE)
@@ -86,13 +86,13 @@ final class MaintenanceController {
   }
 
   /**
-   * Begins to rewrite all sorted files, which may take long. The thread is a daemon: closing the
-   * store ends a compaction early.
+   * Begins to rewrite all SST files, which may take long. The thread is a daemon: closing the store
+   * ends a compaction early.
    */
   @Operation(
-      summary = "Compact the sorted files",
+      summary = "Compact the SST files",
       description =
-          "Starts to rewrite all sorted files, which frees the space of pruned versions. The job"
+          "Starts to rewrite all SST files, which frees the space of pruned versions. The job"
               + " continues after the answer.")
   @ApiErrors(ErrorCode.JOB_RUNNING)
   @ApiResponse(responseCode = "202", description = "The compaction has started.")

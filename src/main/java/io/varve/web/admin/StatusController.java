@@ -131,7 +131,7 @@ final class StatusController {
 
   @Schema(
       description =
-          "How far the sorted files lag behind. With the write-ahead log off, a crash would lose"
+          "How far the SST files lag behind. With the write-ahead log off, a crash would lose"
               + " this much.")
   record Lag(
       @Schema(description = "The number of revisions that are not flushed.", example = "13")
@@ -176,7 +176,7 @@ final class StatusController {
       @Schema(description = "The newest revision that can be read.", example = "913") long revision,
       @Schema(description = "The newest revision that survives a power failure.", example = "913")
           long durableRevision,
-      @Schema(description = "The newest revision in the sorted files.", example = "900")
+      @Schema(description = "The newest revision in the SST files.", example = "900")
           long flushedRevision,
       @Schema(description = "The oldest revision at which every read is exact.", example = "400")
           long prunedToRevision,
@@ -190,14 +190,14 @@ final class StatusController {
           long keys,
       @Schema(description = "The estimated number of versions of these keys.", example = "5100")
           long versions,
-      @Schema(description = "How far the sorted files lag behind.") Lag lag,
+      @Schema(description = "How far the SST files lag behind.") Lag lag,
       @Schema(
               description = "The estimated heap usage of unflushed data, in bytes.",
               example = "52000")
           long overlayBytes,
       @Schema(description = "The number of unflushed versions.", example = "40")
           long overlayVersions,
-      @Schema(description = "The size of the sorted files, in bytes.", example = "1048576")
+      @Schema(description = "The size of the SST files, in bytes.", example = "1048576")
           long sstBytes,
       @Schema(description = "The size of the commit log on disk, in bytes.", example = "1310720")
           long logBytes,

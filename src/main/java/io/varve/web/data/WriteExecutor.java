@@ -258,7 +258,7 @@ public final class WriteExecutor {
               : new StoredResponse(
                   response.status(), response.hasEtag(), read, fingerprint.bytes(), template);
       if (stored.isLarge()) {
-        session.store().outcomes().requireRoomForLarge();
+        session.store().idempotency().requireCapacityForLarge();
       }
       last = stored;
       return stored.toRecords(id, limits.idempotencyTtl());
@@ -276,7 +276,7 @@ public final class WriteExecutor {
       throws IOException {
     StoredResponse stored =
         StoredResponse.replay(
-            recorded, recorder.fingerprint, recorder.session.store().outcomes()::find);
+            recorded, recorder.fingerprint, recorder.session.store().idempotency()::find);
     if (stored.isLarge()) {
       recorder.reserve(stored.template().length);
     }

@@ -1,7 +1,7 @@
 package io.varve.web.watch;
 
-import io.varve.feed.Feed;
-import io.varve.feed.FeedEnd;
+import io.varve.feed.ChangeFeed;
+import io.varve.feed.FeedEndReason;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -17,7 +17,7 @@ public final class ReadinessMonitor {
   private static final Logger log = LoggerFactory.getLogger(ReadinessMonitor.class);
 
   private final BooleanSupplier isReady;
-  private final Supplier<Feed> feed;
+  private final Supplier<ChangeFeed> feed;
   private final long graceNanos;
   private final LongSupplier nanoTime;
 
@@ -31,7 +31,7 @@ public final class ReadinessMonitor {
    * @param grace how long the node may be not ready, as during an election, and keep its watches
    */
   public ReadinessMonitor(
-      BooleanSupplier isReady, Supplier<Feed> feed, Duration grace, LongSupplier nanoTime) {
+      BooleanSupplier isReady, Supplier<ChangeFeed> feed, Duration grace, LongSupplier nanoTime) {
     this.isReady = isReady;
     this.feed = feed;
     this.graceNanos = grace.toNanos();
@@ -46,7 +46,7 @@ public final class ReadinessMonitor {
     }
     wasReady = isReady.getAsBoolean();
     if (!wasReady && now - unreadySinceNanos >= graceNanos) {
-      int ended = feed.get().endOpenWatchers(FeedEnd.NOT_READY);
+      int ended = feed.get().endOpenWatchers(FeedEndReason.NOT_READY);
       if (ended > 0) {
         log.warn(
             "This node has not been ready for {} ms, so it ends its watches ({}). Their clients can"

@@ -7,7 +7,7 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.feed.FeedEnd;
+import io.varve.feed.FeedEndReason;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreId;
 import io.varve.security.AuthenticationMode;
@@ -209,6 +209,6 @@ final class WatchController {
    */
   @EventListener
   void stop(ContextClosedEvent event) {
-    stores.latest().feed().end(FeedEnd.SHUTTING_DOWN);
+    stores.latest().feed().end(FeedEndReason.SHUTTING_DOWN);
   }
 }

@@ -1,7 +1,7 @@
 package io.varve.web.watch;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.feed.FeedEnd;
+import io.varve.feed.FeedEndReason;
 import io.varve.model.Entry;
 import io.varve.web.data.EntryJson;
 import io.varve.web.http.ExpiryConverter;
@@ -195,7 +195,7 @@ sealed interface WatchJson {
       ACCESS_CHANGED,
       NOT_READY;
 
-      static Reason of(FeedEnd end) {
+      static Reason of(FeedEndReason end) {
         return switch (end) {
           case SHUTTING_DOWN -> SHUTTING_DOWN;
           case STORE_REPLACED -> STORE_REPLACED;

@@ -1,7 +1,7 @@
 package io.varve.web.watch;
 
-import io.varve.feed.Feed;
-import io.varve.feed.FeedEnd;
+import io.varve.feed.ChangeFeed;
+import io.varve.feed.FeedEndReason;
 import io.varve.feed.FeedEvent;
 import io.varve.feed.Watcher;
 import io.varve.model.ErrorCode;
@@ -74,7 +74,7 @@ final class WatchStreamer {
     try (Watcher watcher = watch(session.feed(), watch.range(), start)) {
       // Not for a mirror that resumes: it could keep the same part forever, an hour at a time.
       if (watch.mirror() != null && watch.start() instanceof WatchRequest.Start.Snapshot) {
-        watcher.keepLog();
+        watcher.pinLog();
       }
       var stream = new Stream(request, watch, caller, session, out);
       out.start();
@@ -82,7 +82,7 @@ final class WatchStreamer {
       try {
         last = goAway(stream.send(watcher, start));
       } catch (StoreException e) {
-        FeedEnd end = watcher.end();
+        FeedEndReason end = watcher.end();
         last = end == null ? failure(request, e) : goAway(Reason.of(end));
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
@@ -108,7 +108,7 @@ final class WatchStreamer {
     };
   }
 
-  private static Watcher watch(Feed feed, KeyRange range, Revision after) {
+  private static Watcher watch(ChangeFeed feed, KeyRange range, Revision after) {
     try {
       return feed.watch(range, after);
     } catch (StoreException e) {
@@ -190,7 +190,7 @@ final class WatchStreamer {
     private @Nullable Reason sendEntries(Watcher watcher, ReadView view) {
       KeyRange rest = watch.range();
       while (rest != null) {
-        FeedEnd end = watcher.end();
+        FeedEndReason end = watcher.end();
         if (end != null) {
           return Reason.of(end);
         }
@@ -225,7 +225,7 @@ final class WatchStreamer {
     /** Sends commits and progress. */
     private Reason streamCommits(Watcher watcher) throws InterruptedException {
       while (true) {
-        FeedEnd end = watcher.end(); // before the last look, so that nothing is left out
+        FeedEndReason end = watcher.end(); // before the last look, so that nothing is left out
         if (!caller.isUnchanged()) {
           return Reason.ACCESS_CHANGED;
         }

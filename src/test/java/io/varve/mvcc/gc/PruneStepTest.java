@@ -13,7 +13,7 @@ import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.CountingStorage;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +36,7 @@ final class PruneStepTest {
   /** An open cursor keeps the files that compactions replace, which can fill a small disk. */
   @Test
   void longHistory_isNotReadThroughOneCursor() {
-    try (SortedIngest files = storage.ingest(ColumnFamily.VERSIONS)) {
+    try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
       for (Key key : List.of(KEY, NEXT)) {
         for (long revision = VERSIONS; revision > 0; revision--) {
           files.put(
@@ -48,9 +48,9 @@ final class PruneStepTest {
     }
 
     PruneStep.Rule rule = new PruneStep.Rule(1, VERSIONS, VERSIONS, 0, true);
-    PruneStep.Outcome outcome = step.run(List.of(KEY, NEXT), rule);
+    PruneStep.Result result = step.run(List.of(KEY, NEXT), rule);
 
-    assertThat(outcome.versions()).as("each is found once").isEqualTo(2 * (VERSIONS - 1));
+    assertThat(result.versions()).as("each is found once").isEqualTo(2 * (VERSIONS - 1));
     assertThat(storage.mostBytes).isLessThan(PruneStep.MAX_CURSOR_BYTES + 2 * VALUE_BYTES);
   }
 }

@@ -61,16 +61,17 @@ final class RetentionFilterTest {
       long cutoff,
       @Nullable String snapshots,
       String drops,
-      long floor,
+      long safePoint,
       boolean deferred) {
-    RetentionFilter fate = new RetentionFilter(keepVersions, cutoff, longs(snapshots));
+    RetentionFilter filter = new RetentionFilter(keepVersions, cutoff, longs(snapshots));
 
     long[] versions = longs(revisions);
-    RetentionFilter.Verdict verdict = fate.judge(versions, new long[versions.length], tombstone);
+    RetentionFilter.Verdict verdict =
+        filter.evaluate(versions, new long[versions.length], tombstone);
 
     assertThat(marks(verdict.drops())).isEqualTo(drops);
     assertThat(verdict.dropped()).isEqualTo((int) drops.chars().filter(c -> c == 'x').count());
-    assertThat(verdict.floor()).isEqualTo(floor);
+    assertThat(verdict.safePoint()).isEqualTo(safePoint);
     assertThat(verdict.deferred()).isEqualTo(deferred);
   }
 
@@ -80,7 +81,7 @@ final class RetentionFilterTest {
   void judge_keepsTheValueOfARenewalThatStays(@Nullable String snapshots, String drops) {
     RetentionFilter.Verdict verdict =
         new RetentionFilter(1, 99, longs(snapshots))
-            .judge(new long[] {9, 8, 7, 5, 4, 3}, new long[] {7, 7, 0, 3, 3, 0}, false);
+            .evaluate(new long[] {9, 8, 7, 5, 4, 3}, new long[] {7, 7, 0, 3, 3, 0}, false);
 
     assertThat(marks(verdict.drops())).isEqualTo(drops);
   }
@@ -88,15 +89,15 @@ final class RetentionFilterTest {
   @Test
   void new_snapshotsChangedAfterwards() {
     long[] snapshots = {5};
-    RetentionFilter fate = new RetentionFilter(1, 99, snapshots);
+    RetentionFilter filter = new RetentionFilter(1, 99, snapshots);
     snapshots[0] = 1;
 
-    assertThat(fate.judge(new long[] {9, 5}, new long[2], false).dropped()).isZero();
+    assertThat(filter.evaluate(new long[] {9, 5}, new long[2], false).dropped()).isZero();
   }
 
   /**
-   * Whatever goes, every snapshot in use and every revision from the floor on reads the same as
-   * before; the rules are kept; and nothing stays that could go.
+   * Whatever goes, every snapshot in use and every revision from the safe point on reads the same
+   * as before; the rules are kept; and nothing stays that could go.
    */
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
@@ -145,7 +146,7 @@ final class RetentionFilterTest {
       RetentionFilter.Verdict verdict = judge(snapshots);
       RetentionFilter.Verdict free = judge(new long[0]);
       for (long at = 0; at <= MAX_REVISION + 4; at++) {
-        if (at >= verdict.floor() || Arrays.binarySearch(snapshots, at) >= 0) {
+        if (at >= verdict.safePoint() || Arrays.binarySearch(snapshots, at) >= 0) {
           assertThat(read(at, verdict.drops())).as("read at %d, %s", at, this).isEqualTo(read(at));
         }
       }
@@ -163,7 +164,8 @@ final class RetentionFilterTest {
       }
       assertThat(verdict.dropped()).isEqualTo(dropped);
       assertThat(verdict.deferred()).as("deferred, %s", this).isEqualTo(held);
-      assertThat(verdict.floor()).isLessThanOrEqualTo(Math.max(0, Math.min(cutoff, revisions[0])));
+      assertThat(verdict.safePoint())
+          .isLessThanOrEqualTo(Math.max(0, Math.min(cutoff, revisions[0])));
       assertThat(verdict.drops()[0])
           .as("the tombstone, %s", this)
           .isEqualTo(isBuried() && dropped == revisions.length);
@@ -171,7 +173,7 @@ final class RetentionFilterTest {
 
     private RetentionFilter.Verdict judge(long[] inUse) {
       return new RetentionFilter(keepVersions, cutoff, inUse)
-          .judge(revisions, new long[revisions.length], isNewest && tombstones[0]);
+          .evaluate(revisions, new long[revisions.length], isNewest && tombstones[0]);
     }
 
     private boolean isBuried() {

@@ -24,7 +24,7 @@ import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -44,37 +44,38 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests for {@link MemTableCursor}, {@link FlushedCursor} and {@link VersionScan}. */
 final class CursorTest {
   private final ReentrantLock commitLock = new ReentrantLock();
-  private final MemTables overlay = new MemTables(commitLock, 1 << 20);
+  private final MemTables memTables = new MemTables(commitLock, 1 << 20);
   private final InMemoryStorageService storage = InMemoryStorageService.create();
-  private final TombstoneRunCache runs = new TombstoneRunCache(overlay, 1);
+  private final TombstoneRunCache runs = new TombstoneRunCache(memTables, 1);
   private long revision;
 
   /** The whole history: for each key its versions by revision, null for a delete. */
   private final NavigableMap<Key, NavigableMap<Long, @Nullable Value>> model = new TreeMap<>();
 
   @Test
-  void overlayCursor_keysOfSeveralGenerations() {
+  void memTableCursor_keysOfSeveralMemTables() {
     commit(put("a", "1"), put("c", "1"));
-    overlay.freeze();
+    memTables.freeze();
     commit(put("b", "2"), put("c", "2"));
-    overlay.freeze();
+    memTables.freeze();
     commit(delete("a"), put("d", "3"));
 
-    assertThat(overlayKeys(KeyRange.ALL, false)).containsExactly("a", "b", "c", "d");
-    assertThat(overlayKeys(KeyRange.ALL, true)).containsExactly("d", "c", "b", "a");
-    assertThat(overlayKeys(new KeyRange(Key.of("b"), Key.of("d")), false))
+    assertThat(memTableKeys(KeyRange.ALL, false)).containsExactly("a", "b", "c", "d");
+    assertThat(memTableKeys(KeyRange.ALL, true)).containsExactly("d", "c", "b", "a");
+    assertThat(memTableKeys(new KeyRange(Key.of("b"), Key.of("d")), false))
         .containsExactly("b", "c");
-    assertThat(overlayKeys(new KeyRange(Key.of("b"), Key.of("d")), true)).containsExactly("c", "b");
-    assertThat(overlayKeys(new KeyRange(Key.of("bb"), Key.of("bc")), false)).isEmpty();
-    assertThat(overlayKeys(new KeyRange(Key.of("bb"), Key.of("bc")), true)).isEmpty();
-    assertThat(overlayKeys(new KeyRange(Key.of("x"), null), true)).isEmpty();
-    assertThat(overlayKeys(new KeyRange(null, Key.of("a")), false)).isEmpty();
+    assertThat(memTableKeys(new KeyRange(Key.of("b"), Key.of("d")), true))
+        .containsExactly("c", "b");
+    assertThat(memTableKeys(new KeyRange(Key.of("bb"), Key.of("bc")), false)).isEmpty();
+    assertThat(memTableKeys(new KeyRange(Key.of("bb"), Key.of("bc")), true)).isEmpty();
+    assertThat(memTableKeys(new KeyRange(Key.of("x"), null), true)).isEmpty();
+    assertThat(memTableKeys(new KeyRange(null, Key.of("a")), false)).isEmpty();
   }
 
   @Test
-  void overlayCursor_emptyOverlay() {
-    assertThat(overlayKeys(KeyRange.ALL, false)).isEmpty();
-    assertThat(overlayKeys(KeyRange.ALL, true)).isEmpty();
+  void memTableCursor_emptyMemTable() {
+    assertThat(memTableKeys(KeyRange.ALL, false)).isEmpty();
+    assertThat(memTableKeys(KeyRange.ALL, true)).isEmpty();
   }
 
   @Test
@@ -85,7 +86,7 @@ final class CursorTest {
 
   @Test
   void flushedCursor_reservedRowsAreNoKeys() {
-    try (SortedIngest files = storage.ingest(ColumnFamily.VERSIONS)) {
+    try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
       files.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(1));
       files.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(1));
       files.commit();
@@ -175,7 +176,7 @@ final class CursorTest {
     for (int round = 0; round < 120; round++) {
       commitRandom(random, keys);
       if (random.nextInt(6) == 0) {
-        overlay.freeze();
+        memTables.freeze();
       }
       if (random.nextInt(12) == 0) {
         flushAll();
@@ -185,7 +186,7 @@ final class CursorTest {
         boolean reverse = random.nextBoolean();
         long snapshot = random.nextBoolean() ? revision : random.nextLong(revision + 1);
         int limit = 1 + random.nextInt(6);
-        assertThat(scan(new VersionScan(overlay, runs, storage), range, reverse, snapshot, limit))
+        assertThat(scan(new VersionScan(memTables, runs, storage), range, reverse, snapshot, limit))
             .as("round %d, %s at %d", round, range, snapshot)
             .isEqualTo(expected(range, reverse, snapshot));
       }
@@ -200,7 +201,7 @@ final class CursorTest {
     for (int i = 0; i < keys; i++) {
       commit(put(String.format(Locale.ROOT, "k%05d", i), "v"));
       if (i == keys / 2) {
-        overlay.freeze();
+        memTables.freeze();
       }
     }
     var flushing =
@@ -226,7 +227,7 @@ final class CursorTest {
 
     List<Entry> found =
         scan(
-            new VersionScan(overlay, runs, flushing),
+            new VersionScan(memTables, runs, flushing),
             KeyRange.ALL,
             reverse,
             keys,
@@ -242,7 +243,7 @@ final class CursorTest {
   @Test
   void page_bounds() {
     commit(put("a", "1234"), put("b", "1234"), put("c", "1234"));
-    VersionScan scan = new VersionScan(overlay, runs, storage);
+    VersionScan scan = new VersionScan(memTables, runs, storage);
 
     ScanPage bytes = scan.page(KeyRange.ALL, new ScanOptions(10, 6, false), 1);
     assertThat(bytes.entries()).as("it may exceed the bytes by one entry").hasSize(2);
@@ -283,7 +284,7 @@ final class CursorTest {
     revision++;
     commitLock.lock();
     try {
-      overlay.apply(TestCommits.commit(revision, writes));
+      memTables.apply(TestCommits.commit(revision, writes));
       runs.written(List.of(writes));
     } finally {
       commitLock.unlock();
@@ -294,8 +295,8 @@ final class CursorTest {
   }
 
   private void flushAll() {
-    for (MemTable g = overlay.freeze(); g != null; g = overlay.view().oldestFrozen()) {
-      try (SortedIngest files = storage.ingest(ColumnFamily.VERSIONS)) {
+    for (MemTable g = memTables.freeze(); g != null; g = memTables.view().oldestImmutable()) {
+      try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
         ImmutableMemTables.KeyVisitor put =
             (key, versions) -> {
               for (VersionNode node : versions) {
@@ -307,13 +308,13 @@ final class CursorTest {
         new ImmutableMemTables(List.of(g)).forEachKey(put, put);
         files.commit();
       }
-      overlay.drop(g, Long.MAX_VALUE);
+      memTables.drop(g, Long.MAX_VALUE);
     }
   }
 
-  private List<String> overlayKeys(KeyRange range, boolean reverse) {
+  private List<String> memTableKeys(KeyRange range, boolean reverse) {
     List<String> keys = new ArrayList<>();
-    MemTableCursor cursor = new MemTableCursor(overlay.view(), range, reverse);
+    MemTableCursor cursor = new MemTableCursor(memTables.view(), range, reverse);
     for (Key key = cursor.key(); key != null; key = cursor.key()) {
       keys.add(key.toString());
       cursor.next();

@@ -7,7 +7,7 @@ import io.varve.model.Key;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -44,7 +44,7 @@ final class KeyCountEstimatorTest {
   }
 
   private static void write(StorageService storage, int from, int to, int versions) {
-    try (SortedIngest rows = storage.ingest(ColumnFamily.VERSIONS)) {
+    try (SstIngestion rows = storage.ingest(ColumnFamily.VERSIONS)) {
       for (int i = from; i < to; i++) {
         Key key = Key.of(String.format(Locale.ROOT, "key-%08d", i));
         for (int revision = versions; revision > 0; revision--) {

@@ -18,7 +18,7 @@ import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageRow;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -146,10 +146,10 @@ final class ReadCacheTest {
     return entry == null ? null : entry.value().utf8();
   }
 
-  /** An overlay over a storage, flushed by hand, that can be interrupted after a seek. */
+  /** A memtable over a storage, flushed by hand, that can be interrupted after a seek. */
   private static final class Fixture {
     private final ReentrantLock commitLock = new ReentrantLock();
-    private final MemTables overlay = new MemTables(commitLock, 1);
+    private final MemTables memTables = new MemTables(commitLock, 1);
     private final InMemoryStorageService storage = InMemoryStorageService.create();
     private int seeks;
     private @Nullable Runnable afterNextSeek;
@@ -157,7 +157,7 @@ final class ReadCacheTest {
     void apply(Commit commit) {
       commitLock.lock();
       try {
-        overlay.apply(commit);
+        memTables.apply(commit);
       } finally {
         commitLock.unlock();
       }
@@ -169,9 +169,9 @@ final class ReadCacheTest {
 
     void flushAndDrop(ReadCache cache, Commit commit) {
       apply(commit);
-      MemTable generation = overlay.freeze();
-      assertThat(generation).isNotNull();
-      try (SortedIngest files = storage.ingest(ColumnFamily.VERSIONS)) {
+      MemTable memTable = memTables.freeze();
+      assertThat(memTable).isNotNull();
+      try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
         for (Write write : commit.writes()) {
           files.put(
               VersionedKeyCodec.encode(write.key(), commit.revision()),
@@ -182,7 +182,7 @@ final class ReadCacheTest {
       for (Write write : commit.writes()) {
         cache.replace(write.key(), commit.revision(), write.value());
       }
-      overlay.drop(generation, Long.MAX_VALUE);
+      memTables.drop(memTable, Long.MAX_VALUE);
     }
 
     ReadCache freshCache() {
@@ -205,10 +205,10 @@ final class ReadCacheTest {
             }
           };
       return new VersionReader(
-          overlay,
+          memTables,
           cache,
           watched,
-          new CommitTimes(overlay, new Watermarks(), new TimeIndex(storage)));
+          new CommitTimes(memTables, new Watermarks(), new TimeIndex(storage)));
     }
   }
 }

@@ -28,15 +28,15 @@ final class RecentDeletesTest {
   private static final int LOOK_AFTER = 10;
 
   private final ReentrantLock commitLock = new ReentrantLock();
-  private final MemTables overlay = new MemTables(commitLock, 1 << 20);
-  private final TombstoneRunCache runs = new TombstoneRunCache(overlay, 1);
-  private final Watermarks visibility = new Watermarks();
+  private final MemTables memTables = new MemTables(commitLock, 1 << 20);
+  private final TombstoneRunCache runs = new TombstoneRunCache(memTables, 1);
+  private final Watermarks watermarks = new Watermarks();
   private final RecentDeletes spans =
       new RecentDeletes(
           runs,
-          new VersionScan(overlay, runs, InMemoryStorageService.create()),
+          new VersionScan(memTables, runs, InMemoryStorageService.create()),
           new SnapshotRegistry((_, _) -> false),
-          visibility,
+          watermarks,
           LOOK_AFTER);
   private long revision;
 
@@ -52,7 +52,7 @@ final class RecentDeletesTest {
     Commit commit = TestCommits.commit(++revision, writes.toArray(Write[]::new));
     commitLock.lock();
     try {
-      overlay.apply(commit);
+      memTables.apply(commit);
       spans.written(commit);
     } finally {
       commitLock.unlock();
@@ -65,8 +65,8 @@ final class RecentDeletesTest {
   }
 
   private void show(Commit commit) {
-    visibility.publish(commit.revision());
-    spans.look();
+    watermarks.publish(commit.revision());
+    spans.scanPending();
   }
 
   private void fill() {
@@ -78,7 +78,7 @@ final class RecentDeletesTest {
 
   /** Where a scan from {@code key} goes on, or null where it steps. */
   private @Nullable KeyRange behind(int key) {
-    return runs.behind(Key.of(key(key)), KeyRange.prefix(Key.of("q/")), false, revision);
+    return runs.restAfterRun(Key.of(key(key)), KeyRange.prefix(Key.of("q/")), false, revision);
   }
 
   private void assertKnown(int first, int last) {

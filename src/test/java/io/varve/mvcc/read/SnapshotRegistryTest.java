@@ -29,16 +29,16 @@ final class SnapshotRegistryTest {
   private final SnapshotRegistry registry = new SnapshotRegistry((_, _) -> false);
 
   @Test
-  void register_beforeTheFloorIsRaised() {
+  void register_beforeTheSafePointIsRaised() {
     var _ = registry.register(5);
 
-    assertThat(registry.raiseFloor(9)).containsExactly(5);
-    assertThat(registry.floor()).isEqualTo(9);
+    assertThat(registry.raiseSafePoint(9)).containsExactly(5);
+    assertThat(registry.safePoint()).isEqualTo(9);
   }
 
   @Test
-  void register_afterTheFloorIsRaised() {
-    registry.raiseFloor(9);
+  void register_afterTheSafePointIsRaised() {
+    registry.raiseSafePoint(9);
 
     StoreException failure =
         StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> registry.register(8));
@@ -51,9 +51,9 @@ final class SnapshotRegistryTest {
   }
 
   @Test
-  void register_belowTheFloorWhereAnotherReads() {
+  void register_belowTheSafePointWhereAnotherReads() {
     SnapshotRegistry.Lease first = registry.register(5);
-    registry.raiseFloor(9);
+    registry.raiseSafePoint(9);
 
     SnapshotRegistry.Lease second = registry.register(5);
     first.close();
@@ -68,7 +68,7 @@ final class SnapshotRegistryTest {
 
   @Test
   void register_revisionZero() {
-    registry.raiseFloor(9);
+    registry.raiseSafePoint(9);
 
     assertThat(registry.register(0).revision()).isZero();
   }
@@ -78,7 +78,7 @@ final class SnapshotRegistryTest {
   @ValueSource(longs = {1, 2})
   void register_twoUnconfirmedReaders(long seed) throws Exception {
     var random = new Random(seed);
-    registry.raiseFloor(1_000);
+    registry.raiseSafePoint(1_000);
     var start = new CyclicBarrier(2);
     try (ExecutorService pool = Executors.newFixedThreadPool(2)) {
       for (int round = 0; round < 3_000; round++) {
@@ -104,7 +104,7 @@ final class SnapshotRegistryTest {
 
   /** Whichever comes second sees the other: the reader is refused, or its revision is held. */
   @Test
-  void register_whileTheFloorIsRaised() throws Exception {
+  void register_whileTheSafePointIsRaised() throws Exception {
     var start = new CyclicBarrier(2);
     try (ExecutorService pool = Executors.newFixedThreadPool(1)) {
       for (int round = 1; round <= 5_000; round++) {
@@ -120,7 +120,7 @@ final class SnapshotRegistryTest {
                   }
                 });
         start.await();
-        long[] held = registry.raiseFloor(revision + 1);
+        long[] held = registry.raiseSafePoint(revision + 1);
         SnapshotRegistry.Lease lease = registered.get();
         if (lease != null) {
           assertThat(Arrays.binarySearch(held, revision)).isNotNegative();
@@ -147,7 +147,7 @@ final class SnapshotRegistryTest {
   @Test
   void oldestReader_leavesOutWhatOnlyKeeps() {
     assertThat(registry.oldestReader()).isEqualTo(Long.MAX_VALUE);
-    registry.register(5).onlyKeeps();
+    registry.register(5).retentionOnly();
     var _ = registry.resume(6);
     assertThat(registry.oldestReader()).isEqualTo(Long.MAX_VALUE);
     var _ = registry.register(7);
@@ -157,8 +157,8 @@ final class SnapshotRegistryTest {
   }
 
   @Test
-  void resume_belowTheFloor() {
-    registry.raiseFloor(9);
+  void resume_belowTheSafePoint() {
+    registry.raiseSafePoint(9);
     SnapshotRegistry.Lease kept = registry.resume(5);
 
     registry.register(5).close();
@@ -169,11 +169,11 @@ final class SnapshotRegistryTest {
   }
 
   @Test
-  void raiseFloor_neverLowersIt() {
-    registry.raiseFloor(9);
-    registry.raiseFloor(3);
+  void raiseSafePoint_neverLowersIt() {
+    registry.raiseSafePoint(9);
+    registry.raiseSafePoint(3);
 
-    assertThat(registry.floor()).isEqualTo(9);
+    assertThat(registry.safePoint()).isEqualTo(9);
   }
 
   @Test
@@ -182,7 +182,7 @@ final class SnapshotRegistryTest {
         new ForwardingStorageService(InMemoryStorageService.create()) {
           @Override
           public void write(StorageBatch batch) {
-            assertThat(registry.floor()).as("nobody is refused before it is on disk").isZero();
+            assertThat(registry.safePoint()).as("nobody is refused before it is on disk").isZero();
             super.write(batch);
           }
         };
@@ -191,36 +191,38 @@ final class SnapshotRegistryTest {
     new GcSafePoint(meta, registry).raise(9, 10, new long[0]);
 
     assertThat(meta.prunedTo()).isEqualTo(9);
-    assertThat(registry.floor()).isEqualTo(9);
+    assertThat(registry.safePoint()).isEqualTo(9);
   }
 
   @Test
   void raise_holdsWhatWasInUseBeforeAndAfter() {
-    GcSafePoint floor = new GcSafePoint(new StoreMeta(InMemoryStorageService.create()), registry);
+    GcSafePoint safePoint =
+        new GcSafePoint(new StoreMeta(InMemoryStorageService.create()), registry);
     SnapshotRegistry.Lease before = registry.register(3);
-    long[] planned = floor.held();
+    long[] planned = safePoint.held();
     before.close();
     var _ = registry.register(5);
     var _ = registry.register(3);
 
-    assertThat(floor.raise(9, 9, planned)).containsExactly(3, 5);
+    assertThat(safePoint.raise(9, 9, planned)).containsExactly(3, 5);
   }
 
   @Test
   void raise_aboveWhatIsVisible() {
-    GcSafePoint floor = new GcSafePoint(new StoreMeta(InMemoryStorageService.create()), registry);
+    GcSafePoint safePoint =
+        new GcSafePoint(new StoreMeta(InMemoryStorageService.create()), registry);
 
-    assertThatIllegalStateException().isThrownBy(() -> floor.raise(9, 8, new long[0]));
+    assertThatIllegalStateException().isThrownBy(() -> safePoint.raise(9, 8, new long[0]));
   }
 
   @Test
   void raise_lowerThanBefore() {
     StoreMeta meta = new StoreMeta(InMemoryStorageService.create());
-    GcSafePoint floor = new GcSafePoint(meta, registry);
-    floor.raise(9, 10, new long[0]);
-    floor.raise(0, 10, new long[0]);
+    GcSafePoint safePoint = new GcSafePoint(meta, registry);
+    safePoint.raise(9, 10, new long[0]);
+    safePoint.raise(0, 10, new long[0]);
 
     assertThat(meta.prunedTo()).isEqualTo(9);
-    assertThat(registry.floor()).isEqualTo(9);
+    assertThat(registry.safePoint()).isEqualTo(9);
   }
 }

@@ -35,10 +35,10 @@ final class TombstoneRunCacheTest {
   private static final KeyRange QUEUE = KeyRange.prefix(Key.of("q/"));
 
   private final ReentrantLock commitLock = new ReentrantLock();
-  private final MemTables overlay = new MemTables(commitLock, 1 << 24);
-  private final TombstoneRunCache runs = new TombstoneRunCache(overlay);
+  private final MemTables memTables = new MemTables(commitLock, 1 << 24);
+  private final TombstoneRunCache runs = new TombstoneRunCache(memTables);
   private final CountingStorage storage = new CountingStorage(InMemoryStorageService.create());
-  private final VersionScan scan = new VersionScan(overlay, runs, storage);
+  private final VersionScan scan = new VersionScan(memTables, runs, storage);
   private long revision;
 
   private static String key(int number) {
@@ -50,7 +50,7 @@ final class TombstoneRunCacheTest {
     Commit commit = TestCommits.commit(revision, writes);
     commitLock.lock();
     try {
-      overlay.apply(commit);
+      memTables.apply(commit);
       runs.written(commit.writes());
     } finally {
       commitLock.unlock();
@@ -58,7 +58,7 @@ final class TombstoneRunCacheTest {
   }
 
   private void flush() {
-    for (MemTable g = overlay.freeze(); g != null; g = overlay.view().oldestFrozen()) {
+    for (MemTable g = memTables.freeze(); g != null; g = memTables.view().oldestImmutable()) {
       try (var files = storage.ingest(ColumnFamily.VERSIONS)) {
         ImmutableMemTables.KeyVisitor put =
             (key, versions) -> {
@@ -71,7 +71,7 @@ final class TombstoneRunCacheTest {
         new ImmutableMemTables(List.of(g)).forEachKey(put, put);
         files.commit();
       }
-      overlay.drop(g, Long.MAX_VALUE);
+      memTables.drop(g, Long.MAX_VALUE);
     }
   }
 
@@ -162,9 +162,9 @@ final class TombstoneRunCacheTest {
     assertThat(head()).isEqualTo(key(5));
   }
 
-  /** The put is flushed and gone from the overlay, and so nothing can be told. */
+  /** The put is flushed and gone from the memtables, and so nothing can be told. */
   @Test
-  void learn_notBelowWhatTheOverlayRemembers() {
+  void learn_notBelowWhatTheMemTableRemembers() {
     fillAndDelete();
     long snapshot = revision;
     commit(put(key(5), "again"));

@@ -85,7 +85,7 @@ final class StoreMetaTest {
     assertThat(meta.logName()).as("there is none").isNull();
     StoreMeta.FullPrune scan = StoreMeta.FullPrune.start(new Retention(1, Duration.ZERO));
 
-    meta.logWasMade(meta.log(), scan);
+    meta.markLogCreated(meta.log(), scan);
 
     assertThat(rows())
         .contains("log=000000000000000101", "full-prune=000000010000000000000000000001");
@@ -93,7 +93,7 @@ final class StoreMetaTest {
     assertThat(meta.replaceLog(meta.log())).isEqualTo(new StoreMeta.LogRow(2, false));
     assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(2, false));
     assertThat(meta.logName()).isNull();
-    meta.logWasMade(meta.log(), null);
+    meta.markLogCreated(meta.log(), null);
     assertThat(rows()).contains("log=000000000000000201");
   }
 
@@ -103,8 +103,8 @@ final class StoreMetaTest {
     LostRevisions gone = new LostRevisions(new Revision(1), new Revision(1));
     assertThat(meta.lineageId()).isEqualTo(ID);
 
-    meta.beginAnew(StoreId.of(1), gone, 0, null);
-    meta.beginAnew(StoreId.of(2), gone, 0, null);
+    meta.resetForRestore(StoreId.of(1), gone, 0, null);
+    meta.resetForRestore(StoreId.of(2), gone, 0, null);
 
     assertThat(meta.lineageId()).isEqualTo(ID);
     assertThat(meta.openOrCreate(StoreId.of(3))).isEqualTo(StoreId.of(2));
@@ -113,17 +113,17 @@ final class StoreMetaTest {
   @Test
   void beginAnew_namesTheLogThatGoes() {
     meta.openOrCreate(ID);
-    meta.logWasMade(new StoreMeta.LogRow(7, false), null);
+    meta.markLogCreated(new StoreMeta.LogRow(7, false), null);
     LostRevisions gone = new LostRevisions(new Revision(5), new Revision(5));
 
-    meta.beginAnew(StoreId.of(1), gone, 0, "0000000000abcdef-0000000000000007");
+    meta.resetForRestore(StoreId.of(1), gone, 0, "0000000000abcdef-0000000000000007");
 
     assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(1, false));
     assertThat(meta.replacedLog()).isEqualTo("0000000000abcdef-0000000000000007");
-    meta.forgetReplacedLog();
+    meta.deleteReplacedLog();
     assertThat(meta.replacedLog()).isNull();
-    meta.beginAnew(StoreId.of(2), gone, 0, "x");
-    meta.beginAnew(StoreId.of(3), gone, 0, null);
+    meta.resetForRestore(StoreId.of(2), gone, 0, "x");
+    meta.resetForRestore(StoreId.of(3), gone, 0, null);
     assertThat(meta.replacedLog()).isNull();
   }
 
@@ -183,7 +183,7 @@ final class StoreMetaTest {
     LostRevisions first = new LostRevisions(new Revision(5), new Revision(16));
     LostRevisions second = new LostRevisions(new Revision(20), new Revision(32));
     storage.write(LostRevisionTable.put(new StorageBatch(), first, 1_000));
-    losses.settle();
+    losses.closeNewLosses();
     losses.add(second);
     losses.add(first); // known already
 

@@ -57,7 +57,7 @@ final class TimeIndexTest {
   }
 
   @Test
-  void addFlushed_generationsOfOneBatchShareASecond() {
+  void addFlushed_memTablesOfOneBatchShareASecond() {
     flush(commit(1, 1_100));
     flush(
         List.of(

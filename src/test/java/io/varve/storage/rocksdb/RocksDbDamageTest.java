@@ -122,7 +122,7 @@ final class RocksDbDamageTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {0, 0.1, 0.25, 0.5, 0.75, 0.9, 0.97, 0.98, 0.99, 0.999, 1})
-  void damagedSortedFile_isNamedAndNeverAnswersWrongly(double share) throws Exception {
+  void damagedSstFile_isNamedAndNeverAnswersWrongly(double share) throws Exception {
     Path directory = temporary.resolve("db");
     try (StorageService storage = RocksDbTestStore.open(directory)) {
       RocksDbTestStore.ingest(storage, VERSIONS, 0, ROWS);
@@ -151,7 +151,7 @@ final class RocksDbDamageTest {
   }
 
   @Test
-  void damagedSortedFile_failsEveryWayOfReading() throws Exception {
+  void damagedSstFile_failsEveryWayOfReading() throws Exception {
     Path directory = temporary.resolve("db");
     try (StorageService storage = RocksDbTestStore.open(directory)) {
       RocksDbTestStore.ingest(storage, VERSIONS, 0, 4);
@@ -284,7 +284,7 @@ final class RocksDbDamageTest {
   }
 
   @Test
-  void missingSortedFile_stopsTheOpen() throws Exception {
+  void missingSstFile_stopsTheOpen() throws Exception {
     Path directory = temporary.resolve("db");
     try (StorageService storage = RocksDbTestStore.open(directory)) {
       RocksDbTestStore.ingest(storage, VERSIONS, 0, ROWS);
@@ -378,12 +378,12 @@ final class RocksDbDamageTest {
     Path logs = Files.createDirectory(temporary.resolve("logs"));
     Files.write(logs.resolve("999999.log"), whole);
     Files.write(logs.resolve("1000000.log"), torn);
-    WriteAheadLogs.requireWhole(logs);
+    WalVerifier.requireIntact(logs);
 
     Files.write(logs.resolve("999999.log"), torn);
     Files.write(logs.resolve("1000000.log"), whole);
     assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(() -> WriteAheadLogs.requireWhole(logs))
+        .isThrownBy(() -> WalVerifier.requireIntact(logs))
         .withMessageContaining("999999.log");
   }
 

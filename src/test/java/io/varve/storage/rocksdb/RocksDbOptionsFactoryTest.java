@@ -160,7 +160,7 @@ final class RocksDbOptionsFactoryTest {
   }
 
   @Test
-  void sortedFiles_areWrittenLikeThoseOfACompaction() throws RocksDBException {
+  void sstFiles_areWrittenLikeThoseOfACompaction() throws RocksDBException {
     var handles = new RocksDbHandles();
     try {
       var options = new RocksDbOptionsFactory(RocksDbTestStore.settings(directory), handles);
@@ -182,11 +182,15 @@ final class RocksDbOptionsFactoryTest {
   }
 
   private void ingestTwoRows(RocksDbDatabase database) {
-    var gate = new OperationGate();
+    var barrier = new CloseBarrier();
     String prefix = directory.resolve("test-").toString();
     try (var ingest =
         new RocksDbIngest(
-            database.ingestTarget(VERSIONS), prefix, gate, gate.enter(), new FirstCorruption())) {
+            database.ingestTarget(VERSIONS),
+            prefix,
+            barrier,
+            barrier.enter(),
+            new FirstCorruption())) {
       ingest.put(RocksDbTestStore.key(1), new byte[10_000]); // compresses
       ingest.put(RocksDbTestStore.key(2), new byte[10_000]);
       ingest.commit();

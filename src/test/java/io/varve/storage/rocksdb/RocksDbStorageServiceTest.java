@@ -10,7 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import io.varve.model.status.StorageStats;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -42,7 +42,7 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
 
   @Test
   void ingest_severalFilesAreOneStep() {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       for (int i = 0; i < 1_000; i++) {
         ingest.put(RocksDbTestStore.key(i), RocksDbTestStore.value(i));
       }
@@ -60,7 +60,7 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
     RocksDbTestStore.ingest(storage, VERSIONS, 0, 1_000);
     assertThat(RocksDbTestStore.files(staging(), "")).isEmpty();
 
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.put(bytes("a"), bytes("1"));
       assertThat(RocksDbTestStore.files(staging(), "")).hasSize(1);
     }
@@ -69,7 +69,7 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
 
   @Test
   void ingest_movesItsFiles() throws Exception {
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       ingest.put(bytes("a"), bytes("1"));
       Object written = fileKey(RocksDbTestStore.files(staging(), ".sst").getFirst());
       ingest.commit();
@@ -82,7 +82,7 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
   @Test
   void ingest_failedHalfWay() throws Exception {
     Files.delete(staging());
-    try (SortedIngest ingest = storage.ingest(VERSIONS)) {
+    try (SstIngestion ingest = storage.ingest(VERSIONS)) {
       assertThatExceptionOfType(StoreException.class)
           .isThrownBy(() -> ingest.put(bytes("a"), bytes("1")))
           .satisfies(e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_IO));

@@ -3,7 +3,7 @@ package io.varve.storage.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.SortedIngest;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class RocksDbTestStore {
 
   /** Ingests the rows from one number, inclusive, to another, exclusive. */
   static void ingest(StorageService storage, ColumnFamily family, int from, int to) {
-    try (SortedIngest ingest = storage.ingest(family)) {
+    try (SstIngestion ingest = storage.ingest(family)) {
       for (int number = from; number < to; number++) {
         ingest.put(key(number), value(number));
       }
@@ -58,7 +58,7 @@ final class RocksDbTestStore {
 
   /** Ingests deletes of the rows from one number, inclusive, to another, exclusive. */
   static void ingestDeletes(StorageService storage, ColumnFamily family, int from, int to) {
-    try (SortedIngest ingest = storage.ingest(family)) {
+    try (SstIngestion ingest = storage.ingest(family)) {
       for (int number = from; number < to; number++) {
         ingest.delete(key(number));
       }

@@ -508,7 +508,7 @@ final class TransactionRegistryTest {
     assertFinished(id, "CONFLICTED");
     StoreFailure.expect(ErrorCode.TRANSACTION_FINISHED, () -> registry.rollback(of(id)));
     assertThat(manager.value("b")).isNull();
-    assertThat(manager.store.outcomes().count()).isZero();
+    assertThat(manager.store.idempotency().count()).isZero();
     assertNothingOpen();
   }
 
@@ -530,11 +530,11 @@ final class TransactionRegistryTest {
             });
 
     assertThat(seen).containsExactly(new CommittedTransaction(id, rev(0), true, rev(0), List.of()));
-    CommittedIdempotencyRecord kept = manager.store.outcomes().find(more);
+    CommittedIdempotencyRecord kept = manager.store.idempotency().find(more);
     assertThat(kept).isNotNull();
     assertThat(kept.revision()).isEqualTo(done.revision().value());
     assertThat(kept.record().content()).containsExactly(7);
-    assertThat(manager.store.outcomes().count()).isEqualTo(2);
+    assertThat(manager.store.idempotency().count()).isEqualTo(2);
   }
 
   @Test
@@ -579,7 +579,7 @@ final class TransactionRegistryTest {
     assertThat(manager.value("b")).isNull();
     assertThat(commit(begin(READ_ONLY)).revision()).as("it keeps none").isEqualTo(rev(1));
     manager.clockMs.addAndGet(HOUR.toMillis());
-    manager.store.expireOutcomes();
+    manager.store.expireIdempotencyRecords();
     commit(second);
     assertThat(manager.value("b")).isEqualTo("1");
     assertNothingOpen();

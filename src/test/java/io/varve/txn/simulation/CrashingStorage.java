@@ -6,8 +6,8 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.SortedIngest;
-import io.varve.storage.SortedRows;
+import io.varve.storage.SortedRowWriter;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
@@ -114,7 +114,7 @@ final class CrashingStorage implements StorageService {
   }
 
   @Override
-  public SortedIngest ingest(ColumnFamily family) {
+  public SstIngestion ingest(ColumnFamily family) {
     requireAlive();
     return new CrashingIngest(inner.ingest(family));
   }
@@ -163,10 +163,10 @@ final class CrashingStorage implements StorageService {
     }
   }
 
-  private final class CrashingIngest implements SortedIngest {
-    private final SortedIngest files;
+  private final class CrashingIngest implements SstIngestion {
+    private final SstIngestion files;
 
-    CrashingIngest(SortedIngest files) {
+    CrashingIngest(SstIngestion files) {
       this.files = files;
     }
 
@@ -186,7 +186,7 @@ final class CrashingStorage implements StorageService {
     }
 
     @Override
-    public SortedRows rest() {
+    public SortedRowWriter rest() {
       return files.rest();
     }
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Files that are cut short or changed: a store opens at the state of one revision, or says what is
  * wrong, and never gives a wrong answer. The damage is done to what a kill has left, with some
- * commits in sorted files and some in the commit log only.
+ * commits in SST files and some in the commit log only.
  */
 @ExtendWith(NoLeaks.class)
 final class DamagedStoreTest {
@@ -253,7 +253,7 @@ final class DamagedStoreTest {
           if (store.store().stateReason().contains("write-ahead log (db/*.log)")) {
             assertThat(damaged.getParent()).isEqualTo(db(copy));
             errors.removeIf(
-                error -> error.code() == ErrorCode.REVISION_PRUNED); // the floor is lost
+                error -> error.code() == ErrorCode.REVISION_PRUNED); // the safe point is lost
           }
           errors.forEach(error -> assertNames(error, damaged));
           failedReads += errors.isEmpty() ? 0 : 1;
@@ -289,18 +289,18 @@ final class DamagedStoreTest {
       return; // cut off by the damage, it names some of the column families only
     }
     assertThat(error.code()).as(error.toString()).isEqualTo(ErrorCode.STORAGE_CORRUPTED);
-    // Damage to CURRENT may read as the name of a manifest that is not there, and where a sorted
-    // file has a wrong description of itself, the engine suspects the manifest that names it.
+    // Damage to CURRENT may read as the name of a manifest that is not there, and where an SST file
+    // has a wrong description of itself, the engine suspects the manifest that names it.
     assertThat(error.detail()).containsAnyOf(name, "MANIFEST");
   }
 
   /**
-   * A prune raises the floor and then removes versions. The row that says so may be lost at the end
-   * of the log; the versions are gone all the same, so reads below must still be refused.
+   * A prune raises the safe point and then removes versions. The row that says so may be lost at
+   * the end of the log; the versions are gone all the same, so reads below must still be refused.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 200, 1_000})
-  void shortenedLogAfterAPrune_doesNotForgetTheFloor(int bytes) throws Exception {
+  void shortenedLogAfterAPrune_doesNotForgetTheSafePoint(int bytes) throws Exception {
     Path directory = temporary.resolve("pruned");
     StoreFiles.copyAsKilled(killed, directory);
     Path copy = temporary.resolve("damaged");

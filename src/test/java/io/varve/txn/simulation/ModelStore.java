@@ -95,7 +95,7 @@ final class ModelStore {
     }
 
     /** Heap bytes that the store estimates for it. */
-    long overlayBytes() {
+    long memTableBytes() {
       long bytes = outcomes.stream().mapToLong(IdempotencyRecord::estimateBytes).sum();
       for (var write : writes.entrySet()) {
         int value = write.getValue().map(Value::length).orElse(0);
@@ -123,8 +123,8 @@ final class ModelStore {
   /** No revision up to here may be given out again. */
   private long highestSeen;
 
-  /** The highest floor that the rules applied so far allow. */
-  private long floorAllowed;
+  /** The highest safe point that the rules applied so far allow. */
+  private long safePointAllowed;
 
   /** Of a second that lies wholly below this revision, the milliseconds may be forgotten. */
   private long thinnedBelow;
@@ -326,8 +326,8 @@ final class ModelStore {
     thinnedBelow = Math.max(thinnedBelow, revision);
   }
 
-  long floorAllowed() {
-    return floorAllowed;
+  long safePointAllowed() {
+    return safePointAllowed;
   }
 
   /**
@@ -343,7 +343,7 @@ final class ModelStore {
 
   /** Notes which of the versions up to {@code upTo} may go. */
   void apply(int keepVersions, long cutoff, long upTo, NavigableSet<Long> held, boolean buries) {
-    floorAllowed = Math.max(floorAllowed, cutoff);
+    safePointAllowed = Math.max(safePointAllowed, cutoff);
     for (Key key : versions.keySet()) {
       List<Long> all = versionsOf(key).stream().filter(revision -> revision <= upTo).toList();
       if (all.isEmpty()) {

@@ -38,7 +38,7 @@ final class SimulatedIdempotency {
   }
 
   private IdempotencyTable table() {
-    return sim.store.store().outcomes();
+    return sim.store.store().idempotency();
   }
 
   private static IdempotencyId name(int number) {
@@ -116,7 +116,7 @@ final class SimulatedIdempotency {
   void expire() {
     long now = sim.clock.millis();
     long due = sim.attempt(() -> ends().stream().filter(end -> end.timeMs() <= now).count()).get();
-    int removed = sim.attempt(() -> sim.store.store().expireOutcomes()).get();
+    int removed = sim.attempt(() -> sim.store.store().expireIdempotencyRecords()).get();
     assertThat(removed).as("outcomes removed").isEqualTo((int) due);
     assertThat(sim.attempt(this::ends).get()).allMatch(end -> end.timeMs() > now);
     if (removed > 0) {

@@ -45,7 +45,7 @@ final class SimulatedMaintenance {
     long versions = unflushed.stream().mapToLong(commit -> commit.writes().size()).sum();
     assertThat(result.versions() + result.collapsed()).isEqualTo(versions);
     if (!unflushed.isEmpty()) {
-      long bytes = unflushed.stream().mapToLong(ModelStore.ModelCommit::overlayBytes).sum();
+      long bytes = unflushed.stream().mapToLong(ModelStore.ModelCommit::memTableBytes).sum();
       transactions.flushed(model.visible(), bytes);
       sim.count(result.collapsed() > 0 ? "flush that leaves versions out" : "flush");
     }
@@ -69,7 +69,7 @@ final class SimulatedMaintenance {
   private LogTrimPolicy someTrim() {
     return random.nextInt(4) > 0
         ? LogTrimPolicy.BY_SETTINGS
-        : random.nextBoolean() ? LogTrimPolicy.DONE_WITH : LogTrimPolicy.FLUSHED;
+        : random.nextBoolean() ? LogTrimPolicy.PRUNED : LogTrimPolicy.FLUSHED;
   }
 
   private PruneResult dryRun(PruneRequest request) {
@@ -111,7 +111,7 @@ final class SimulatedMaintenance {
     try {
       result = sim.attempt(() -> sim.store.store().prune(request)).get();
     } catch (Simulation.Crash e) {
-      model.thinnedBelow(model.floorAllowed()); // it may have got that far
+      model.thinnedBelow(model.safePointAllowed()); // it may have got that far
       throw e;
     }
     model.thinnedBelow(result.prunedTo().value());

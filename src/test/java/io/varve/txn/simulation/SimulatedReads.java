@@ -202,7 +202,7 @@ final class SimulatedReads {
     if (refusal != null) {
       sim.count(refusal.name());
     } else if (revision < sim.prunedTo && revision != 0) {
-      sim.count("read of a held revision below the floor");
+      sim.count("read of a held revision below the safe point");
     }
   }
 

@@ -1,7 +1,7 @@
 package io.varve.txn.simulation;
 
-import io.varve.feed.Feed;
-import io.varve.feed.FeedEnd;
+import io.varve.feed.ChangeFeed;
+import io.varve.feed.FeedEndReason;
 import io.varve.feed.FeedLimits;
 import io.varve.log.file.DiskLogDirectory;
 import io.varve.log.file.LogDirectory;
@@ -51,7 +51,7 @@ public final class SimulatedStore {
   private @Nullable CrashingStorage storage;
   private @Nullable MvccStore store;
   private @Nullable StoreTransactionManager manager;
-  private @Nullable Feed feed;
+  private @Nullable ChangeFeed feed;
 
   /** {@code seed}: what a power failure leaves of the log follows from it. */
   SimulatedStore(Path root, boolean onRocksDb, SimulationClock clock, long seed) {
@@ -113,7 +113,7 @@ public final class SimulatedStore {
             ID,
             listener);
     manager = StoreTransactionManager.start(store, transactions, clock::nanoTime);
-    feed = new Feed(store.durableCommits(), TIGHT, new SplittableRandom(SEGMENT_BYTES));
+    feed = new ChangeFeed(store.commitReader(), TIGHT, new SplittableRandom(SEGMENT_BYTES));
   }
 
   private StorageService engine() {
@@ -142,7 +142,7 @@ public final class SimulatedStore {
     return Objects.requireNonNull(manager);
   }
 
-  Feed feed() {
+  ChangeFeed feed() {
     return Objects.requireNonNull(feed);
   }
 
@@ -159,7 +159,7 @@ public final class SimulatedStore {
 
   void close() {
     if (feed != null) {
-      feed.end(FeedEnd.SHUTTING_DOWN);
+      feed.end(FeedEndReason.SHUTTING_DOWN);
     }
     if (manager != null) {
       manager.close();

@@ -50,8 +50,8 @@ final class SimulatedTransactions {
   private final Random random;
   private final ModelStore model;
 
-  /** Generations that were flushed since the store was opened: last revision and bytes. */
-  private final List<long[]> flushedGenerations = new ArrayList<>();
+  /** Memtables that were flushed since the store was opened: last revision and bytes. */
+  private final List<long[]> flushedMemTables = new ArrayList<>();
 
   SimulatedTransactions(Simulation sim) {
     this.sim = sim;
@@ -64,11 +64,11 @@ final class SimulatedTransactions {
   }
 
   void opened() {
-    flushedGenerations.clear();
+    flushedMemTables.clear();
   }
 
   void flushed(long lastRevision, long bytes) {
-    flushedGenerations.add(new long[] {lastRevision, bytes});
+    flushedMemTables.add(new long[] {lastRevision, bytes});
   }
 
   // Interactive transactions.
@@ -393,22 +393,22 @@ final class SimulatedTransactions {
   }
 
   private boolean isStalled() {
-    return sim.store.store().overlayBytes() >= sim.settings.overlay().maxBytes();
+    return sim.store.store().memTableBytes() >= sim.settings.memTableLimits().maxBytes();
   }
 
   /** Whether the store has forgotten commits after the snapshot; only the bound excuses that. */
   private boolean isTooOld(ModelTransaction twin) {
     if (!twin.hasWrites()
-        || twin.snapshot >= sim.store.store().commits().overlay().conflictFloor()) {
+        || twin.snapshot >= sim.store.store().commits().memTables().conflictHorizon()) {
       return false;
     }
     long bytes = 0;
-    for (long[] generation : flushedGenerations) {
-      bytes += generation[0] > twin.snapshot ? generation[1] : 0;
+    for (long[] memTable : flushedMemTables) {
+      bytes += memTable[0] > twin.snapshot ? memTable[1] : 0;
     }
     assertThat(bytes)
         .as("bytes of recent commits that had to be forgotten")
-        .isGreaterThan(sim.settings.overlay().flushBytes());
+        .isGreaterThan(sim.settings.memTableLimits().flushBytes());
     return true;
   }
 

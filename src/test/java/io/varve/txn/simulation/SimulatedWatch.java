@@ -2,7 +2,7 @@ package io.varve.txn.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.feed.Feed;
+import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedEvent;
 import io.varve.feed.Watcher;
 import io.varve.model.Entry;
@@ -29,7 +29,7 @@ final class SimulatedWatch {
   /** Whether the position was told, and so is durable; and not drawn. */
   private boolean isTold;
 
-  private @Nullable Feed feed;
+  private @Nullable ChangeFeed feed;
   private @Nullable Watcher watcher;
 
   SimulatedWatch(Simulation sim) {

@@ -262,7 +262,7 @@ final class Simulation {
     Long held = held().floor(revision);
     return held != null
         && (held == revision
-            || (held >= store.store().durableCommits().base()
+            || (held >= store.store().commitReader().base()
                 && model.commitsAbove(held).stream()
                     .takeWhile(commit -> commit.revision() <= revision)
                     .allMatch(commit -> commit.writes().isEmpty())));

@@ -256,7 +256,7 @@ final class SimulationRun {
     return new MvccSettings(
         sim.store.directory(),
         from.durability(),
-        from.overlay(),
+        from.memTableLimits(),
         from.cacheMaxBytes(),
         from.retention(),
         from.log(),
@@ -365,7 +365,7 @@ final class SimulationRun {
     assertThat(flushed).as("flushed").isLessThanOrEqualTo(visible);
     assertThat(status.revisions().prunedTo().value())
         .as("pruned to")
-        .isBetween(sim.prunedTo, Math.min(visible, model.floorAllowed()));
+        .isBetween(sim.prunedTo, Math.min(visible, model.safePointAllowed()));
     sim.prunedTo = status.revisions().prunedTo().value();
     assertThat(status.revisions().lost()).as("lost ranges").isEqualTo(lostRanges);
     assertThat(status.snapshots().open())

@@ -88,7 +88,7 @@ final class SimulationTest {
             "REVISION_IN_FUTURE",
             "REVISION_LOST",
             "REVISION_PRUNED",
-            "read of a held revision below the floor",
+            "read of a held revision below the safe point",
             "hold",
             "hold that is released",
             "hold whose time is up",

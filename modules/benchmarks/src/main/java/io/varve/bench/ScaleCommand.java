@@ -133,7 +133,7 @@ final class ScaleCommand implements Callable<Integer> {
     work.run();
     System.out.printf(
         Locale.ROOT,
-        "%s: %.1f s, CPU %.1f s, compacted %d MiB; then sorted files %d MiB, RSS %d MiB%n",
+        "%s: %.1f s, CPU %.1f s, compacted %d MiB; then SST files %d MiB, RSS %d MiB%n",
         what,
         secondsSince(began),
         (Trial.cpuNanos() - cpu) / 1e9,

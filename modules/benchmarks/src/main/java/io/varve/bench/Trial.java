@@ -30,7 +30,7 @@ import org.HdrHistogram.Histogram;
 final class Trial implements AutoCloseable {
   static final String TABLE_HEAD =
       """
-      | | Operations/s | p99, µs | Longest, ms | CPU an operation, µs | Compacted an operation, B | Sorted files, MiB |
+      | | Operations/s | p99, µs | Longest, ms | CPU an operation, µs | Compacted an operation, B | SST files, MiB |
       |---|---:|---:|---:|---:|---:|---:|\
       """;
 

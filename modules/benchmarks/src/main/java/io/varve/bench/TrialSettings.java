@@ -35,16 +35,16 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
             .withMaxBackgroundJobs(
                 (int) changes.take("rocksdb.max-background-jobs", engine.maxBackgroundJobs()));
     MvccSettings defaults = MvccSettings.defaults(directory);
-    MemTableLimits overlay = defaults.overlay();
+    MemTableLimits memTableLimits = defaults.memTableLimits();
     long versions = changes.take("prune.keep-versions", defaults.retention().keepVersions());
     MvccSettings store =
         new MvccSettings(
             directory,
             changes.takeDurability(),
             new MemTableLimits(
-                changes.take("flush.max-bytes", overlay.flushBytes()),
-                overlay.flushCommits(),
-                changes.take("memtable.max-bytes", overlay.maxBytes())),
+                changes.take("flush.max-bytes", memTableLimits.flushBytes()),
+                memTableLimits.flushCommits(),
+                changes.take("memtable.max-bytes", memTableLimits.maxBytes())),
             changes.take("cache.max-bytes", defaults.cacheMaxBytes()),
             new Retention((int) versions, Duration.ZERO),
             defaults.log(),

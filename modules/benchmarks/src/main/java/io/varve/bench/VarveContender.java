@@ -126,7 +126,7 @@ final class VarveContender implements Contender {
     return new MvccSettings(
         directory,
         durability,
-        defaults.overlay(),
+        defaults.memTableLimits(),
         READ_CACHE_BYTES,
         new Retention(1, Duration.ZERO),
         defaults.log(),
@@ -270,8 +270,8 @@ final class VarveContender implements Contender {
           case SYNC_ON_INTERVAL -> "log on, synced every 100 ms";
           case SYNC_ON_COMMIT -> "log on, synced before a commit is acknowledged";
         });
-    MemTableLimits overlay = MvccSettings.defaults(Path.of("")).overlay();
-    settings.put("overlay", "flushed at " + (overlay.flushBytes() >> 20) + " MiB");
+    MemTableLimits memTableLimits = MvccSettings.defaults(Path.of("")).memTableLimits();
+    settings.put("memtable", "flushed at " + (memTableLimits.flushBytes() >> 20) + " MiB");
     settings.put("readCache", (READ_CACHE_BYTES >> 20) + " MiB, in the heap");
     settings.put("blockCache", (BLOCK_CACHE_BYTES >> 20) + " MiB");
     settings.put("compression", "LZ4 on every level");

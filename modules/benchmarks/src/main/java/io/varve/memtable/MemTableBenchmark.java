@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The overlay with up to 100 000 keys of 16 bytes, one write a commit, keys at random. */
+/** The memtables with up to 100 000 keys of 16 bytes, one write a commit, keys at random. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)
@@ -47,7 +47,7 @@ public class MemTableBenchmark {
 
   private long revision;
 
-  /** Makes the keys and fills one overlay. */
+  /** Makes the keys and fills one memtable. */
   @Setup
   public void fill() {
     full = new MemTables(commitLock, MAX_RETIRED_BYTES);
@@ -61,11 +61,11 @@ public class MemTableBenchmark {
     filling = new MemTables(commitLock, MAX_RETIRED_BYTES);
   }
 
-  private void apply(MemTables overlay, long at, Write write) {
+  private void apply(MemTables memTables, long at, Write write) {
     Commit commit = new Commit(at, at - 1, TIME_MS, null, null, List.of(write));
     commitLock.lock();
     try {
-      overlay.apply(commit);
+      memTables.apply(commit);
     } finally {
       commitLock.unlock();
     }

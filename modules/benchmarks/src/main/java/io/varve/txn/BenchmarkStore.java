@@ -22,9 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
-/**
- * A store in a directory of its own, which goes with it. It flushes when the overlay asks for it.
- */
+/** A store in a directory of its own, which goes with it. It flushes when the store asks for it. */
 public final class BenchmarkStore implements AutoCloseable {
   private static final int KEY_BYTES = 16;
   private static final int VALUE_BYTES = 64;
@@ -65,7 +63,7 @@ public final class BenchmarkStore implements AutoCloseable {
     return new MvccSettings(
         directory,
         durability,
-        defaults.overlay(),
+        defaults.memTableLimits(),
         cacheMaxBytes,
         defaults.retention(),
         defaults.log(),

@@ -31,7 +31,7 @@ public class PointReadBenchmark {
 
   /** Where the version is found. */
   public enum Place {
-    OVERLAY,
+    MEMTABLE,
     CACHE,
     STORAGE
   }
@@ -46,7 +46,7 @@ public class PointReadBenchmark {
   public void load() throws IOException {
     store = new BenchmarkStore(Durability.FLUSH_ONLY, place == Place.STORAGE ? 0 : CACHE_BYTES);
     store.load(KEYS);
-    if (place != Place.OVERLAY) {
+    if (place != Place.MEMTABLE) {
       store.flush();
     }
   }

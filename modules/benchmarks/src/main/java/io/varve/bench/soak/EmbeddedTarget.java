@@ -103,7 +103,10 @@ final class EmbeddedTarget implements SoakTarget {
             plan,
             new FlushJob(() -> store, 0),
             new PruneJob(() -> store, PRUNE_BUDGET),
-            () -> registry.expireOverdue() + manager.expireOverdue() + store.expireOutcomes(),
+            () ->
+                registry.expireOverdue()
+                    + manager.expireOverdue()
+                    + store.expireIdempotencyRecords(),
             signal);
     return new Opened(store, manager, new EmbeddedStore(manager, registry), maintenance);
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param residentBytes memory that the system has given to the process
  * @param fileDescriptors that are open
  * @param openHandles native objects that are open
- * @param sstBytes bytes of sorted files
+ * @param sstBytes bytes of SST files
  * @param revision the newest
  * @param memory bytes of the parts of memory that are known
  */

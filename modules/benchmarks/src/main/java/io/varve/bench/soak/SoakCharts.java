@@ -43,8 +43,8 @@ final class SoakCharts {
             .svg());
     charts.put(
         "soak-disk.svg",
-        new LineChart("Sorted files on disk", "MiB")
-            .line("bytes of all sorted files", figure(samples, Figures::sstBytes, MEBIBYTE))
+        new LineChart("SST files on disk", "MiB")
+            .line("bytes of all SST files", figure(samples, Figures::sstBytes, MEBIBYTE))
             .svg());
     charts.put(
         "soak-handles.svg",

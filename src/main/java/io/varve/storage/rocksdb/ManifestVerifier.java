@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Checks RocksDB's MANIFEST, and the file CURRENT that names it, before a start. Thread-safe. */
-final class Manifest {
+final class ManifestVerifier {
   /*
    * RocksDB takes a record that it cannot read for the end of the MANIFEST, and deletes the SST
    * files that only later records name. A valid record after an invalid one shows such damage.
@@ -44,19 +44,19 @@ final class Manifest {
   /** The oldest write-ahead log when the length was last noted; null if it was never noted. */
   private volatile @Nullable Path oldestLog;
 
-  Manifest(Path directory) {
+  ManifestVerifier(Path directory) {
     this.directory = directory;
   }
 
   /** Throws {@code STORAGE_CORRUPTED} unless all that was synced to the MANIFEST can be read. */
-  void requireWhole() throws IOException {
+  void requireIntact() throws IOException {
     String name = currentName();
     if (name == null || !Files.exists(directory.resolve(name))) {
       throw notFound(name);
     }
     byte[] content = Files.readAllBytes(directory.resolve(name));
-    int valid = WriteAheadLogs.validBytes(content);
-    if (WriteAheadLogs.isDamagedAt(content, valid) || valid < syncedBytes(name)) {
+    int valid = WalVerifier.validBytes(content);
+    if (WalVerifier.isDamagedAt(content, valid) || valid < syncedBytes(name)) {
       throw StoreErrors.corrupted(
           "File %s is damaged or cut short at byte %s.".formatted(name, valid), null);
     }
@@ -122,13 +122,13 @@ final class Manifest {
   }
 
   private synchronized void writeLength() throws IOException {
-    List<Path> logs = WriteAheadLogs.files(directory);
+    List<Path> logs = WalVerifier.files(directory);
     String name = currentName();
     if (name == null || logs.isEmpty()) {
       return;
     }
     Path manifest = directory.resolve(name);
-    int valid = WriteAheadLogs.validBytes(Files.readAllBytes(manifest));
+    int valid = WalVerifier.validBytes(Files.readAllBytes(manifest));
     try (FileChannel channel = FileChannel.open(manifest, StandardOpenOption.READ)) {
       channel.force(false); // RocksDB may be between a write and its sync
     }

@@ -18,42 +18,42 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link OperationGate}. */
+/** Tests for {@link CloseBarrier}. */
 @Timeout(value = 60, threadMode = SEPARATE_THREAD)
-final class OperationGateTest {
+final class CloseBarrierTest {
   private static final int CALLERS = 8;
 
   @Test
   void close_withNobodyInside() {
-    var gate = new OperationGate();
-    gate.exit(gate.enter());
+    var barrier = new CloseBarrier();
+    barrier.exit(barrier.enter());
 
-    gate.close();
+    barrier.close();
 
-    assertThatRefuses(gate);
+    assertThatRefuses(barrier);
   }
 
   @Test
   void close_twice() {
-    var gate = new OperationGate();
-    gate.close();
-    gate.close();
+    var barrier = new CloseBarrier();
+    barrier.close();
+    barrier.close();
 
-    assertThatRefuses(gate);
+    assertThatRefuses(barrier);
   }
 
   @Test
   void close_waitsForWhoIsInside() throws Exception {
-    var gate = new OperationGate();
-    int first = gate.enter();
-    int second = gate.enter();
+    var barrier = new CloseBarrier();
+    int first = barrier.enter();
+    int second = barrier.enter();
     try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
-      Future<?> closed = executor.submit(gate::close);
-      awaitRefusal(gate);
+      Future<?> closed = executor.submit(barrier::close);
+      awaitRefusal(barrier);
 
-      gate.exit(first);
+      barrier.exit(first);
       assertThat(closed.isDone()).isFalse();
-      gate.exit(second);
+      barrier.exit(second);
 
       closed.get();
     }
@@ -61,14 +61,14 @@ final class OperationGateTest {
 
   @Test
   void close_waitsForAnEntryThatAnotherThreadLeaves() throws Exception {
-    var gate = new OperationGate();
+    var barrier = new CloseBarrier();
     try (ExecutorService executor = Executors.newFixedThreadPool(2)) {
-      int entry = executor.submit(gate::enter).get();
-      Future<?> closed = executor.submit(gate::close);
-      awaitRefusal(gate);
+      int entry = executor.submit(barrier::enter).get();
+      Future<?> closed = executor.submit(barrier::close);
+      awaitRefusal(barrier);
       assertThat(closed.isDone()).isFalse();
 
-      Thread leaver = Thread.ofPlatform().start(() -> gate.exit(entry));
+      Thread leaver = Thread.ofPlatform().start(() -> barrier.exit(entry));
       leaver.join();
 
       closed.get();
@@ -77,21 +77,21 @@ final class OperationGateTest {
 
   @Test
   void close_isNotInterrupted() throws Exception {
-    var gate = new OperationGate();
-    int entry = gate.enter();
+    var barrier = new CloseBarrier();
+    int entry = barrier.enter();
     var interrupted = new AtomicBoolean();
     Thread closer =
         Thread.ofPlatform()
             .start(
                 () -> {
-                  gate.close();
+                  barrier.close();
                   interrupted.set(Thread.currentThread().isInterrupted());
                 });
-    awaitRefusal(gate);
+    awaitRefusal(barrier);
 
     closer.interrupt();
     assertThat(closer.isAlive()).isTrue();
-    gate.exit(entry);
+    barrier.exit(entry);
     closer.join();
 
     assertThat(interrupted).isTrue();
@@ -101,7 +101,7 @@ final class OperationGateTest {
   @ValueSource(booleans = {false, true})
   void close_neverWhileSomebodyIsInside(boolean virtualThreads) throws Exception {
     for (int round = 0; round < 50; round++) {
-      var gate = new OperationGate(round % 2 == 0 ? 1 : CALLERS);
+      var barrier = new CloseBarrier(round % 2 == 0 ? 1 : CALLERS);
       var closed = new AtomicBoolean();
       var started = new CountDownLatch(CALLERS);
       try (ExecutorService executor =
@@ -110,11 +110,11 @@ final class OperationGateTest {
               : Executors.newCachedThreadPool()) {
         List<Future<Boolean>> callers = new ArrayList<>();
         for (int i = 0; i < CALLERS; i++) {
-          callers.add(executor.submit(() -> callUntilRefused(gate, closed, started)));
+          callers.add(executor.submit(() -> callUntilRefused(barrier, closed, started)));
         }
         started.await();
 
-        gate.close();
+        barrier.close();
         closed.set(true);
 
         for (Future<Boolean> caller : callers) {
@@ -126,15 +126,15 @@ final class OperationGateTest {
 
   /** Returns whether a call saw the gate closed. */
   private static boolean callUntilRefused(
-      OperationGate gate, AtomicBoolean closed, CountDownLatch started) {
+      CloseBarrier barrier, AtomicBoolean closed, CountDownLatch started) {
     boolean seen = false;
     try {
       while (true) {
-        int entry = gate.enter();
+        int entry = barrier.enter();
         seen |= closed.get();
         Thread.onSpinWait();
         seen |= closed.get();
-        gate.exit(entry);
+        barrier.exit(entry);
         started.countDown();
       }
     } catch (StoreException e) {
@@ -143,10 +143,10 @@ final class OperationGateTest {
     }
   }
 
-  private static void awaitRefusal(OperationGate gate) {
+  private static void awaitRefusal(CloseBarrier barrier) {
     while (true) {
       try {
-        gate.exit(gate.enter());
+        barrier.exit(barrier.enter());
         Thread.onSpinWait();
       } catch (StoreException _) {
         return;
@@ -154,9 +154,9 @@ final class OperationGateTest {
     }
   }
 
-  private static void assertThatRefuses(OperationGate gate) {
+  private static void assertThatRefuses(CloseBarrier barrier) {
     assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(gate::enter)
+        .isThrownBy(barrier::enter)
         .withMessage("The store is closed.")
         .satisfies(e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_UNAVAILABLE));
   }

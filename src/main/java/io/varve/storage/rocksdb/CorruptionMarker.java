@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
  * The file {@code DAMAGED}, which names a damaged SST file. It lets the next opening know the
  * damage before it accepts a write, or begins a compaction that would fail. Thread-safe.
  */
-record DamageMarker(Path directory) {
+record CorruptionMarker(Path directory) {
 
-  private static final Logger log = LoggerFactory.getLogger(DamageMarker.class);
+  private static final Logger log = LoggerFactory.getLogger(CorruptionMarker.class);
 
   private static final Pattern SST_FILE = Pattern.compile("\\b\\d{6,}\\.sst\\b");
 

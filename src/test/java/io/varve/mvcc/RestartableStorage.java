@@ -4,7 +4,7 @@ import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageService;
 
 /** A storage that is opened again after the end of a process. */
-interface StorageLives {
+interface RestartableStorage {
   /** Opens the storage with the data that the last process left. */
   StorageService open();
 
@@ -15,7 +15,7 @@ interface StorageLives {
   void wipe();
 
   /** The lives of an {@link InMemoryStorageService}. */
-  final class InMemory implements StorageLives {
+  final class InMemory implements RestartableStorage {
     private InMemoryStorageService.State state = new InMemoryStorageService.State();
 
     @Override

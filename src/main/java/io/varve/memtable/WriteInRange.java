@@ -9,4 +9,4 @@ import io.varve.model.Key;
  * @param revision the revision of the write
  * @param isCertain whether it changed the key; a deleted range may have had no key there
  */
-public record RangeWrite(Key key, long revision, boolean isCertain) {}
+public record WriteInRange(Key key, long revision, boolean isCertain) {}

@@ -5,9 +5,9 @@ import io.varve.memtable.PreparedWrites;
 /**
  * The callbacks of one commit: a last check before it is ordered, and a notice when it is settled.
  */
-public interface CommitAttempt {
+public interface CommitCallbacks {
   /** A commit that depends on nothing read. */
-  CommitAttempt BLIND = () -> true;
+  CommitCallbacks BLIND = () -> true;
 
   /**
    * Whether the commit may still be ordered. Called under the commit lock, so that no other commit

@@ -1,7 +1,7 @@
 package io.varve.storage;
 
 /** Accepts rows in ascending order of their keys. Used by one thread at a time. */
-public interface SortedRows {
+public interface SortedRowWriter {
   /** Adds a put. Throws IllegalArgumentException unless the key is above all keys added before. */
   void put(byte[] key, byte[] value);
 

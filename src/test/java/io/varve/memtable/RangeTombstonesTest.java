@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link DeletedRanges}. */
-final class DeletedRangesTest {
+/** Tests for {@link RangeTombstones}. */
+final class RangeTombstonesTest {
   /** A range and when it was deleted. */
   private record Deleted(KeyRange range, long revision) {}
 
   @Test
   void last_nothingDeleted() {
-    DeletedRanges ranges = new DeletedRanges();
+    RangeTombstones ranges = new RangeTombstones();
     assertThat(ranges.isEmpty()).isTrue();
     assertThat(ranges.last(Key.of("a"), Long.MAX_VALUE)).isZero();
     assertThat(ranges.first(Key.of("a"), 0, Long.MAX_VALUE)).isZero();
@@ -28,7 +28,7 @@ final class DeletedRangesTest {
   /** What the heap takes follows from it: a range over many others is noted in each. */
   @Test
   void add_countsStretches() {
-    DeletedRanges ranges = new DeletedRanges();
+    RangeTombstones ranges = new RangeTombstones();
     assertThat(ranges.add(KeyRange.single(Key.of("b")), 1)).isEqualTo(1);
     assertThat(ranges.add(KeyRange.single(Key.of("d")), 2)).isEqualTo(1);
     assertThat(ranges.add(KeyRange.ALL, 3)).isEqualTo(5);
@@ -39,7 +39,7 @@ final class DeletedRangesTest {
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void rangesThatOverlapAnyhow(int seed) {
     Random random = new Random(seed);
-    DeletedRanges ranges = new DeletedRanges();
+    RangeTombstones ranges = new RangeTombstones();
     List<Deleted> all = new ArrayList<>();
     for (int revision = 1; revision <= 60; revision++) {
       KeyRange range = someRange(random);

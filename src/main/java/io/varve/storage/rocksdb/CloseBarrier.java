@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Admits calls until it is closed; {@link #close} waits until the last one has left. A native call
  * on a closed database crashes the process, so all native calls run inside the gate.
  */
-final class OperationGate {
+final class CloseBarrier {
   /*
    * Entries are counted in stripes, one cache line or more apart, so that readers on different
    * processors do not contend. A caller first counts itself in and then reads the closing flag;
@@ -32,11 +32,11 @@ final class OperationGate {
   private final Condition left = lock.newCondition();
   private volatile boolean closing;
 
-  OperationGate() {
+  CloseBarrier() {
     this(Runtime.getRuntime().availableProcessors());
   }
 
-  OperationGate(int processors) {
+  CloseBarrier(int processors) {
     int stripes = Math.min(MAX_STRIPES, Integer.highestOneBit(Math.max(1, processors)) * 2);
     this.stripeMask = stripes - 1;
     this.inside = new AtomicLongArray((stripes + 1) * LONGS_PER_STRIPE);

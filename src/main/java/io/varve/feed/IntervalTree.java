@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  * the highest end below it, as in the interval trees of Cormen et al. A search takes logarithmic
  * time in the number of ranges for each range found.
  */
-final class RangeIndex<T> {
+final class IntervalTree<T> {
   private static final Comparator<KeyRange> ORDER =
       Comparator.comparing(KeyRange::start, Comparator.nullsFirst(Key::compareTo))
           .thenComparing(KeyRange::end, Comparator.nullsLast(Key::compareTo));
 
   private final @Nullable Node<T> root;
 
-  private RangeIndex(@Nullable Node<T> root) {
+  private IntervalTree(@Nullable Node<T> root) {
     this.root = root;
   }
 
-  static <T> RangeIndex<T> empty() {
-    return new RangeIndex<>(null);
+  static <T> IntervalTree<T> empty() {
+    return new IntervalTree<>(null);
   }
 
   boolean isEmpty() {
@@ -40,26 +40,26 @@ final class RangeIndex<T> {
    *
    * @param priority a random number, which keeps the tree balanced whatever ranges clients choose
    */
-  RangeIndex<T> with(KeyRange range, T item, int priority) {
+  IntervalTree<T> with(KeyRange range, T item, int priority) {
     Node<T> same = find(root, range);
     if (same != null) {
       List<T> items = new ArrayList<>(same.items);
       items.add(item);
-      return new RangeIndex<>(replace(root, range, items));
+      return new IntervalTree<>(replace(root, range, items));
     }
     Node<T> added = new Node<>(range, List.of(item), priority, null, null);
-    return new RangeIndex<>(join(join(below(root, range), added), above(root, range)));
+    return new IntervalTree<>(join(join(below(root, range), added), above(root, range)));
   }
 
   /** Returns an index with one occurrence of {@code item} removed. */
-  RangeIndex<T> without(KeyRange range, T item) {
+  IntervalTree<T> without(KeyRange range, T item) {
     Node<T> same = find(root, range);
     if (same == null) {
       return this;
     }
     List<T> items = new ArrayList<>(same.items);
     items.remove(item);
-    return new RangeIndex<>(
+    return new IntervalTree<>(
         items.isEmpty()
             ? join(below(root, range), above(root, range))
             : replace(root, range, items));

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * <p>The writer stores the element before it raises the size, and a larger array before either; a
  * reader loads the two in the opposite order.
  */
-public final class AppendList<T> {
+public final class AppendOnlyList<T> {
   private static final int INITIAL_CAPACITY = 256;
 
   private volatile Object[] elements = new Object[INITIAL_CAPACITY];

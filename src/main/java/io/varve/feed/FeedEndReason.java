@@ -1,7 +1,7 @@
 package io.varve.feed;
 
 /** The reason why a feed ends its watchers. They can resume at their positions. */
-public enum FeedEnd {
+public enum FeedEndReason {
   /** The service stops. */
   SHUTTING_DOWN,
   /** The store is opened again after an error, or a checkpoint is restored. */

@@ -15,8 +15,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Reads the metadata of a closed database without changing any file. Thread-safe. */
-public final class RocksDbMetadata {
-  private RocksDbMetadata() {}
+public final class OfflineMetaReader {
+  private OfflineMetaReader() {}
 
   /**
    * Returns the value of {@code key} in {@link ColumnFamily#META}. Opens no other column family, so

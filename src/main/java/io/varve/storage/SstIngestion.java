@@ -5,13 +5,13 @@ package io.varve.storage;
  * #commit()} makes all of them visible and durable at once. Must be closed; closing without a
  * commit leaves the store unchanged.
  */
-public interface SortedIngest extends SortedRows, AutoCloseable {
+public interface SstIngestion extends SortedRowWriter, AutoCloseable {
   /**
    * Returns the second part of this ingestion, for rows above all that are added here. Another
    * thread can write it at the same time. Commit and close apply to both parts. Returns the same
    * object on every call.
    */
-  SortedRows rest();
+  SortedRowWriter rest();
 
   /** Bytes of keys and values added so far, including those of {@link #rest()}. */
   @Override

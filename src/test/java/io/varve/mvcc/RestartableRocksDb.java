@@ -16,11 +16,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** A RocksDB that goes on, after a crash, with a copy of the files of that moment. */
 @NullMarked
-final class RocksDbLives implements StorageLives {
+final class RestartableRocksDb implements RestartableStorage {
   private final Path directory;
   private int life;
 
-  RocksDbLives(Path directory) {
+  RestartableRocksDb(Path directory) {
     this.directory = directory;
   }
 

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link KeyOrder} and {@link AppendList}. */
+/** Tests for {@link LazySortedIndex} and {@link AppendOnlyList}. */
 @Timeout(60)
-final class KeyOrderTest {
-  private final AppendList<MemTableEntry> list = new AppendList<>();
-  private final KeyOrder order = new KeyOrder(list);
+final class LazySortedIndexTest {
+  private final AppendOnlyList<MemTableEntry> list = new AppendOnlyList<>();
+  private final LazySortedIndex order = new LazySortedIndex(list);
 
   @Test
   void runs_empty() {
@@ -124,7 +124,7 @@ final class KeyOrderTest {
 
   @Test
   void get_afterTheListHasGrown() {
-    AppendList<Integer> list = new AppendList<>();
+    AppendOnlyList<Integer> list = new AppendOnlyList<>();
     for (int i = 0; i < 1_000; i++) {
       list.append(i);
     }
@@ -137,7 +137,7 @@ final class KeyOrderTest {
 
   @Test
   void get_whileTheListGrows() throws Exception {
-    AppendList<Integer> list = new AppendList<>();
+    AppendOnlyList<Integer> list = new AppendOnlyList<>();
     int count = 2_000_000;
     try (ExecutorService pool = Executors.newSingleThreadExecutor()) {
       Future<?> reader =

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * The ranges that were deleted in a stretch of the commit order. One thread at a time adds ranges;
  * any number read without a lock.
  */
-final class DeletedRanges {
+final class RangeTombstones {
   /*
    * The keys are divided into stretches that were deleted at the same revisions. To divide one in
    * two, its upper part is put first: until the lower one is replaced, a reader finds either part
    * where it was before.
    */
-  private final ConcurrentNavigableMap<Key, Stretch> byStart = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<Key, Fragment> byStart = new ConcurrentSkipListMap<>();
 
   /** Whether nothing was deleted, in which case reads pay for this check alone. */
   private volatile boolean isEmpty = true;
@@ -27,7 +27,7 @@ final class DeletedRanges {
    *
    * @param newest the tombstones of these deletes, newest first
    */
-  private record Stretch(@Nullable Key end, VersionNode newest) {
+  private record Fragment(@Nullable Key end, VersionNode newest) {
     boolean reaches(Key key) {
       return end == null || key.compareTo(end) < 0;
     }
@@ -42,49 +42,49 @@ final class DeletedRanges {
    * the number of stretches that it added or replaced.
    */
   int add(KeyRange range, long revision) {
-    int stretches = 0;
+    int fragments = 0;
     divideAt(range.first());
     if (range.end() != null) {
       divideAt(range.end());
     }
     @Nullable Key gap = range.first();
-    for (Map.Entry<Key, Stretch> known : within(range).entrySet()) {
+    for (Map.Entry<Key, Fragment> known : within(range).entrySet()) {
       if (gap != null && gap.compareTo(known.getKey()) < 0) {
-        byStart.put(gap, new Stretch(known.getKey(), new VersionNode(revision, null, null)));
-        stretches++;
+        byStart.put(gap, new Fragment(known.getKey(), new VersionNode(revision, null, null)));
+        fragments++;
       }
-      Stretch stretch = known.getValue();
+      Fragment fragment = known.getValue();
       byStart.put(
           known.getKey(),
-          new Stretch(stretch.end, new VersionNode(revision, null, stretch.newest)));
-      stretches++;
-      gap = stretch.end;
+          new Fragment(fragment.end, new VersionNode(revision, null, fragment.newest)));
+      fragments++;
+      gap = fragment.end;
     }
     if (gap != null && !gap.equals(range.end())) {
-      byStart.put(gap, new Stretch(range.end(), new VersionNode(revision, null, null)));
-      stretches++;
+      byStart.put(gap, new Fragment(range.end(), new VersionNode(revision, null, null)));
+      fragments++;
     }
     isEmpty = false;
-    return stretches;
+    return fragments;
   }
 
-  private ConcurrentNavigableMap<Key, Stretch> within(KeyRange range) {
+  private ConcurrentNavigableMap<Key, Fragment> within(KeyRange range) {
     return range.end() == null
         ? byStart.tailMap(range.first(), true)
         : byStart.subMap(range.first(), range.end());
   }
 
   private void divideAt(Key key) {
-    Map.Entry<Key, Stretch> below = byStart.lowerEntry(key);
+    Map.Entry<Key, Fragment> below = byStart.lowerEntry(key);
     if (below != null && below.getValue().reaches(key)) {
-      Stretch whole = below.getValue();
+      Fragment whole = below.getValue();
       byStart.put(key, whole);
-      byStart.put(below.getKey(), new Stretch(key, whole.newest));
+      byStart.put(below.getKey(), new Fragment(key, whole.newest));
     }
   }
 
   private @Nullable VersionNode deletesOf(Key key) {
-    Map.Entry<Key, Stretch> floor = isEmpty ? null : byStart.floorEntry(key);
+    Map.Entry<Key, Fragment> floor = isEmpty ? null : byStart.floorEntry(key);
     return floor != null && floor.getValue().reaches(key) ? floor.getValue().newest : null;
   }
 

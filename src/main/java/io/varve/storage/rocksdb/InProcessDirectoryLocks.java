@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Gives this process exclusive claims on store directories that it opens or changes, by their real
  * paths. Thread-safe.
  */
-final class OpenStores {
+final class InProcessDirectoryLocks {
   /*
    * RocksDB locks the file LOCK with a POSIX record lock. Such a lock belongs to the process:
    * closing any descriptor of the file releases it, and a second request by the same process
@@ -20,7 +20,7 @@ final class OpenStores {
    */
   private static final Set<Path> CLAIMED = ConcurrentHashMap.newKeySet();
 
-  private OpenStores() {}
+  private InProcessDirectoryLocks() {}
 
   /**
    * Claims a directory, whether it exists or not. Other paths to the same directory count as the

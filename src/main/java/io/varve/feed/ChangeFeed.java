@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers each commit to the watchers of its keys once it is durable. Thread-safe. */
-public final class Feed {
+public final class ChangeFeed {
   /*
    * One thread reads each new commit once and routes it: an index of ranges finds the watchers, and
    * each has a bounded mailbox. A watcher whose mailbox is full loses it, leaves the index, and
@@ -43,26 +43,26 @@ public final class Feed {
    * The watchers by range. Replaced under the lock of this feed, which is also held while commits
    * are routed; read without it.
    */
-  private volatile RangeIndex<Watcher> index = RangeIndex.empty();
+  private volatile IntervalTree<Watcher> index = IntervalTree.empty();
 
   /** All commits up to this revision are in the mailboxes. Written under the same lock. */
   private volatile long routed;
 
   private volatile boolean isAsleep;
-  private volatile @Nullable FeedEnd end;
+  private volatile @Nullable FeedEndReason end;
 
   /**
    * Starts a feed at the newest commit. {@code random} need not be secure, but clients must not
    * know its values.
    */
-  public Feed(CommitReader commits, FeedLimits limits, RandomGenerator random) {
+  public ChangeFeed(CommitReader commits, FeedLimits limits, RandomGenerator random) {
     this.commits = commits;
     this.reader = commits.fromNewest();
     this.limits = limits;
     this.random = random;
     this.routed = reader.position();
     this.router = Thread.ofPlatform().name("varve-feed").daemon().unstarted(this::run);
-    commits.onMoved(this::wake);
+    commits.onAdvance(this::wake);
     router.start();
   }
 
@@ -73,7 +73,7 @@ public final class Feed {
   public Watcher watch(KeyRange range, Revision after) {
     Watcher watcher = new Watcher(this, range, commits.after(after));
     watchers.add(watcher);
-    FeedEnd ended = end;
+    FeedEndReason ended = end;
     if (ended != null) {
       watcher.end(ended);
     }
@@ -106,19 +106,19 @@ public final class Feed {
     }
     try {
       reader.seek(routed);
-      CommitReader.Stretch next = reader.next(STEP_BYTES);
+      CommitReader.Batch next = reader.next(STEP_BYTES);
       if (next.upTo() <= routed) {
         return false;
       }
       route(next);
     } catch (RuntimeException _) {
       // Each watcher meets the same failure when it reads the log, and reports it to its client.
-      sendAllToTheLog();
+      overflowAllWatchers();
     }
     return true;
   }
 
-  private synchronized void route(CommitReader.Stretch next) {
+  private synchronized void route(CommitReader.Batch next) {
     for (Commit commit : next.commits()) {
       if (commit.revision() > routed) {
         route(new FeedEvent(commit));
@@ -143,8 +143,8 @@ public final class Feed {
     }
   }
 
-  private synchronized void sendAllToTheLog() {
-    index = RangeIndex.empty();
+  private synchronized void overflowAllWatchers() {
+    index = IntervalTree.empty();
     watchers.forEach(Watcher::overflow); // first: a watcher that has not, believes routed
     routed = Math.max(routed, commits.newest());
   }
@@ -189,7 +189,7 @@ public final class Feed {
   }
 
   /** Reserves room for an event in the mailbox of a watcher; returns false if there is none. */
-  boolean takeRoom(int events, long watcherBytes, long more) {
+  boolean tryReserve(int events, long watcherBytes, long more) {
     if (events >= limits.watcherEvents()
         || (events > 0 && watcherBytes + more > limits.watcherBytes())) {
       return false;
@@ -201,7 +201,7 @@ public final class Feed {
     return true;
   }
 
-  void giveRoom(long bytes) {
+  void release(long bytes) {
     waitingBytes.addAndGet(-bytes);
   }
 
@@ -218,12 +218,12 @@ public final class Feed {
     long lowest = Long.MAX_VALUE;
     long oldestMs = Long.MAX_VALUE;
     for (Watcher watcher : watchers) {
-      long sinceMs = watcher.lacksSinceMs();
+      long sinceMs = watcher.oldestPendingMs();
       if (sinceMs != 0) {
         oldestMs = Math.min(oldestMs, sinceMs);
         lowest = Math.min(lowest, watcher.position());
       }
-      behind += watcher.hasLostItsPlace() ? 1 : 0;
+      behind += watcher.needsCatchUp() ? 1 : 0;
     }
     boolean isAnyLate = oldestMs != Long.MAX_VALUE;
     return new FeedStats(
@@ -235,7 +235,7 @@ public final class Feed {
   }
 
   /** Ends the watchers that are open now, but not future ones. Returns how many it has ended. */
-  public int endOpenWatchers(FeedEnd reason) {
+  public int endOpenWatchers(FeedEndReason reason) {
     int ended = 0;
     for (Watcher watcher : watchers) {
       if (watcher.end() == null) {
@@ -247,7 +247,7 @@ public final class Feed {
   }
 
   /** Ends all watchers, including future ones. Idempotent: the first reason stays. */
-  public void end(FeedEnd reason) {
+  public void end(FeedEndReason reason) {
     if (end == null) {
       end = reason;
     }

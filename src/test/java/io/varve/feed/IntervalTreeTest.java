@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link RangeIndex}. */
-final class RangeIndexTest {
+/** Tests for {@link IntervalTree}. */
+final class IntervalTreeTest {
   private record Item(KeyRange range, int number) {}
 
   @ParameterizedTest
@@ -20,7 +20,7 @@ final class RangeIndexTest {
   void findsWhatALinearSearchFinds(int seed) {
     Random random = new Random(seed);
     List<Item> all = new ArrayList<>();
-    RangeIndex<Item> index = RangeIndex.empty();
+    IntervalTree<Item> index = IntervalTree.empty();
     for (int step = 0; step < 600; step++) {
       if (random.nextInt(3) > 0 || all.isEmpty()) {
         Item item = new Item(someRange(random), step);
@@ -51,7 +51,7 @@ final class RangeIndexTest {
 
   @Test
   void without_anItemThatIsNotThere() {
-    RangeIndex<String> index = RangeIndex.<String>empty().with(KeyRange.ALL, "a", 1);
+    IntervalTree<String> index = IntervalTree.<String>empty().with(KeyRange.ALL, "a", 1);
 
     List<String> found = new ArrayList<>();
     index

@@ -28,7 +28,7 @@ import java.util.zip.CRC32C;
  * masked CRC-32C of type and content, 4 bytes | bytes of the content, 2 | type, 1 | content
  * </pre>
  */
-final class WriteAheadLogs {
+final class WalVerifier {
   private static final Pattern NAME = Pattern.compile("\\d+\\.log");
   private static final int BLOCK_BYTES = 32 << 10;
   private static final int HEAD_BYTES = 7;
@@ -46,13 +46,13 @@ final class WriteAheadLogs {
   private static final int CRC_ROTATION = 15;
   private static final int CRC_OFFSET = 0xa282ead8;
 
-  private WriteAheadLogs() {}
+  private WalVerifier() {}
 
   /**
    * Throws STORAGE_CORRUPTED if an invalid record is damage that no crash explains. Other damage at
    * the very end looks like the effect of a crash and is not detected.
    */
-  static void requireWhole(Path directory) throws IOException {
+  static void requireIntact(Path directory) throws IOException {
     Path broken = null;
     for (Path file : files(directory)) {
       ByteBuffer log = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
@@ -102,7 +102,7 @@ final class WriteAheadLogs {
   static List<Path> files(Path directory) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(file -> NAME.matcher(file.getFileName().toString()).matches())
-          .sorted(Comparator.comparingLong(WriteAheadLogs::number))
+          .sorted(Comparator.comparingLong(WalVerifier::number))
           .toList();
     }
   }

@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The distinct keys of an overlay generation, sorted on demand. */
-final class KeyOrder {
+/** The distinct keys of a memtable, sorted on demand. */
+final class LazySortedIndex {
   /*
    * Commits append keys, in any order, at the cost of a store into an array. A scan sorts what was
    * appended since the last scan into a run of its own and merges runs of like size, as a
@@ -13,7 +13,7 @@ final class KeyOrder {
    * never more than O(log n) runs. A skip list instead would make every commit pay for order:
    * measured, it takes a quarter of the writes of a hash table.
    */
-  private final AppendList<MemTableEntry> appended;
+  private final AppendOnlyList<MemTableEntry> appended;
 
   @GuardedBy("this")
   private final List<MemTableEntry[]> runs = new ArrayList<>();
@@ -22,7 +22,7 @@ final class KeyOrder {
   private int sorted;
 
   /** Orders the entries of a list that may grow. No two of them may have the same key. */
-  KeyOrder(AppendList<MemTableEntry> appended) {
+  LazySortedIndex(AppendOnlyList<MemTableEntry> appended) {
     this.appended = appended;
   }
 
