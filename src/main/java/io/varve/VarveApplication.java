@@ -48,7 +48,7 @@ public final class VarveApplication {
     DnsCacheTuning.setUp();
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(
-        context -> SigtermHandler.handleFor(context, status -> System.exit(status)));
+        context -> SigtermHandler.install(context, status -> System.exit(status)));
     application.run(args);
   }
 }

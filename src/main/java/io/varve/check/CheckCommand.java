@@ -46,7 +46,7 @@ public final class CheckCommand implements DirectoryCheck {
   }
 
   private static List<Finding> ofRaftLog(Path directory, Path raftLog) {
-    return RaftLogCheck.damagedSegments(raftLog).stream()
+    return RaftLogCheck.corruptSegments(raftLog).stream()
         .map(
             segment ->
                 new Finding(

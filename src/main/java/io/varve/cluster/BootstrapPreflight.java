@@ -25,7 +25,7 @@ final class BootstrapPreflight {
    * up to 3 s for each node, and changes nothing on any of them.
    */
   static @Nullable String obstacle(ClusterSettings settings, InstantSource clock) {
-    PeerClient others = new PeerClient(settings, clock);
+    PeerClient peerClient = new PeerClient(settings, clock);
     Handshake own = Handshake.outsideOfCluster(settings);
     List<String> obstacles = new ArrayList<>();
     if (!settings.listed().getFirst().id().equals(settings.nodeId())) {
@@ -36,17 +36,19 @@ final class BootstrapPreflight {
         continue;
       }
       try {
-        Handshake greeting = others.greet(other);
-        if (greeting.group().equals(settings.group()) && greeting.state() == MemberState.LEADER) {
+        Handshake handshake = peerClient.handshake(other);
+        if (handshake.clusterName().equals(settings.clusterName())
+            && handshake.state() == MemberState.LEADER) {
           log.error(
               "Node {} leads a cluster that lacks this store. This store stops serving, and keeps"
                   + " its data",
               other.id());
           return null;
         }
-        String objection = greeting.isInGroup() ? otherData(other) : greeting.objection(other, own);
-        if (objection != null) {
-          obstacles.add(objection);
+        String incompatibility =
+            handshake.isInCluster() ? otherData(other) : handshake.incompatibility(other, own);
+        if (incompatibility != null) {
+          obstacles.add(incompatibility);
         }
       } catch (IOException _) {
         obstacles.add("Node " + other.id() + " does not respond");

@@ -36,39 +36,39 @@ final class ClockSkewCheck {
   /** A node confirms a step if the step removes all but this fraction of their difference. */
   private static final long STEP_PER_REMAINDER = 4;
 
-  /** How long a greeting may count as the latest one of a member. */
-  private static final long GREETING_AGE_MS = 3_000;
+  /** How long a handshake may count as the latest one of a member. */
+  private static final long MAX_HANDSHAKE_AGE_MS = 3_000;
 
   /** Asks another node for the time. */
-  interface OtherClocks {
+  interface PeerClocks {
     /** Returns its {@link Handshake#aheadMs}. Throws if it does not answer within seconds. */
     long aheadMs(Member node) throws IOException;
   }
 
   private final String nodeId;
   private final StoreClock clock;
-  private final OtherClocks clocks;
+  private final PeerClocks clocks;
 
   /** Written under the lock of this object, read without it. */
-  private volatile boolean isWrong;
+  private volatile boolean isSkewed;
 
   /** Whether the last comparison that a majority decided was in favor of this clock. */
   @GuardedBy("this")
   private boolean isConfirmed;
 
-  /** Until this time, greetings may have been compared with the clock as it was before a step. */
+  /** Until this time, handshakes may have been compared with the clock as it was before a step. */
   @GuardedBy("this")
   private long staleUntilMs = Long.MIN_VALUE;
 
-  ClockSkewCheck(String nodeId, StoreClock clock, OtherClocks clocks) {
+  ClockSkewCheck(String nodeId, StoreClock clock, PeerClocks clocks) {
     this.nodeId = nodeId;
     this.clock = clock;
     this.clocks = clocks;
   }
 
   /** Whether the last comparison found that this node must not lead. */
-  boolean isWrong() {
-    return isWrong;
+  boolean isSkewed() {
+    return isSkewed;
   }
 
   /**
@@ -77,11 +77,11 @@ final class ClockSkewCheck {
    */
   boolean mayLead(List<Member> members, List<Long> knownAheadMs) {
     update(members.size(), knownAheadMs.size() < members.size() / 2 ? ask(members) : knownAheadMs);
-    return !isWrong;
+    return !isSkewed;
   }
 
   /**
-   * Steps the clock if a majority confirms that, and updates {@link #isWrong}. Does nothing if too
+   * Steps the clock if a majority confirms that, and updates {@link #isSkewed}. Does nothing if too
    * few nodes have responded for a majority.
    *
    * @param aheadMs the recent {@link Handshake#aheadMs} of each other member that responds
@@ -96,17 +96,17 @@ final class ClockSkewCheck {
       log.info(
           "A majority of the cluster confirms the system clock; the store's clock steps by {} ms",
           offsetMs);
-      staleUntilMs = clock.millis() + GREETING_AGE_MS;
+      staleUntilMs = clock.millis() + MAX_HANDSHAKE_AGE_MS;
       isConfirmed = true;
-      isWrong = false;
+      isSkewed = false;
       return;
     }
     long agreeing = aheadMs.stream().filter(ClockSkewCheck::agrees).count();
     boolean isOutvoted = aheadMs.size() - agreeing > needed;
     isConfirmed = agreeing >= needed || (isConfirmed && !isOutvoted);
-    boolean wasWrong = isWrong;
-    isWrong = !isConfirmed;
-    if (isWrong && !wasWrong) {
+    boolean wasWrong = isSkewed;
+    isSkewed = !isConfirmed;
+    if (isSkewed && !wasWrong) {
       log.warn(
           "The clock of this node is more than 10 s away from those of other nodes, which are ahead"
               + " by {} ms, so it does not lead. Synchronize the system clocks, as with NTP",
@@ -158,6 +158,6 @@ final class ClockSkewCheck {
   }
 
   private static boolean agrees(long aheadMs) {
-    return Math.abs(aheadMs) <= Handshake.MAX_APART_MS;
+    return Math.abs(aheadMs) <= Handshake.MAX_CLOCK_SKEW_MS;
   }
 }

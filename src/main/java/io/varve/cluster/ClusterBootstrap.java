@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Begins a group, and makes nodes members of it. */
+/** Begins a cluster, and makes nodes members of it. */
 final class ClusterBootstrap {
   /*
-   * The first of the members in the settings begins the group, alone and with the store that it
+   * The first of the members in the settings begins the cluster, alone and with the store that it
    * has, and then takes the others in, one after the other. Each gets a copy of the store first. So
-   * the store of a group has one origin, and a store that has run alone becomes a group in the same
+   * the store of a cluster has one origin, and a store that has run alone becomes a cluster in the same
    * way.
    *
    * A member that has lost its disk looks like one that was never there. If it could vote, the
-   * group might lose writes that it has acknowledged. So a node without a group never begins one
+   * cluster might lose writes that it has acknowledged. So a node without a cluster never begins one
    * unless all others answer that they have none either, and it never makes itself a member: it
    * waits until it is made one.
    *
@@ -44,50 +44,53 @@ final class ClusterBootstrap {
   private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
 
   /**
-   * The file that exists while this node has begun the group, and not all members are in it yet.
+   * The file that exists while this node has begun the cluster, and not all members are in it yet.
    */
-  private static final String UNFINISHED = "FORMING";
+  private static final String FORMING_FILE = "FORMING";
 
   /** The file with {@link #inCluster}. */
-  private static final String AWAITED = "AWAITED";
+  private static final String AWAITED_FILE = "AWAITED";
 
-  /** A node that waits for long greets the others less often: each greeting is a handshake. */
+  /** A node that waits for long greets the others less often: each handshake is a handshake. */
   private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final ClusterSettings settings;
   private final LocalRaftServer node;
-  private final PeerClient others;
+  private final PeerClient peerClient;
   private final ReplicatedStore store;
-  private final Path unfinished;
+  private final Path formingFile;
   private final long createdNanos = System.nanoTime();
   private long nextAttemptNanos = createdNanos;
-  private String told = "";
+  private String lastLogged = "";
 
   /** The nodes that had a cluster when they last responded, even if they are no longer listed. */
   private final SequencedSet<String> inCluster;
 
   ClusterBootstrap(
-      ClusterSettings settings, LocalRaftServer node, PeerClient others, ReplicatedStore store) {
+      ClusterSettings settings,
+      LocalRaftServer node,
+      PeerClient peerClient,
+      ReplicatedStore store) {
     this.settings = settings;
     this.node = node;
-    this.others = others;
+    this.peerClient = peerClient;
     this.store = store;
     this.inCluster = new LinkedHashSet<>(awaitedNodes(settings.directory()));
-    this.unfinished = settings.directory().resolve(UNFINISHED);
+    this.formingFile = settings.directory().resolve(FORMING_FILE);
   }
 
-  /** Whether this node has begun the group, and not all of its members are in it yet. */
+  /** Whether this node has begun the cluster, and not all of its members are in it yet. */
   static boolean isUnfinished(ClusterSettings settings) {
-    return Files.exists(settings.directory().resolve(UNFINISHED));
+    return Files.exists(settings.directory().resolve(FORMING_FILE));
   }
 
   /** Returns the nodes whose cluster the empty node in {@code directory} has waited to join. */
   static List<String> awaitedNodes(Path directory) {
-    Path file = directory.resolve(AWAITED);
+    Path file = directory.resolve(AWAITED_FILE);
     try {
       return Files.exists(file) ? Files.readAllLines(file) : List.of();
     } catch (IOException e) {
-      throw StoreErrors.io("read " + AWAITED, String.valueOf(e.getMessage()), e);
+      throw StoreErrors.io("read " + AWAITED_FILE, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -96,11 +99,11 @@ final class ClusterBootstrap {
    * its list and it is restarted. A node with a store of its own may go on with that.
    */
   private void rememberCluster() {
-    if (store.position().isOfNoGroup()) {
-      inCluster.retainAll(others().stream().map(Member::id).toList());
+    if (store.position().hasStandaloneData()) {
+      inCluster.retainAll(otherNodes().stream().map(Member::id).toList());
     } else if (!awaitedNodes(settings.directory()).equals(List.copyOf(inCluster))) {
       byte[] lines = String.join("\n", inCluster).getBytes(StandardCharsets.UTF_8);
-      DurableFiles.write(settings.directory().resolve(AWAITED), lines);
+      DurableFiles.write(settings.directory().resolve(AWAITED_FILE), lines);
     }
   }
 
@@ -108,94 +111,97 @@ final class ClusterBootstrap {
   void join() {
     if (node.division() == null) {
       if (System.nanoTime() - nextAttemptNanos >= 0) {
-        begin();
+        tryBootstrap();
         long now = System.nanoTime();
         nextAttemptNanos = now + Math.min((now - createdNanos) / 10, MAX_PAUSE_NANOS);
       }
-    } else if (isVoid()) {
-      node.forget(); // and begin it anew
+    } else if (isFirstEntryLost()) {
+      node.removeRaftGroup(); // and begin it anew
     }
   }
 
-  /** Begins the group if this node is the first member, and all others answer and fit. */
-  private void begin() {
+  /** Begins the cluster if this node is the first member, and all others answer and fit. */
+  private void tryBootstrap() {
     boolean isFirst = settings.listed().getFirst().id().equals(settings.nodeId());
     // All are greeted in any case: they learn the address of this node from that.
     List<String> obstacles =
-        others().stream().map(other -> obstacle(other, isFirst)).filter(Objects::nonNull).toList();
+        otherNodes().stream()
+            .map(other -> obstacle(other, isFirst))
+            .filter(Objects::nonNull)
+            .toList();
     if (node.division() != null) {
       return; // a leader has begun to add this node meanwhile
     }
     rememberCluster();
     if (!obstacles.isEmpty()) {
-      tell(obstacles.getFirst());
+      logOnce(obstacles.getFirst());
     } else if (!isFirst) {
-      tell("This node is in no group yet, and waits until it is made a member");
+      logOnce("This node is in no cluster yet, and waits until it is made a member");
     } else if (!inCluster.isEmpty()) {
-      tell(
-          "This node has no group, and node "
+      logOnce(
+          "This node has no cluster, and node "
               + inCluster.getFirst()
               + " has. If this node has lost its disk, the leader must add it again. If its store"
               + " is the right one, empty the data directories of the others");
     } else {
-      found();
+      bootstrap();
     }
   }
 
   private @Nullable String obstacle(Member other, boolean isFirst) {
     try {
-      Handshake greeting = others.greet(other);
-      String objection = greeting.objection(other, node.greeting());
-      if (greeting.isInGroup()) {
+      Handshake handshake = peerClient.handshake(other);
+      String incompatibility = handshake.incompatibility(other, node.handshake());
+      if (handshake.isInCluster()) {
         inCluster.add(other.id());
-      } else if (objection == null) {
+      } else if (incompatibility == null) {
         inCluster.remove(other.id());
       }
-      return objection;
+      return incompatibility;
     } catch (IOException e) {
       log.debug("Node {} does not answer", other.id(), e);
       return isFirst
-          ? "The group begins when all of its members answer; node " + other.id() + " does not"
+          ? "The cluster begins when all of its members answer; node " + other.id() + " does not"
           : null;
     }
   }
 
-  private void found() {
+  private void bootstrap() {
     try {
       Files.createDirectories(settings.directory());
-      if (!Files.exists(unfinished)) {
-        Files.createFile(unfinished);
+      if (!Files.exists(formingFile)) {
+        Files.createFile(formingFile);
       }
     } catch (IOException e) {
-      throw StoreErrors.io("begin the group", String.valueOf(e.getMessage()), e);
+      throw StoreErrors.io("begin the cluster", String.valueOf(e.getMessage()), e);
     }
-    store.position().beginGroup();
-    node.found();
-    log.info("This node has begun the group {}", settings.group());
+    store.position().resetForBootstrap();
+    node.bootstrap();
+    log.info("This node has begun the cluster {}", settings.clusterName());
   }
 
   /**
-   * Whether the group was begun here and its first entry, which has this node as a member, did not
-   * reach the disk: the group has no members, and can never decide anything.
+   * Whether the cluster was begun here and its first entry, which has this node as a member, did
+   * not reach the disk: the cluster has no members, and can never decide anything.
    */
-  private boolean isVoid() {
-    return Files.exists(unfinished) && node.knowsNobody();
+  private boolean isFirstEntryLost() {
+    return Files.exists(formingFile) && node.hasEmptyConfiguration();
   }
 
-  private List<Member> others() {
+  private List<Member> otherNodes() {
     return settings.listed().stream().filter(each -> !each.id().equals(settings.nodeId())).toList();
   }
 
-  private void tell(String state) {
-    if (!state.equals(told)) {
+  private void logOnce(String state) {
+    if (!state.equals(lastLogged)) {
       log.info("{}", state);
-      told = state;
+      lastLogged = state;
     }
   }
 
-  /** Adds the next member of the settings, if this node has begun the group. Thread-safe. */
-  void goOn() {
-    if (Files.exists(unfinished)) {
+  /** Adds the next member of the settings, if this node has begun the cluster. Thread-safe. */
+  void continueBootstrap() {
+    if (Files.exists(formingFile)) {
       addNextOrFinish();
     }
   }
@@ -205,32 +211,35 @@ final class ClusterBootstrap {
    * this node has priority, and no other can lead.
    */
   void requireFinished() {
-    goOn();
-    if (Files.exists(unfinished)) {
+    continueBootstrap();
+    if (Files.exists(formingFile)) {
       throw StoreErrors.unavailable(
           "The cluster is still taking in its first members. Try again when it has them all.");
     }
   }
 
   private synchronized void addNextOrFinish() {
-    if (!Files.exists(unfinished)) {
+    if (!Files.exists(formingFile)) {
       return;
     }
     List<String> here = node.members().stream().map(peer -> Member.idOf(peer.getId())).toList();
-    for (Member other : others()) {
+    for (Member other : otherNodes()) {
       if (!here.contains(other.id())) {
         add(other);
         return;
       }
     }
-    node.endPriority();
-    var _ = store.position().noteApplied(); // from now on the store is known to be that of a group
+    node.resetPriorities();
+    var _ =
+        store
+            .position()
+            .flushAndPersist(); // from now on the store is known to be that of a cluster
     try {
-      Files.delete(unfinished);
+      Files.delete(formingFile);
     } catch (IOException e) {
-      throw StoreErrors.io("end the forming of the group", String.valueOf(e.getMessage()), e);
+      throw StoreErrors.io("end the forming of the cluster", String.valueOf(e.getMessage()), e);
     }
-    log.info("The group has all of its members: {}", here);
+    log.info("The cluster has all of its members: {}", here);
   }
 
   /**
@@ -239,33 +248,33 @@ final class ClusterBootstrap {
    * entries that it had acknowledged. Thread-safe.
    */
   synchronized void add(Member member) {
-    Handshake greeting;
+    Handshake handshake;
     try {
-      greeting = others.greet(member);
+      handshake = peerClient.handshake(member);
     } catch (IOException e) {
       throw cannotJoin(member, String.valueOf(e.getMessage()));
     }
-    String objection = greeting.objection(member, node.greeting());
-    if (objection != null) {
-      throw cannotJoin(member, objection);
+    String incompatibility = handshake.incompatibility(member, node.handshake());
+    if (incompatibility != null) {
+      throw cannotJoin(member, incompatibility);
     }
     List<RaftPeer> members = new ArrayList<>(node.members());
-    RaftPeer joining = member.toPeer(greeting.incarnation());
+    RaftPeer joining = member.toPeer(handshake.incarnation());
     if (members.stream().anyMatch(peer -> isSame(peer, joining))) {
       return; // a repeated request; taking it out first might leave too few nodes
     }
     if (members.removeIf(peer -> Member.idOf(peer.getId()).equals(member.id()))) {
-      node.change(members);
+      node.setMembers(members);
     }
     try {
-      others.awaitGroup(member);
+      peerClient.prepareToJoin(member);
     } catch (IOException e) {
       throw cannotJoin(member, String.valueOf(e.getMessage()));
     }
-    var _ = store.position().noteApplied();
+    var _ = store.position().flushAndPersist();
     members.add(joining);
-    node.change(members);
-    log.info("Node {} is a member of the group", member.id());
+    node.setMembers(members);
+    log.info("Node {} is a member of the cluster", member.id());
   }
 
   /** Removes members in one step; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
@@ -274,12 +283,12 @@ final class ClusterBootstrap {
     if (!rest.removeIf(peer -> ids.contains(Member.idOf(peer.getId())))) {
       throw noSuchMember();
     }
-    node.change(rest);
-    ids.forEach(id -> log.info("Node {} is no member of the group any more", id));
+    node.setMembers(rest);
+    ids.forEach(id -> log.info("Node {} is no member of the cluster any more", id));
   }
 
   static StoreException noSuchMember() {
-    return StoreErrors.of(ErrorCode.NOT_FOUND, "The group has no such member.");
+    return StoreErrors.of(ErrorCode.NOT_FOUND, "The cluster has no such member.");
   }
 
   private static boolean isSame(RaftPeer one, RaftPeer other) {

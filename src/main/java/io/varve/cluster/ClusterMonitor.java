@@ -24,7 +24,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the state of the group, as far as this node can tell. Thread-safe. */
+/** Tracks the state of the cluster, as far as this node can tell. Thread-safe. */
 final class ClusterMonitor {
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -38,18 +38,18 @@ final class ClusterMonitor {
   private static final long LONG_AGO_NANOS = Duration.ofDays(1).toNanos();
 
   /**
-   * How far the group had decided at a moment.
+   * How far the cluster had decided at a moment.
    *
    * @param index the last entry that it had decided
    * @param nanos the moment, by {@link System#nanoTime}
    */
-  private record Decided(long index, long nanos) {}
+  private record CommitPoint(long index, long nanos) {}
 
   /** The newest state that this node has, and its age. */
-  private volatile Decided here = new Decided(-1, System.nanoTime() - LONG_AGO_NANOS);
+  private volatile CommitPoint reached = new CommitPoint(-1, System.nanoTime() - LONG_AGO_NANOS);
 
   /** The state that it must reach next. Used by one thread. */
-  private Decided next = here;
+  private CommitPoint next = reached;
 
   ClusterMonitor(
       ClusterSettings settings,
@@ -64,21 +64,21 @@ final class ClusterMonitor {
     this.lifecycle = lifecycle;
   }
 
-  /** Updates the state of the group. Must be called several times a second, by one thread. */
-  void look() {
+  /** Updates the state of the cluster. Must be called several times a second, by one thread. */
+  void update() {
     RaftServer.Division division = node.division();
     if (division == null
         || division.getInfo().getCurrentRole() == null // while it starts
         || division.getInfo().getLeaderId() == null) {
       return;
     }
-    Decided now = decided(division);
+    CommitPoint now = leaderCommit(division);
     long applied = store.position().applied().entry().getIndex();
     if (applied >= now.index) {
-      here = now;
+      reached = now;
       next = now;
     } else if (applied >= next.index) {
-      here = next; // under load there is always more on the way
+      reached = next; // under load there is always more on the way
       next = now;
     }
   }
@@ -87,25 +87,25 @@ final class ClusterMonitor {
    * Returns the last decision that the leader has reported. The log here does not know of entries
    * that it could not take in.
    */
-  private Decided decided(RaftServer.Division division) {
+  private CommitPoint leaderCommit(RaftServer.Division division) {
     long index =
         division.getCommitInfos().stream()
             .mapToLong(CommitInfoProto::getCommitIndex)
             .max()
             .orElse(0);
     long silentMs =
-        silence(division.getInfo().getRoleInfoProto()).values().stream()
+        silentMsById(division.getInfo().getRoleInfoProto()).values().stream()
             .mapToLong(Long::longValue)
             .max()
             .orElse(0);
-    return new Decided(
+    return new CommitPoint(
         index, System.nanoTime() - (store.isLeading() ? 0 : silentMs * NANOS_PER_MS));
   }
 
   /**
    * Returns how long each node in contact with this one has been silent, in milliseconds, by id.
    */
-  private static Map<String, Long> silence(RoleInfoProto role) {
+  private static Map<String, Long> silentMsById(RoleInfoProto role) {
     Map<String, Long> silentMs = new HashMap<>();
     for (ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
       silentMs.put(idOf(follower.getId()), follower.getLastRpcElapsedTimeMs());
@@ -120,7 +120,7 @@ final class ClusterMonitor {
   @Nullable Member leader() {
     RaftServer.Division division = node.division();
     RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
-    if (division == null || id == null || (isHere(id) && !store.isLeading())) {
+    if (division == null || id == null || (isSelf(id) && !store.isLeading())) {
       return null;
     }
     RaftPeer leader = division.getRaftConf().getPeer(id);
@@ -131,13 +131,13 @@ final class ClusterMonitor {
     return Member.idOf(peer.getId().toStringUtf8());
   }
 
-  private boolean isHere(RaftPeerId id) {
+  private boolean isSelf(RaftPeerId id) {
     return Member.idOf(id).equals(settings.nodeId());
   }
 
   /** How old the newest state here may be. */
   private long lagMs() {
-    return store.isLeading() ? 0 : (System.nanoTime() - here.nanos) / NANOS_PER_MS;
+    return store.isLeading() ? 0 : (System.nanoTime() - reached.nanos) / NANOS_PER_MS;
   }
 
   /** Whether this node is further behind than the settings allow. */
@@ -155,14 +155,14 @@ final class ClusterMonitor {
     RaftServer.Division division = node.division();
     RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
     PeerConnection leader = id == null ? null : peers.get(id);
-    Handshake greeting = leader == null ? null : leader.greeting();
-    return greeting != null && greeting.state() == null;
+    Handshake handshake = leader == null ? null : leader.handshake();
+    return handshake != null && handshake.state() == null;
   }
 
   /** The oldest revision that a follower in service reads, or may begin to read. */
   long oldestReadOfFollowers() {
-    return peers.greetings().stream()
-        .filter(greeting -> greeting.state() == MemberState.FOLLOWER)
+    return peers.handshakes().stream()
+        .filter(handshake -> handshake.state() == MemberState.FOLLOWER)
         .mapToLong(Handshake::oldestRead)
         .min()
         .orElse(Long.MAX_VALUE);
@@ -172,7 +172,7 @@ final class ClusterMonitor {
     Member leader = leader();
     RaftServer.Division division = node.division();
     return new ClusterStatus(
-        settings.group(),
+        settings.clusterName(),
         settings.nodeId(),
         lifecycle.state(),
         division == null ? 0 : division.getInfo().getCurrentTerm(),
@@ -184,7 +184,7 @@ final class ClusterMonitor {
   }
 
   private List<MemberStatus> members(RaftServer.Division division) {
-    Map<String, Long> silentMs = silence(division.getInfo().getRoleInfoProto());
+    Map<String, Long> silentMs = silentMsById(division.getInfo().getRoleInfoProto());
     Map<String, Long> confirmed = new HashMap<>();
     if (store.isLeading()) {
       for (CommitInfoProto each : division.getCommitInfos()) {
@@ -203,14 +203,14 @@ final class ClusterMonitor {
                   member,
                   missing,
                   silentMs.get(member.id()),
-                  isHere(peer.getId()) ? lifecycle.state() : stateOf(other),
+                  isSelf(peer.getId()) ? lifecycle.state() : stateOf(other),
                   other == null || other.isReachable());
             })
         .toList();
   }
 
   private static @Nullable MemberState stateOf(@Nullable PeerConnection other) {
-    Handshake greeting = other == null ? null : other.greeting();
-    return greeting == null ? null : greeting.state();
+    Handshake handshake = other == null ? null : other.handshake();
+    return handshake == null ? null : handshake.state();
   }
 }

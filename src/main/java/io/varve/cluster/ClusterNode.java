@@ -41,16 +41,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node as a member of its group, which it joins when it is started. Thread-safe. */
+/** This node as a member of its cluster, which it joins when it is started. Thread-safe. */
 public final class ClusterNode implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterNode.class);
 
-  private static final long TEND_EVERY_MS = 200;
+  private static final long TICK_INTERVAL_MS = 200;
 
   /**
    * The pause between attempts to rejoin: a node whose disk is full fails again at the next entry.
    */
-  private static final long REJOIN_EVERY_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long REJOIN_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** How long the store of an elected node may take to accept writes. */
   private static final Duration ELECTED_TIMEOUT = Duration.ofMillis(400);
@@ -63,20 +63,20 @@ public final class ClusterNode implements AutoCloseable {
   private final StoreClock clock;
   private final CheckpointEngine engine;
   private final BooleanSupplier isDiskFull;
-  private final ScheduledExecutorService tending =
+  private final ScheduledExecutorService ticker =
       Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("varve-group").daemon().factory());
+          Thread.ofPlatform().name("varve-cluster-tick").daemon().factory());
 
   private final MemberLifecycle lifecycle = new MemberLifecycle();
 
   /** Null until it is started. */
   private volatile @Nullable Running running;
 
-  /** When this node last joined its group again. Used by one thread. */
-  private long rejoinedNanos = System.nanoTime() - REJOIN_EVERY_NANOS;
+  /** When this node last joined its cluster again. Used by one thread. */
+  private long rejoinedNanos = System.nanoTime() - REJOIN_INTERVAL_NANOS;
 
-  /** The last problem of the group, which is logged once. Used by one thread. */
-  private String told = "";
+  /** The last problem of the cluster, which is logged once. Used by one thread. */
+  private String lastProblem = "";
 
   /** The components that exist once the Raft server is started. Each is thread-safe. */
   private record Running(
@@ -110,39 +110,39 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Joins the group with a store that is open, or begins one. Called once. Throws {@code
-   * STORE_UNAVAILABLE} if another process runs as this node, or its disk does not fit the group,
+   * Joins the cluster with a store that is open, or begins one. Called once. Throws {@code
+   * STORE_UNAVAILABLE} if another process runs as this node, or its disk does not fit the cluster,
    * and {@code STORAGE_IO} if the disk fails.
    */
   public void start(StoreManager sessions) {
-    PeerClient others = new PeerClient(settings, clock);
-    if (NodeSelfCheck.isTaken(others, settings, "")) {
-      throw StoreErrors.unavailable(isDouble());
+    PeerClient peerClient = new PeerClient(settings, clock);
+    if (NodeSelfCheck.isIdTaken(peerClient, settings, "")) {
+      throw StoreErrors.unavailable(duplicateIdMessage());
     }
     store.start(sessions);
-    store.quarantine().onChange(this::followQuarantine);
-    followQuarantine();
-    Running started = assemble(new LocalRaftServer(settings, this::newStateMachine), others);
+    store.quarantine().onChange(this::onQuarantineChange);
+    onQuarantineChange();
+    Running started = assemble(new LocalRaftServer(settings, this::newStateMachine), peerClient);
     running = started;
     started.reconciler.start();
     started.stateMonitor.start();
     started.consistency.start();
     var _ =
-        tending.scheduleWithFixedDelay(
-            this::tend, TEND_EVERY_MS, TEND_EVERY_MS, TimeUnit.MILLISECONDS);
+        ticker.scheduleWithFixedDelay(
+            this::tick, TICK_INTERVAL_MS, TICK_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
-  private Running assemble(LocalRaftServer node, PeerClient others) {
-    var peers = new PeerRegistry(node.id(), others, node::reconnect);
+  private Running assemble(LocalRaftServer node, PeerClient peerClient) {
+    var peers = new PeerRegistry(node.id(), peerClient, node::reconnect);
     store.setFormatCheck(format -> peers.allRead(node.members(), format));
     var monitor = new ClusterMonitor(settings, node, peers, store, lifecycle);
     LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
     var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
-    servePeers(node, others, peers, reads);
-    var bootstrap = new ClusterBootstrap(settings, node, others, store);
-    var selfCheck = new NodeSelfCheck(settings, node, peers, others, clock);
+    servePeers(node, peerClient, peers, reads);
+    var bootstrap = new ClusterBootstrap(settings, node, peerClient, store);
+    var selfCheck = new NodeSelfCheck(settings, node, peers, peerClient, clock);
     var transfer = new LeaderTransfer(settings, node, peers, monitor);
-    var host = new ConsistencyChecker.Host(node, tending, this::stepAside);
+    var host = new ConsistencyChecker.Host(node, ticker, this::transferLeadership);
     return new Running(
         node,
         peers,
@@ -153,14 +153,14 @@ public final class ClusterNode implements AutoCloseable {
         transfer,
         new MemberStateMonitor(
             settings, node, peers, monitor, selfCheck, transfer, store, lifecycle, isDiskFull),
-        new ConsistencyChecker(settings, store, others, host, engine),
+        new ConsistencyChecker(settings, store, peerClient, host, engine),
         new MemberReconciler(settings, this, node, peers, bootstrap, lifecycle),
-        new ShutdownQuorumGuard(settings, node, peers, others, monitor, transfer, lifecycle));
+        new ShutdownQuorumGuard(settings, node, peers, peerClient, monitor, transfer, lifecycle));
   }
 
   /** Responds to handshakes and to each {@link PeerCall} from now on. */
   private void servePeers(
-      LocalRaftServer node, PeerClient others, PeerRegistry peers, ReadIndex reads) {
+      LocalRaftServer node, PeerClient peerClient, PeerRegistry peers, ReadIndex reads) {
     node.serve(
         PeerStream.service(
             node.id(),
@@ -174,14 +174,15 @@ public final class ClusterNode implements AutoCloseable {
                     CompletableFuture.supplyAsync(
                         () -> node.campaign(term), RpcExecutorSupplier.BLOCKING))));
     node.serve(
-        others.service(
+        peerClient.service(
             () ->
-                node.greeting().with(lifecycle.state(), lifecycle.stopPhase(), store.oldestRead()),
-            node::awaitGroup,
-            peers::noteCall));
+                node.handshake()
+                    .with(lifecycle.state(), lifecycle.shutdownPhase(), store.oldestRead()),
+            node::prepareToJoin,
+            peers::recordCaller));
   }
 
-  private String isDouble() {
+  private String duplicateIdMessage() {
     return "Another process runs as this node, and answers in its place: "
         + settings.self()
         + ". Give each node an id of its own (varve.cluster.node-id), and each disk to one node.";
@@ -189,7 +190,7 @@ public final class ClusterNode implements AutoCloseable {
 
   private RaftStateMachine newStateMachine() {
     return new RaftStateMachine(
-        store, this::lead, this::fail, () -> ClusterBootstrap.isUnfinished(settings));
+        store, this::becomeLeader, this::fail, () -> ClusterBootstrap.isUnfinished(settings));
   }
 
   private void fail() {
@@ -197,7 +198,7 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /** A failed node stays so until its Raft server is restarted, which a repair needs too. */
-  private void followQuarantine() {
+  private void onQuarantineChange() {
     if (store.quarantine().isActive()) {
       if (state() != MemberState.FAILED) {
         lifecycle.enter(MemberState.REPAIRING);
@@ -214,73 +215,74 @@ public final class ClusterNode implements AutoCloseable {
   private Running running() {
     Running now = running;
     if (now == null) {
-      throw StoreErrors.unavailable("This node has not joined its group yet.");
+      throw StoreErrors.unavailable("This node has not joined its cluster yet.");
     }
     return now;
   }
 
   /** Does what the state of the node calls for. May wait for the disk and for other nodes. */
-  private void tend() {
+  private void tick() {
     Running now = running();
     try {
-      if (now.selfCheck.isDouble()) {
+      if (now.selfCheck.isDuplicate()) {
         lifecycle.enter(MemberState.DUPLICATE);
-      } else if (now.node.hasEnded()) {
+      } else if (now.node.isStopped()) {
         fail();
       }
       switch (lifecycle.state()) {
         case DUPLICATE -> leave(now.node);
         case FAILED -> rejoin(now);
         case JOINING -> now.bootstrap.join();
-        case ELECTED -> handOverIfIdle(now);
-        case REPAIRING -> handOverIfElected(now);
-        case LEADER -> maintain(now);
+        case ELECTED -> transferIfNotWritable(now);
+        case REPAIRING -> transferIfElected(now);
+        case LEADER -> tickAsLeader(now);
         case STARTING, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED -> {}
       }
-      told = "";
+      lastProblem = "";
     } catch (RuntimeException e) {
       String problem = String.valueOf(e.getMessage());
-      if (!problem.equals(told)) {
-        log.warn("The group is not as it should be, which is tried again until it is", e);
-        told = problem;
+      if (!problem.equals(lastProblem)) {
+        log.warn("The cluster is not as it should be, which is tried again until it is", e);
+        lastProblem = problem;
       }
     }
   }
 
-  /** Leaves the group until the next start: two processes with one id could vote twice. */
+  /** Leaves the cluster until the next start: two processes with one id could vote twice. */
   private void leave(LocalRaftServer node) {
-    if (!node.hasEnded()) {
-      log.error("{} This one is in no group until it is started again", isDouble());
+    if (!node.isStopped()) {
+      log.error("{} This one is in no cluster until it is started again", duplicateIdMessage());
       node.close();
     }
   }
 
   /** Restarts the node from what is on disk, unless the last attempt was a moment ago. */
   private void rejoin(Running now) {
-    if (System.nanoTime() - rejoinedNanos >= REJOIN_EVERY_NANOS && !now.node.isEnding()) {
+    if (System.nanoTime() - rejoinedNanos >= REJOIN_INTERVAL_NANOS && !now.node.isStopping()) {
       if (!now.selfCheck.isRemoved()) {
-        log.warn("This node could not go on in its group, and joins it again: see the lines above");
+        log.warn(
+            "This node could not go on in its cluster, and joins it again: see the lines above");
       }
       rejoinedNanos = System.nanoTime();
       store.position().rewind();
       now.node.restart(
           () -> {
             lifecycle.enter(MemberState.STARTING);
-            followQuarantine();
+            onQuarantineChange();
           });
     }
   }
 
   /** Transfers the lead if this node was elected, but its store still takes no writes. */
-  private void handOverIfIdle(Running now) {
+  private void transferIfNotWritable(Running now) {
     if (lifecycle.hasBeen(MemberState.ELECTED, ELECTED_TIMEOUT) && !isLeader()) {
-      log.warn("The store here takes no writes, so another node should lead the group");
+      log.warn("The store here takes no writes, so another node should lead the cluster");
       now.transfer.toAny();
     }
   }
 
   /** A node in repair still takes part in elections, and may win one. */
-  private void handOverIfElected(Running now) {
+  private void transferIfElected(Running now) {
     RaftServer.Division division = now.node.division();
     if (division != null && division.getInfo().isLeaderReady() && store.quarantine().isClosed()) {
       now.transfer.toAny();
@@ -288,29 +290,29 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /** Does the periodic work of a leader. */
-  private void maintain(Running now) {
+  private void tickAsLeader(Running now) {
     if (!isLeader()) {
       return; // the state is a moment old
     }
-    if (now.selfCheck.isClockWrong()) {
+    if (now.selfCheck.isClockSkewed()) {
       now.transfer.toAny();
     } else if (isDiskFull.getAsBoolean() && now.transfer.hasSuccessor()) {
       log.warn("The disk of this node is full, so a node that has room takes the lead");
       now.transfer.toAny();
     } else {
-      now.bootstrap.goOn();
+      now.bootstrap.continueBootstrap();
       store.raiseSafePoint(now.clusterMonitor.oldestReadOfFollowers());
     }
   }
 
-  private void lead(long term, BooleanSupplier isElected) {
+  private void becomeLeader(long term, BooleanSupplier isElected) {
     if (running != null && !running().selfCheck.mayLead()) {
       return; // it hands over before long
     }
     try {
       store.lead(new RaftCommitLog.Leadership(term, this::propose), isElected);
     } catch (StoreException e) {
-      log.warn("The store here cannot lead the group", e); // it hands over before long
+      log.warn("The store here cannot lead the cluster", e); // it hands over before long
       if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
         fail(); // it gets the entries again
       }
@@ -326,7 +328,7 @@ public final class ClusterNode implements AutoCloseable {
                 (reply, error) -> {
                   if (reply == null || !reply.isSuccess()) {
                     log.debug("A proposal was refused", error);
-                    store.lost(proposal.log()); // it is unknown which members have it
+                    store.proposalFailed(proposal.log()); // it is unknown which members have it
                   }
                 });
   }
@@ -359,7 +361,7 @@ public final class ClusterNode implements AutoCloseable {
     Running now = running;
     return now != null
         && !state().isOutOfService()
-        && !now.node.hasEnded()
+        && !now.node.isStopped()
         && now.node.isMember()
         && now.clusterMonitor.leader() != null
         && !now.clusterMonitor.isLagging();
@@ -396,15 +398,16 @@ public final class ClusterNode implements AutoCloseable {
    * Compares the stores of all members; those that differ from the majority begin their repair.
    * Works on any member. Throws {@code STORE_UNAVAILABLE} if this node is in no cluster yet.
    */
-  public DigestComparison compare() {
+  public DigestComparison compareStores() {
     return running().consistency.compare();
   }
 
-  /** The state of the group, as far as this node knows. */
+  /** The state of the cluster, as far as this node knows. */
   public ClusterStatus status() {
     Running now = running;
     return now == null
-        ? new ClusterStatus(settings.group(), nodeId(), state(), 0, null, Long.MAX_VALUE, List.of())
+        ? new ClusterStatus(
+            settings.clusterName(), nodeId(), state(), 0, null, Long.MAX_VALUE, List.of())
         : now.clusterMonitor.status();
   }
 
@@ -444,10 +447,12 @@ public final class ClusterNode implements AutoCloseable {
     running().bootstrap.add(member);
   }
 
-  /** Removes a node from the group. Throws {@code NOT_FOUND}, and as {@link #add} does. */
+  /** Removes a node from the cluster. Throws {@code NOT_FOUND}, and as {@link #add} does. */
   public void remove(String id) {
     requireLeader();
-    if (!running().transfer.hearsMajorityWithout(id)) { // it could neither be made nor taken back
+    if (!running()
+        .transfer
+        .hasResponsiveMajorityWithout(id)) { // it could neither be made nor taken back
       throw StoreErrors.unavailable(
           "Most of the nodes that would be left do not answer, so no write could be confirmed any"
               + " more. Start them first.");
@@ -456,11 +461,11 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Transfers the lead to the node {@code to}, or to one of the group's choice if it is null.
+   * Transfers the lead to the node {@code to}, or to one of the cluster's choice if it is null.
    * Throws {@code NOT_FOUND}, and {@code STORE_UNAVAILABLE} if that node cannot lead at the moment,
    * or as {@link #add} does.
    */
-  public void transfer(@Nullable String to) {
+  public void transferLeadershipTo(@Nullable String to) {
     requireLeader();
     running().bootstrap.requireFinished();
     if (to == null) {
@@ -482,7 +487,7 @@ public final class ClusterNode implements AutoCloseable {
    * Transfers the lead, if this node has it, before it is stopped. Requests that still arrive here
    * are sent to the new leader.
    */
-  public void stepAside() {
+  public void transferLeadership() {
     if (!isLeader() || running().node.members().size() == 1) {
       return;
     }
@@ -495,17 +500,17 @@ public final class ClusterNode implements AutoCloseable {
 
   private void requireLeader() {
     if (!isLeader()) {
-      throw StoreErrors.unavailable("This node does not lead its group.");
+      throw StoreErrors.unavailable("This node does not lead its cluster.");
     }
   }
 
   /**
-   * Stops taking part in the group, after another node has taken the lead if this one has it. The
+   * Stops taking part in the cluster, after another node has taken the lead if this one has it. The
    * store is closed afterwards.
    */
   @Override
   public void close() {
-    tending.shutdownNow();
+    ticker.shutdownNow();
     Running now = running;
     if (now == null) {
       return;
@@ -513,11 +518,11 @@ public final class ClusterNode implements AutoCloseable {
     now.reconciler.close();
     now.consistency.close();
     now.selfCheck.close();
-    stepAside();
+    transferLeadership();
     lifecycle.enter(MemberState.CLOSED);
     now.stateMonitor.close();
     now.peers.close();
-    store.end();
+    store.stopApplying();
     try {
       now.node.close();
     } finally {

@@ -32,19 +32,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a store out of its group before it is opened alone. Used once, by one thread. */
+/** Takes a store out of its cluster before it is opened alone. Used once, by one thread. */
 public final class ForceStandalone {
   /*
    * A follower applies an entry only once it knows that most members have it. So the end of its log
    * may have entries that were acknowledged, and that its store lacks. They are applied first, with
    * those whose outcome is unknown to the clients.
    *
-   * The store then forgets its position in the log of the group, so it cannot rejoin with commits
+   * The store then forgets its position in the log of the cluster, so it cannot rejoin with commits
    * that the others lack. Only after that the log is deleted: a crash in between repeats all of it.
    */
   private static final Logger log = LoggerFactory.getLogger(ForceStandalone.class);
 
-  /** The files of a group are in {@code GROUP/current}. */
+  /** The files of a cluster are in {@code GROUP/current}. */
   private static final int DEPTH = 3;
 
   private final Path directory;
@@ -54,10 +54,10 @@ public final class ForceStandalone {
   private TermIndex last = AppliedIndex.START.entry();
 
   /**
-   * Reads the log of a group.
+   * Reads the log of a cluster.
    *
    * @param directory the directory of the log, see {@link ClusterSettings#directory}
-   * @param isForced whether the store may leave a group that has other members
+   * @param isForced whether the store may leave a cluster that has other members
    * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not, and {@code
    *     STORAGE_IO} if the log cannot be read
    */
@@ -74,15 +74,15 @@ public final class ForceStandalone {
         }
       }
       for (LogSegmentPath segment : segments) {
-        TornWriteRepair.mend(segment, TornWriteRepair.UNKNOWN);
+        TornWriteRepair.repair(segment, TornWriteRepair.UNKNOWN);
       }
-      forEachEntry(this::note);
+      forEachEntry(this::track);
     } catch (IOException e) {
       throw cannotRead(e);
     }
     if (!isLastMember() && !isForced) {
       throw StoreErrors.unavailable(
-          "This store belongs to a group, and other nodes may have newer writes. Start it with"
+          "This store belongs to a cluster, and other nodes may have newer writes. Start it with"
               + " varve.cluster.enabled=true. If the other nodes are lost, or this store shall"
               + " leave them, start it with varve.recovery.leave-cluster=true.");
     }
@@ -108,7 +108,7 @@ public final class ForceStandalone {
   }
 
   private static RuntimeException cannotRead(IOException e) {
-    return StoreErrors.io("read the log of the group", String.valueOf(e.getMessage()), e);
+    return StoreErrors.io("read the log of the cluster", String.valueOf(e.getMessage()), e);
   }
 
   private void forEachEntry(Consumer<LogEntryProto> action) throws IOException {
@@ -117,7 +117,7 @@ public final class ForceStandalone {
     }
   }
 
-  private void note(LogEntryProto entry) {
+  private void track(LogEntryProto entry) {
     last = TermIndex.valueOf(entry);
     if (entry.hasConfigurationEntry()) {
       members = entry.getConfigurationEntry();
@@ -125,15 +125,15 @@ public final class ForceStandalone {
   }
 
   /**
-   * Applies what the log of the group has and the store lacks, and deletes that log. A store that
-   * was restored from a checkpoint is in no group, and stays as it is.
+   * Applies what the log of the cluster has and the store lacks, and deletes that log. A store that
+   * was restored from a checkpoint is in no cluster, and stays as it is.
    *
-   * @param opening opens the store as a member of a group
+   * @param opening opens the store as a member of a cluster
    * @param acceptsDataLoss whether a store that awaits a repair may leave
    * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if it may not
    */
   public void run(Function<LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
-    Own own = new Own();
+    LocalReplication own = new LocalReplication();
     try (MvccStore store = opening.apply(own)) {
       Replica replica = store.replica();
       if (replica.position() != null) {
@@ -142,7 +142,7 @@ public final class ForceStandalone {
         var _ = store.flush();
         replica.deletePosition();
         log.info(
-            "The store has left its group at revision {}. The log of the group ended here with"
+            "The store has left its cluster at revision {}. The log of the cluster ended here with"
                 + " entry {} of term {}",
             replica.applied(),
             last.getIndex(),
@@ -180,8 +180,8 @@ public final class ForceStandalone {
     }
   }
 
-  /** The log of the store, which gets the records of the group. */
-  private static final class Own implements LogReplication {
+  /** The log of the store, which gets the records of the cluster. */
+  private static final class LocalReplication implements LogReplication {
     private @Nullable RaftCommitLog opened;
 
     @Override

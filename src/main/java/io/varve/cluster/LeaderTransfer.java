@@ -22,12 +22,12 @@ final class LeaderTransfer {
   private static final Logger log = LoggerFactory.getLogger(LeaderTransfer.class);
 
   /** The most entries that the next leader may lack: writes wait until it has them. */
-  private static final long MISSING_TO_LEAD = 1_000;
+  private static final long MAX_MISSING_ENTRIES = 1_000;
 
   private final ClusterSettings settings;
   private final LocalRaftServer node;
   private final PeerRegistry peers;
-  private final ClusterMonitor watch;
+  private final ClusterMonitor clusterMonitor;
   private final AtomicBoolean isSteppingDown = new AtomicBoolean();
 
   LeaderTransfer(
@@ -35,12 +35,12 @@ final class LeaderTransfer {
     this.settings = settings;
     this.node = node;
     this.peers = peers;
-    this.watch = watch;
+    this.clusterMonitor = watch;
   }
 
   /** Transfers the lead to a node that can lead at once, or leaves the choice to an election. */
   void toAny() {
-    node.transfer(successor().orElse(null));
+    node.transferLeadership(successor().orElse(null));
   }
 
   /** Whether another node can lead at once. */
@@ -49,7 +49,7 @@ final class LeaderTransfer {
   }
 
   private Optional<String> successor() {
-    return watch.status().members().stream()
+    return clusterMonitor.status().members().stream()
         .filter(each -> canLead(each) && !isFarBehind(each))
         .map(each -> each.member().id())
         .filter(id -> !peers.isStopping(id))
@@ -64,13 +64,17 @@ final class LeaderTransfer {
     MemberStatus next = status(id).orElseThrow(ClusterBootstrap::noSuchMember);
     if (isFarBehind(next)) {
       throw StoreErrors.unavailable(
-          "Node " + id + " lacks " + next.missing() + " entries. Try again when it has them.");
+          "Node "
+              + id
+              + " lacks "
+              + next.missingEntries()
+              + " entries. Try again when it has them.");
     }
     if (isOutOfService(next)) {
       throw StoreErrors.unavailable(
           "Node " + id + " is " + next.state() + ". Try again when it is a follower.");
     }
-    node.transfer(id);
+    node.transferLeadership(id);
   }
 
   /**
@@ -93,7 +97,7 @@ final class LeaderTransfer {
   }
 
   private Optional<RaftPeerId> candidate() {
-    long others = watch.status().members().stream().filter(this::answers).count() - 1;
+    long others = clusterMonitor.status().members().stream().filter(this::isResponsive).count() - 1;
     if (others <= node.members().size() / 2) {
       return Optional.empty();
     }
@@ -108,7 +112,7 @@ final class LeaderTransfer {
       var _ =
           peers.call(successor, PeerCall.CAMPAIGN, term).exceptionally(_ -> PeerCall.NONE).join();
       if (node.term() == term) {
-        node.transfer(null); // its heartbeats would keep the others from voting
+        node.transferLeadership(null); // its heartbeats would keep the others from voting
       }
     } catch (RuntimeException e) {
       log.debug("This node has stepped down already, or does so later", e);
@@ -118,25 +122,27 @@ final class LeaderTransfer {
   }
 
   /** Whether most members answer this leader, itself included. */
-  boolean hearsMajority() {
-    List<MemberStatus> members = watch.status().members();
-    return members.stream().filter(this::answers).count() > members.size() / 2;
+  boolean hasResponsiveMajority() {
+    List<MemberStatus> members = clusterMonitor.status().members();
+    return members.stream().filter(this::isResponsive).count() > members.size() / 2;
   }
 
   /** Whether most of the members other than {@code id} answer this leader, itself included. */
-  boolean hearsMajorityWithout(String id) {
+  boolean hasResponsiveMajorityWithout(String id) {
     List<MemberStatus> rest =
-        watch.status().members().stream().filter(each -> !each.member().id().equals(id)).toList();
-    return rest.stream().filter(this::answers).count() > rest.size() / 2;
+        clusterMonitor.status().members().stream()
+            .filter(each -> !each.member().id().equals(id))
+            .toList();
+    return rest.stream().filter(this::isResponsive).count() > rest.size() / 2;
   }
 
   private Optional<MemberStatus> status(String id) {
-    return watch.status().members().stream()
+    return clusterMonitor.status().members().stream()
         .filter(each -> each.member().id().equals(id))
         .findFirst();
   }
 
-  private boolean answers(MemberStatus member) {
+  private boolean isResponsive(MemberStatus member) {
     Long silentMs = member.silentMs();
     return silentMs == null // as it is for this node
         || silentMs < settings.electionTimeout().toMillis();
@@ -144,7 +150,7 @@ final class LeaderTransfer {
 
   private boolean canLead(MemberStatus other) {
     return other.silentMs() != null
-        && answers(other)
+        && isResponsive(other)
         && !isOutOfService(other)
         && other.state() != MemberState.LAGGING
         && other.state() != MemberState.DISK_FULL;
@@ -156,7 +162,7 @@ final class LeaderTransfer {
   }
 
   private static boolean isFarBehind(MemberStatus member) {
-    Long missing = member.missing();
-    return missing != null && missing > MISSING_TO_LEAD;
+    Long missing = member.missingEntries();
+    return missing != null && missing > MAX_MISSING_ENTRIES;
   }
 }

@@ -44,7 +44,7 @@ final class LostAckRecovery {
    */
   void check(@Nullable Pending pending, boolean takesEntries) {
     // Ratis notices that it has lost its majority only while no entries are appended.
-    if (detector.isStalled(pending, TIMEOUT) && transfer.hearsMajority()) {
+    if (detector.isStalled(pending, TIMEOUT) && transfer.hasResponsiveMajority()) {
       var _ = detector.isStalled(null, TIMEOUT); // counts anew
       Thread.ofVirtual().name("varve-resend").start(takesEntries ? this::append : this::stepDown);
     }
@@ -57,12 +57,12 @@ final class LostAckRecovery {
   /** The next term begins with a new entry. That would not help followers that are behind. */
   private void stepDown() {
     long followers =
-        peers.greetings().stream()
-            .filter(greeting -> greeting.state() == MemberState.FOLLOWER)
+        peers.handshakes().stream()
+            .filter(handshake -> handshake.state() == MemberState.FOLLOWER)
             .count();
     try {
       if (followers >= node.members().size() / 2) {
-        node.transfer(null);
+        node.transferLeadership(null);
       }
     } catch (RuntimeException e) {
       log.debug("This node has stepped down already", e);

@@ -80,7 +80,7 @@ final class MemberReconciler implements AutoCloseable {
     List<Member> listed = file.members();
     // A leader that stops hands over first: it must not count itself among those that stay.
     if (self.isLeader()
-        && lifecycle.stopPhase() == ShutdownPhase.RUNNING
+        && lifecycle.shutdownPhase() == ShutdownPhase.RUNNING
         && !ClusterBootstrap.isUnfinished(settings)) {
       attempt(() -> removeUnlisted(listed), failures);
       // A node that cannot join must not keep the others out.
@@ -161,10 +161,10 @@ final class MemberReconciler implements AutoCloseable {
     if (peer == null) {
       return true;
     }
-    Handshake greeting = peer.greeting();
-    return greeting == null
+    Handshake handshake = peer.handshake();
+    return handshake == null
         ? peer.isReachable() || peer.member().address().equals(listed.address())
-        : greeting.peerId().equals(member.getId());
+        : handshake.peerId().equals(member.getId());
   }
 
   @Override

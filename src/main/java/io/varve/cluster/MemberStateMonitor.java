@@ -50,7 +50,7 @@ final class MemberStateMonitor implements AutoCloseable {
   private final LeaderStallDetector detector = new LeaderStallDetector(PERIOD);
   private final LostAckRecovery acknowledgments;
   private final AtomicLong stalls = new AtomicLong();
-  private final ScheduledExecutorService checking =
+  private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-cluster-monitor").daemon().factory());
 
@@ -80,7 +80,7 @@ final class MemberStateMonitor implements AutoCloseable {
   }
 
   void start() {
-    var _ = checking.scheduleWithFixedDelay(this::run, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = executor.scheduleWithFixedDelay(this::run, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** How often this node has stalled as the leader. Thread-safe. */
@@ -99,7 +99,7 @@ final class MemberStateMonitor implements AutoCloseable {
   private void check() {
     RaftServer.Division division = node.division();
     peers.update(division == null ? List.of() : division.getRaftConf().getAllPeers());
-    clusterMonitor.look();
+    clusterMonitor.update();
     boolean wasStalled = lifecycle.state() == MemberState.STALLED;
     Pending pending = division == null ? null : pending(division, wasStalled);
     boolean needsFollowers = division != null && waitsForFollowers(division.getRaftLog());
@@ -196,6 +196,6 @@ final class MemberStateMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    checking.shutdownNow();
+    executor.shutdownNow();
   }
 }

@@ -16,27 +16,27 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks twice a second whether this node still fits its group. Thread-safe. */
+/** Checks twice a second whether this node still fits its cluster. Thread-safe. */
 final class NodeSelfCheck implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeSelfCheck.class);
 
-  private static final long EVERY_MS = 500;
+  private static final long INTERVAL_MS = 500;
 
   /** The check for another process with this id needs a connection of its own. */
-  private static final long DOUBLE_EVERY_MS = 5_000;
+  private static final long DUPLICATE_INTERVAL_MS = 5_000;
 
-  /** A node that has just been added may hold greetings from before that. */
+  /** A node that has just been added may hold handshakes from before that. */
   private static final int CHECKS_UNTIL_REMOVED = 4;
 
   private final ClusterSettings settings;
   private final LocalRaftServer node;
   private final PeerRegistry peers;
-  private final PeerClient others;
+  private final PeerClient peerClient;
   private final ClockSkewCheck clocks;
-  private final ScheduledExecutorService looking =
-      Executors.newScheduledThreadPool(3, Thread.ofVirtual().name("varve-group-check").factory());
+  private final ScheduledExecutorService executor =
+      Executors.newScheduledThreadPool(3, Thread.ofVirtual().name("varve-cluster-check").factory());
 
-  private volatile boolean isDouble;
+  private volatile boolean isDuplicate;
   private volatile boolean isRemoved;
 
   /** Used by one task. */
@@ -49,84 +49,86 @@ final class NodeSelfCheck implements AutoCloseable {
       ClusterSettings settings,
       LocalRaftServer node,
       PeerRegistry peers,
-      PeerClient others,
+      PeerClient peerClient,
       StoreClock clock) {
     this.settings = settings;
     this.node = node;
     this.peers = peers;
-    this.others = others;
+    this.peerClient = peerClient;
     this.isJoining = node.division() == null;
     this.clocks =
-        new ClockSkewCheck(settings.nodeId(), clock, other -> others.greet(other).aheadMs());
-    var _ = looking.scheduleWithFixedDelay(this::look, 0, EVERY_MS, TimeUnit.MILLISECONDS);
+        new ClockSkewCheck(
+            settings.nodeId(), clock, other -> peerClient.handshake(other).aheadMs());
+    var _ = executor.scheduleWithFixedDelay(this::check, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     var _ =
-        looking.scheduleWithFixedDelay(
-            this::lookForDouble, 0, DOUBLE_EVERY_MS, TimeUnit.MILLISECONDS);
+        executor.scheduleWithFixedDelay(
+            this::checkForDuplicate, 0, DUPLICATE_INTERVAL_MS, TimeUnit.MILLISECONDS);
     var _ =
-        looking.scheduleWithFixedDelay(
+        executor.scheduleWithFixedDelay(
             this::compareClocksBeforeJoining,
-            DOUBLE_EVERY_MS,
-            DOUBLE_EVERY_MS,
+            DUPLICATE_INTERVAL_MS,
+            DUPLICATE_INTERVAL_MS,
             TimeUnit.MILLISECONDS);
   }
 
   /** Whether another process runs as this node, and the others reach that one. */
-  boolean isDouble() {
-    return isDouble;
+  boolean isDuplicate() {
+    return isDuplicate;
   }
 
   /** Whether the clock differs from most others, so that this node must not decide what expires. */
-  boolean isClockWrong() {
-    return clocks.isWrong();
+  boolean isClockSkewed() {
+    return clocks.isSkewed();
   }
 
   /** Compares the clocks now, before the first commit of a term. May wait for other nodes. */
   boolean mayLead() {
     List<Member> members = node.members().stream().map(Member::of).toList();
-    return clocks.mayLead(members, aheadMs(peers.greetings()));
+    return clocks.mayLead(members, aheadMs(peers.handshakes()));
   }
 
-  private static List<Long> aheadMs(List<Handshake> greetings) {
-    return greetings.stream().map(Handshake::aheadMs).toList();
+  private static List<Long> aheadMs(List<Handshake> handshakes) {
+    return handshakes.stream().map(Handshake::aheadMs).toList();
   }
 
   boolean isRemoved() {
     return isRemoved;
   }
 
-  private void look() {
-    List<Handshake> greetings = peers.greetings();
-    long removedFor = greetings.stream().filter(node::isRemovedFor).count();
+  private void check() {
+    List<Handshake> handshakes = peers.handshakes();
+    long removedFor = handshakes.stream().filter(node::isRemovedFor).count();
     int most = node.members().size() / 2;
-    clocks.update(node.members().size(), aheadMs(greetings));
+    clocks.update(node.members().size(), aheadMs(handshakes));
     isJoining = isJoining && !node.isMember();
-    followLeader(greetings);
+    pauseOrResumeElections(handshakes);
     checksAsRemoved = !isJoining && removedFor > 0 && removedFor >= most ? checksAsRemoved + 1 : 0;
     isRemoved =
         say(
             isRemoved,
             checksAsRemoved >= CHECKS_UNTIL_REMOVED,
-            "This node is no member of its group any more, and stays out until it is added again");
+            "This node is no member of its cluster any more, and stays out until it is added"
+                + " again");
   }
 
   /**
    * Ratis shuts a node down that starts an election and is no member. That would also hit a former
    * member while it is being added again, and its copy of the store would never arrive.
    */
-  private void followLeader(List<Handshake> greetings) {
-    // A node that has just been added may get the lead while its greetings are still older.
+  private void pauseOrResumeElections(List<Handshake> handshakes) {
+    // A node that has just been added may get the lead while its handshakes are still older.
     RaftServer.Division division = node.division();
     boolean isFollowing =
         node.isMember() && division != null && division.getInfo().getLeaderId() != null;
-    if (!isJoining && !isFollowing && node.isRemovedForLeader(greetings)) {
+    if (!isJoining && !isFollowing && node.isRemovedForLeader(handshakes)) {
       node.pauseElections();
-    } else if (!greetings.isEmpty()) {
+    } else if (!handshakes.isEmpty()) {
       node.resumeElections();
     }
   }
 
-  private void lookForDouble() {
-    isDouble = isDouble || isTaken(others, settings, node.greeting().process());
+  private void checkForDuplicate() {
+    isDuplicate = isDuplicate || isIdTaken(peerClient, settings, node.handshake().process());
   }
 
   /** A node without peers may be refused for a system clock that has been corrected since. */
@@ -145,10 +147,10 @@ final class NodeSelfCheck implements AutoCloseable {
   }
 
   /** Whether a process other than {@code own} answers as this node, at the address of this one. */
-  static boolean isTaken(PeerClient others, ClusterSettings settings, String own) {
+  static boolean isIdTaken(PeerClient peerClient, ClusterSettings settings, String own) {
     try {
-      Handshake there = others.greet(settings.self());
-      return there.group().equals(settings.group())
+      Handshake there = peerClient.handshake(settings.self());
+      return there.clusterName().equals(settings.clusterName())
           && there.nodeId().equals(settings.nodeId())
           && !there.process().equals(own);
     } catch (IOException e) {
@@ -159,6 +161,6 @@ final class NodeSelfCheck implements AutoCloseable {
 
   @Override
   public void close() {
-    looking.shutdownNow();
+    executor.shutdownNow();
   }
 }

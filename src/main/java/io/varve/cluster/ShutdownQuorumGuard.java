@@ -44,7 +44,7 @@ final class ShutdownQuorumGuard {
   private final ClusterSettings settings;
   private final LocalRaftServer node;
   private final PeerRegistry peers;
-  private final PeerClient others;
+  private final PeerClient peerClient;
   private final ClusterMonitor clusterMonitor;
   private final LeaderTransfer transfer;
   private final MemberLifecycle lifecycle;
@@ -53,14 +53,14 @@ final class ShutdownQuorumGuard {
       ClusterSettings settings,
       LocalRaftServer node,
       PeerRegistry peers,
-      PeerClient others,
+      PeerClient peerClient,
       ClusterMonitor clusterMonitor,
       LeaderTransfer transfer,
       MemberLifecycle lifecycle) {
     this.settings = settings;
     this.node = node;
     this.peers = peers;
-    this.others = others;
+    this.peerClient = peerClient;
     this.clusterMonitor = clusterMonitor;
     this.transfer = transfer;
     this.lifecycle = lifecycle;
@@ -72,7 +72,7 @@ final class ShutdownQuorumGuard {
    * has begun to stop by then, so the others must not count on it again.
    */
   void await(Duration timeout) throws InterruptedException {
-    if (lifecycle.stopPhase() != ShutdownPhase.RUNNING) {
+    if (lifecycle.shutdownPhase() != ShutdownPhase.RUNNING) {
       return;
     }
     try {
@@ -89,12 +89,12 @@ final class ShutdownQuorumGuard {
     long neededNanos = beganNanos;
     for (boolean isFirst = true; ; isFirst = false) {
       lifecycle.enter(ShutdownPhase.STOPPING);
-      Map<RaftPeerId, Handshake> greetings = greet(peers.reachable());
-      if (isDispensable(greetings)) {
+      Map<RaftPeerId, Handshake> handshakes = handshakeAll(peers.reachable());
+      if (isDispensable(handshakes)) {
         return;
       }
       lifecycle.enter(ShutdownPhase.WAITING);
-      if (keepsClusterAlive(greetings.values())) {
+      if (keepsClusterAlive(handshakes.values())) {
         neededNanos = System.nanoTime();
       } else if (hasPassed(giveUpTime(), neededNanos)) {
         log.info("This node stops: it was removed, the cluster has no leader, or all nodes stop");
@@ -111,7 +111,7 @@ final class ShutdownQuorumGuard {
                 + " ready, or in {} s (varve.cluster.stop-timeout)",
             timeout.toSeconds());
       }
-      handOver(greetings.values());
+      transferLeadership(handshakes.values());
       Thread.sleep(ThreadLocalRandom.current().nextLong(MIN_PAUSE_MS, MAX_PAUSE_MS));
     }
   }
@@ -124,22 +124,22 @@ final class ShutdownQuorumGuard {
     return System.nanoTime() - sinceNanos >= time.toNanos();
   }
 
-  /** Asks anew: the greeting of a probe may be older than the phase of this node. */
-  private Map<RaftPeerId, Handshake> greet(List<Member> nodes) {
-    Map<RaftPeerId, Handshake> greetings = new HashMap<>();
+  /** Asks anew: the handshake of a probe may be older than the phase of this node. */
+  private Map<RaftPeerId, Handshake> handshakeAll(List<Member> nodes) {
+    Map<RaftPeerId, Handshake> handshakes = new HashMap<>();
     for (Member member : nodes) {
       try {
-        Handshake greeting = others.greet(member);
-        greetings.put(greeting.peerId(), greeting);
+        Handshake handshake = peerClient.handshake(member);
+        handshakes.put(handshake.peerId(), handshake);
       } catch (IOException e) {
         log.debug("Node {} does not respond", member.id(), e);
       }
     }
-    return greetings;
+    return handshakes;
   }
 
   /** Whether this node has no vote, is the only member, or the others have a majority. */
-  private boolean isDispensable(Map<RaftPeerId, Handshake> greetings) {
+  private boolean isDispensable(Map<RaftPeerId, Handshake> handshakes) {
     RaftServer.Division division = node.division();
     if (division == null) {
       return true;
@@ -151,8 +151,8 @@ final class ShutdownQuorumGuard {
       return true;
     }
     for (RaftPeerId voter : quorum.voters()) {
-      Handshake greeting = greetings.get(voter);
-      quorum.count(voter, greeting != null && stays(greeting));
+      Handshake handshake = handshakes.get(voter);
+      quorum.count(voter, handshake != null && stays(handshake));
     }
     return quorum.result().join();
   }
@@ -161,9 +161,9 @@ final class ShutdownQuorumGuard {
     return members.stream().map(RaftPeer::getId).toList();
   }
 
-  private static boolean stays(Handshake greeting) {
-    MemberState state = greeting.state();
-    return greeting.stopPhase() != ShutdownPhase.STOPPING
+  private static boolean stays(Handshake handshake) {
+    MemberState state = handshake.state();
+    return handshake.shutdownPhase() != ShutdownPhase.STOPPING
         && (state == null // an older version
             || state == MemberState.LEADER
             || state == MemberState.FOLLOWER
@@ -175,11 +175,11 @@ final class ShutdownQuorumGuard {
     return clusterMonitor.leader() != null
         && !node.isRemovedForLeader(members)
         && (members.stream().anyMatch(ShutdownQuorumGuard::isRunning)
-            || greet(joining()).values().stream().anyMatch(ShutdownQuorumGuard::isRunning));
+            || handshakeAll(joining()).values().stream().anyMatch(ShutdownQuorumGuard::isRunning));
   }
 
-  private static boolean isRunning(Handshake greeting) {
-    return greeting.stopPhase() == ShutdownPhase.RUNNING;
+  private static boolean isRunning(Handshake handshake) {
+    return handshake.shutdownPhase() == ShutdownPhase.RUNNING;
   }
 
   /** The listed nodes that are no members. One of them may be getting its copy of the store. */
@@ -189,7 +189,7 @@ final class ShutdownQuorumGuard {
   }
 
   /** A node that stays should lead: this one may be killed, and may have an old list of members. */
-  private void handOver(Collection<Handshake> members) {
+  private void transferLeadership(Collection<Handshake> members) {
     try {
       if (lifecycle.state() == MemberState.LEADER) {
         members.stream()

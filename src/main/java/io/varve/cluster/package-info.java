@@ -1,6 +1,6 @@
 /**
- * Replication of a store in a group of nodes, which agree on each write. Consensus is that of
- * Apache Ratis. {@link io.varve.cluster.replica.RaftCommitLog} is the log of a store in a group,
+ * Replication of a store in a cluster of nodes, which agree on each write. Consensus is that of
+ * Apache Ratis. {@link io.varve.cluster.replica.RaftCommitLog} is the log of a store in a cluster,
  * {@link io.varve.cluster.replica.ReplicatedStore} leads or follows, and {@link
  * io.varve.cluster.ClusterNode} is the node.
  */

@@ -54,7 +54,7 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    member.stepAside();
+    member.transferLeadership();
   }
 
   @Override

@@ -77,7 +77,7 @@ final class ClusterRestart
     }
     log.info("Exiting with {}, to be started again as the first node of a cluster", EXIT_CODE);
     isRequested = true;
-    SigtermHandler.request(context);
+    SigtermHandler.requestShutdown(context);
   }
 
   private ClusterSettings settings() {

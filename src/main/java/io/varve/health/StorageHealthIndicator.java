@@ -25,7 +25,7 @@ public final class StorageHealthIndicator implements HealthIndicator {
   private static final Key PROBE = Key.of("health");
 
   private final StoreManager sessions;
-  private final Duration patience;
+  private final Duration timeout;
   private final AtomicReference<@Nullable FutureTask<@Nullable StoreException>> probe =
       new AtomicReference<>();
 
@@ -36,20 +36,20 @@ public final class StorageHealthIndicator implements HealthIndicator {
    */
   public StorageHealthIndicator(StoreManager sessions, Duration patience) {
     this.sessions = sessions;
-    this.patience = patience;
+    this.timeout = patience;
   }
 
   @Override
   public Health health() {
     try {
-      StoreException failure = begin().get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      StoreException failure = currentProbe().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       return failure == null
           ? withState(Health.up()).build()
           : withState(Health.down()).withDetail("code", failure.code().name()).build();
     } catch (TimeoutException _) {
       return Health.down()
           .withDetail("state", sessions.state().name())
-          .withDetail("reason", "A read takes longer than " + patience + ": look at the disk.")
+          .withDetail("reason", "A read takes longer than " + timeout + ": look at the disk.")
           .build();
     } catch (ExecutionException e) {
       return Health.down(e).build();
@@ -60,14 +60,14 @@ public final class StorageHealthIndicator implements HealthIndicator {
   }
 
   /** The probe under way, or a new one. */
-  private FutureTask<@Nullable StoreException> begin() {
+  private FutureTask<@Nullable StoreException> currentProbe() {
     FutureTask<@Nullable StoreException> running = probe.get();
     if (running != null && !running.isDone()) {
       return running;
     }
     FutureTask<@Nullable StoreException> next = new FutureTask<>(this::read);
     if (!probe.compareAndSet(running, next)) {
-      return begin();
+      return currentProbe();
     }
     // A platform thread: a native call that hangs would hold the carrier of a virtual one.
     Thread.ofPlatform().name("varve-health").daemon().start(next);

@@ -14,16 +14,16 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  */
 public final class WritesHealthIndicator implements HealthIndicator {
   private final StoreManager sessions;
-  private final WriteMonitor watch;
+  private final WriteMonitor monitor;
 
   public WritesHealthIndicator(StoreManager sessions, WriteMonitor watch) {
     this.sessions = sessions;
-    this.watch = watch;
+    this.monitor = watch;
   }
 
   @Override
   public Health health() {
-    WriteMonitorStats seen = watch.stats();
+    WriteMonitorStats seen = monitor.stats();
     StoreState state = sessions.state();
     boolean stuck = sessions.latest().transactions().isStuck();
     Admitted admitted = seen.verdict().policy().admitted();

@@ -46,20 +46,20 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
   public CheckpointManifest runOnce(CheckpointOrigin origin) {
     long started = nanoTime.getAsLong();
     try {
-      CheckpointManifest made = checkpoints.create(origin);
+      CheckpointManifest created = checkpoints.create(origin);
       if (verify) {
-        requireSound(made.id());
+        requireValid(created.id());
       }
       checkpoints.retain(keep);
-      stats = stats.plus(made, since(started));
-      return made;
+      stats = stats.plus(created, since(started));
+      return created;
     } catch (RuntimeException e) {
       stats = stats.failed(e.toString(), since(started));
       throw e;
     }
   }
 
-  private void requireSound(String id) {
+  private void requireValid(String id) {
     CheckpointVerification found = checkpoints.verify(id);
     if (!found.ok()) {
       throw StoreErrors.checkpointDamaged(id, found.problems().getFirst());

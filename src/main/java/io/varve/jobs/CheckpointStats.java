@@ -21,8 +21,8 @@ public record CheckpointStats(
     @Nullable String lastError) {
   static final CheckpointStats NONE = new CheckpointStats(0, 0, null, Duration.ZERO, null);
 
-  CheckpointStats plus(CheckpointManifest made, Duration took) {
-    return new CheckpointStats(runs + 1, failures, made, took, null);
+  CheckpointStats plus(CheckpointManifest created, Duration took) {
+    return new CheckpointStats(runs + 1, failures, created, took, null);
   }
 
   CheckpointStats failed(String error, Duration took) {

@@ -20,14 +20,14 @@ public final class FlushSignal implements MvccListener {
   private @Nullable Runnable wake;
 
   @GuardedBy("lock")
-  private boolean kept;
+  private boolean isPending;
 
   /** Makes each call run {@code target}, which must return at once. */
   public void connect(Runnable target) {
     synchronized (lock) {
       wake = target;
-      if (kept) {
-        kept = false;
+      if (isPending) {
+        isPending = false;
         target.run();
       }
     }
@@ -37,7 +37,7 @@ public final class FlushSignal implements MvccListener {
   public void flushNeeded() {
     synchronized (lock) {
       if (wake == null) {
-        kept = true;
+        isPending = true;
       } else {
         wake.run();
       }

@@ -44,7 +44,7 @@ public final class PruneJob implements Job<PruneResult> {
   }
 
   /** Prunes when space has run out, and trims all of the log that can be trimmed. */
-  PruneResult makeRoom() {
+  PruneResult reclaimSpace() {
     return run(PruneRequest.reclaimingSpace(budget));
   }
 

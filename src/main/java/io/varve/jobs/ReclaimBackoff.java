@@ -18,7 +18,7 @@ final class ReclaimBackoff {
   private long pauseNanos = FIRST_PAUSE_NANOS;
 
   /** Notes that an alarm has begun or changed, for which room is made at once. */
-  void begin(Revision visible, long nowNanos) {
+  void reset(Revision visible, long nowNanos) {
     seen = visible;
     lastNanos = nowNanos;
     pauseNanos = FIRST_PAUSE_NANOS;

@@ -105,7 +105,7 @@ public final class ScrubJob implements Job<Long> {
     forgetRemovedFiles();
     Instant now = clock.instant();
     return !now.isBefore(resumeAt)
-        && (position.isInPass() || !now.isBefore(position.begun().plus(settings.interval())));
+        && (position.isInPass() || !now.isBefore(position.started().plus(settings.interval())));
   }
 
   /** Ends the alert about a segment once it is trimmed, and about a store once it is replaced. */
@@ -149,7 +149,7 @@ public final class ScrubJob implements Job<Long> {
     all.addAll(checkpoints.get());
     all.sort(Comparator.comparing(ScrubTask::file));
     if (!position.isInPass()) {
-      position = position.begunAt(now);
+      position = position.startedAt(now);
     }
     remaining.clear();
     all.stream()

@@ -13,11 +13,11 @@ import org.slf4j.LoggerFactory;
  * How far the scrub has come. Its file has one line for each field, and is not synced: a lost
  * position only begins a new pass.
  *
- * @param begun when the last pass began
+ * @param started when the last pass began
  * @param ended when the last complete pass ended
  * @param lastFile the file that was verified last; empty if no pass is under way
  */
-record ScrubPosition(Instant begun, Instant ended, String lastFile) {
+record ScrubPosition(Instant started, Instant ended, String lastFile) {
 
   private static final Logger log = LoggerFactory.getLogger(ScrubPosition.class);
 
@@ -32,7 +32,7 @@ record ScrubPosition(Instant begun, Instant ended, String lastFile) {
       }
       var saved =
           new ScrubPosition(Instant.parse(lines.get(0)), Instant.parse(lines.get(1)), lines.get(2));
-      return saved.begun.isAfter(now) ? NONE : saved;
+      return saved.started.isAfter(now) ? NONE : saved;
     } catch (IOException | DateTimeParseException _) {
       return NONE;
     }
@@ -40,7 +40,7 @@ record ScrubPosition(Instant begun, Instant ended, String lastFile) {
 
   void write(Path file) {
     try {
-      Files.writeString(file, begun + "\n" + ended + "\n" + lastFile + "\n");
+      Files.writeString(file, started + "\n" + ended + "\n" + lastFile + "\n");
     } catch (IOException e) {
       log.debug("Cannot save the position of the scrub", e);
     }
@@ -50,15 +50,15 @@ record ScrubPosition(Instant begun, Instant ended, String lastFile) {
     return !lastFile.isEmpty();
   }
 
-  ScrubPosition begunAt(Instant now) {
+  ScrubPosition startedAt(Instant now) {
     return new ScrubPosition(now, ended, "");
   }
 
   ScrubPosition after(String file) {
-    return new ScrubPosition(begun, ended, file);
+    return new ScrubPosition(started, ended, file);
   }
 
   ScrubPosition ended(Instant now) {
-    return new ScrubPosition(begun, now, "");
+    return new ScrubPosition(started, now, "");
   }
 }

@@ -29,7 +29,7 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
   private final JobRunner<PruneResult> prune;
   private final PruneJob pruneJob;
   private final JobRunner<Long> compact;
-  private final AtomicBoolean underWay = new AtomicBoolean();
+  private final AtomicBoolean isRunning = new AtomicBoolean();
 
   /** Bytes that had been removed when the last compaction was started here. */
   private long compactedAtBytes;
@@ -58,23 +58,23 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
   /** Starts to make room, unless that is under way, and returns at once. */
   @Override
   public void accept(WriteMonitorStats seen) {
-    if (!underWay.compareAndSet(false, true)) {
+    if (!isRunning.compareAndSet(false, true)) {
       return;
     }
     try {
-      thread.execute(() -> makeRoom(seen));
+      thread.execute(() -> reclaim(seen));
     } catch (RejectedExecutionException _) {
-      underWay.set(false); // the service is stopping
+      isRunning.set(false); // the service is stopping
     }
   }
 
-  private void makeRoom(WriteMonitorStats seen) {
+  private void reclaim(WriteMonitorStats seen) {
     try {
       flush.runNext();
-      prune.runNext(pruneJob::makeRoom);
+      prune.runNext(pruneJob::reclaimSpace);
       compactIfWorthwhile(seen);
     } finally {
-      underWay.set(false);
+      isRunning.set(false);
     }
   }
 

@@ -33,9 +33,9 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   private final WriteAdmission admission;
   private final WriteRules rules;
   private final List<Path> directories;
-  private final Consumer<WriteMonitorStats> makeRoom;
+  private final Consumer<WriteMonitorStats> reclaimSpace;
   private final LongSupplier nanoTime;
-  private final ReclaimBackoff pace = new ReclaimBackoff();
+  private final ReclaimBackoff backoff = new ReclaimBackoff();
 
   /** Written by one run at a time, read by all. */
   private volatile WriteMonitorStats stats = WriteMonitorStats.NONE;
@@ -62,7 +62,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     this.admission = admission;
     this.rules = rules;
     this.directories = List.copyOf(directories);
-    this.makeRoom = makeRoom;
+    this.reclaimSpace = makeRoom;
     this.nanoTime = nanoTime;
   }
 
@@ -80,9 +80,9 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     stats =
         new WriteMonitorStats(
             now, reading, rules.reserveBytes(reading.diskBytes()), rules.maxStoreBytes());
-    boolean isNew = note(before, now, reading);
+    boolean isNew = logChange(before, now, reading);
     if (now.alarm() == WriteRules.Alarm.DISK || now.alarm() == WriteRules.Alarm.QUOTA) {
-      makeRoom(isNew);
+      reclaimSpace(isNew);
     }
     return stats;
   }
@@ -126,19 +126,19 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     }
   }
 
-  private void makeRoom(boolean isNew) {
+  private void reclaimSpace(boolean isNew) {
     StoreStatus status = lastStatus;
     Revision visible = status == null ? Revision.ZERO : status.revisions().visible();
     if (isNew) {
-      pace.begin(visible, nanoTime.getAsLong());
+      backoff.reset(visible, nanoTime.getAsLong());
     }
-    if (isNew || pace.isDue(visible, nanoTime.getAsLong())) {
-      makeRoom.accept(stats);
+    if (isNew || backoff.isDue(visible, nanoTime.getAsLong())) {
+      reclaimSpace.accept(stats);
     }
   }
 
   /** Logs a change of the verdict; returns whether there is one. */
-  private static boolean note(
+  private static boolean logChange(
       WriteRules.Verdict before, WriteRules.Verdict now, WriteRules.Reading reading) {
     if (before.alarm() == now.alarm() && before.policy().admitted() == now.policy().admitted()) {
       return false;

@@ -91,7 +91,7 @@ public final class ClusterMeters implements MeterBinder {
 
   private static double missingEntries(ClusterStatus cluster) {
     return cluster.members().stream()
-        .map(MemberStatus::missing)
+        .map(MemberStatus::missingEntries)
         .filter(Objects::nonNull)
         .mapToLong(Long::longValue)
         .max()

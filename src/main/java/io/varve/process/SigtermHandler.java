@@ -26,14 +26,14 @@ public final class SigtermHandler {
    *
    * @param exit ends the process with a status
    */
-  public static void handleFor(ConfigurableApplicationContext context, IntConsumer exit) {
-    context.getBeanFactory().registerSingleton("termination", new Handling(context, exit));
+  public static void install(ConfigurableApplicationContext context, IntConsumer exit) {
+    context.getBeanFactory().registerSingleton("termination", new Lifecycle(context, exit));
   }
 
   /** Stops the server as SIGTERM does, and returns at once. Does nothing in another's process. */
-  public static void request(ConfigurableApplicationContext context) {
+  public static void requestShutdown(ConfigurableApplicationContext context) {
     context
-        .getBeanProvider(Handling.class)
+        .getBeanProvider(Lifecycle.class)
         .ifAvailable(
             handling ->
                 Thread.ofPlatform()
@@ -42,13 +42,13 @@ public final class SigtermHandler {
                     .start(handling::terminate));
   }
 
-  private static final class Handling implements SmartLifecycle {
+  private static final class Lifecycle implements SmartLifecycle {
     private final ConfigurableApplicationContext context;
     private final IntConsumer exit;
     private final AtomicBoolean isAsked = new AtomicBoolean();
     private volatile boolean isRunning;
 
-    Handling(ConfigurableApplicationContext context, IntConsumer exit) {
+    Lifecycle(ConfigurableApplicationContext context, IntConsumer exit) {
       this.context = context;
       this.exit = exit;
     }
@@ -62,7 +62,7 @@ public final class SigtermHandler {
     @Override
     public void start() {
       isRunning = true;
-      onRequest(this::terminate);
+      onSigterm(this::terminate);
     }
 
     void terminate() {
@@ -88,7 +88,7 @@ public final class SigtermHandler {
    * <p>Uses reflection, since javac's warning about sun.misc.Signal cannot be suppressed. The
    * module jdk.unsupported exports it until there is a replacement.
    */
-  private static void onRequest(Runnable stop) {
+  private static void onSigterm(Runnable stop) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");

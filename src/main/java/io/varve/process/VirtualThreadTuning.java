@@ -12,7 +12,7 @@ public final class VirtualThreadTuning {
   static final String PARALLELISM = "jdk.virtualThreadScheduler.parallelism";
 
   private static final int PER_PROCESSOR = 4;
-  private static final int FEWEST = 16;
+  private static final int MIN_CARRIERS = 16;
 
   private VirtualThreadTuning() {}
 
@@ -23,7 +23,7 @@ public final class VirtualThreadTuning {
   public static void setUp(int processors) {
     if (System.getProperty(PARALLELISM) == null) {
       System.setProperty(
-          PARALLELISM, Integer.toString(Math.max(FEWEST, PER_PROCESSOR * processors)));
+          PARALLELISM, Integer.toString(Math.max(MIN_CARRIERS, PER_PROCESSOR * processors)));
     }
   }
 }

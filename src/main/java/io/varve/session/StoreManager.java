@@ -67,7 +67,7 @@ public final class StoreManager implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("varve-reopen").daemon().factory());
 
-  private volatile Standing standing;
+  private volatile Current current;
 
   @GuardedBy("this")
   private boolean closed;
@@ -101,7 +101,7 @@ public final class StoreManager implements AutoCloseable {
   }
 
   /** The session in use, and the reason why it refuses calls, or null. */
-  private record Standing(StoreSession session, @Nullable Outage outage) {}
+  private record Current(StoreSession session, @Nullable Outage outage) {}
 
   private record Outage(StoreState state, String reason) {}
 
@@ -129,7 +129,7 @@ public final class StoreManager implements AutoCloseable {
     synchronized (this) { // a store that fails while it is first opened is not reopened
       closed = true;
       try {
-        this.standing = new Standing(openSession(null), null);
+        this.current = new Current(openSession(null), null);
         closed = false;
       } finally {
         if (closed) {
@@ -140,7 +140,7 @@ public final class StoreManager implements AutoCloseable {
   }
 
   /** Schedules the reopening of a store that has failed. */
-  private final class Watch implements MvccListener {
+  private final class ReopenTrigger implements MvccListener {
     @Override
     public void flushNeeded() {
       listener.flushNeeded();
@@ -173,7 +173,7 @@ public final class StoreManager implements AutoCloseable {
 
   /** Returns the session in use. Throws STORE_UNAVAILABLE while there is none. */
   public StoreSession current() {
-    Standing now = standing;
+    Current now = current;
     if (now.outage() != null) {
       throw StoreErrors.unavailable(now.outage().reason());
     }
@@ -185,7 +185,7 @@ public final class StoreManager implements AutoCloseable {
    * ends.
    */
   public StoreSession latest() {
-    return standing.session();
+    return current.session();
   }
 
   /**
@@ -224,13 +224,13 @@ public final class StoreManager implements AutoCloseable {
   }
 
   public StoreState state() {
-    Standing now = standing;
+    Current now = current;
     return now.outage() == null ? now.session().store().state() : now.outage().state();
   }
 
   /** The reason why the store is not open; empty while it is. */
   public String stateReason() {
-    Standing now = standing;
+    Current now = current;
     return now.outage() == null ? now.session().store().stateReason() : now.outage().reason();
   }
 
@@ -255,10 +255,10 @@ public final class StoreManager implements AutoCloseable {
       schedule(settings.firstPause());
       return;
     }
-    if (standing.outage() == null && isDamaged(standing.session().store())) {
+    if (current.outage() == null && isCorrupt(current.session().store())) {
       return;
     }
-    if (standing.outage() == null) {
+    if (current.outage() == null) {
       if (wasOpenForLong()) {
         failures.set(0);
       }
@@ -269,7 +269,7 @@ public final class StoreManager implements AutoCloseable {
   }
 
   /** Looks for damage that would make the reopening fail, or the store after it. */
-  private boolean isDamaged(MvccStore store) {
+  private boolean isCorrupt(MvccStore store) {
     try {
       store.verifyManifest();
     } catch (StoreException e) {
@@ -287,10 +287,10 @@ public final class StoreManager implements AutoCloseable {
     try {
       return mayReopen.getAsBoolean();
     } catch (StoreException e) {
-      if (standing.outage() != null) {
+      if (current.outage() != null) {
         return true; // no reads are left to protect
       }
-      if (standing.session().store().updateReopenReason(WAITING + e.detail())) {
+      if (current.session().store().updateReopenReason(WAITING + e.detail())) {
         listener.reopening(WAITING.strip(), e);
       }
       return false;
@@ -302,8 +302,8 @@ public final class StoreManager implements AutoCloseable {
    * cluster never agreed on. Does nothing if a reopening is under way already or the store is
    * closed.
    */
-  public synchronized void renew(String reason) {
-    if (!closed && standing.outage() == null) {
+  public synchronized void forceReopen(String reason) {
+    if (!closed && current.outage() == null) {
       end(StoreState.REOPENING, reason, StoreSession::abandon);
       openNext(StoreState.REOPENING, false);
     }
@@ -317,13 +317,13 @@ public final class StoreManager implements AutoCloseable {
     if (!closed) {
       isSuspended = true;
       end(StoreState.RESTORING, reason, StoreSession::abandon);
-      standing = new Standing(standing.session(), new Outage(StoreState.RESTORING, reason));
+      current = new Current(current.session(), new Outage(StoreState.RESTORING, reason));
     }
   }
 
   @GuardedBy("this")
   private boolean needsReopening() {
-    Standing now = standing;
+    Current now = current;
     return !isSuspended && (now.outage() != null || now.session().store().needsReopening());
   }
 
@@ -332,11 +332,11 @@ public final class StoreManager implements AutoCloseable {
    * from now on. The session may be broken, so a failure is only reported.
    */
   private void end(StoreState meanwhile, String reason, BiConsumer<StoreSession, String> ending) {
-    Standing now = standing;
+    Current now = current;
     if (now.outage() != null) {
       return;
     }
-    standing = new Standing(now.session(), new Outage(meanwhile, reason));
+    current = new Current(now.session(), new Outage(meanwhile, reason));
     try {
       ending.accept(now.session(), reason);
     } catch (RuntimeException | Error e) {
@@ -346,7 +346,7 @@ public final class StoreManager implements AutoCloseable {
 
   /** Opens a store with its session, or neither: an open store would lock out the next one. */
   private StoreSession openSession(@Nullable ReopenState before) {
-    MvccStore store = opening.apply(new Watch(), before);
+    MvccStore store = opening.apply(new ReopenTrigger(), before);
     try {
       return factory.apply(store);
     } catch (RuntimeException | Error e) {
@@ -357,10 +357,10 @@ public final class StoreManager implements AutoCloseable {
 
   /** Opens the store after its session has ended; schedules another attempt if that fails. */
   private boolean openNext(StoreState meanwhile, boolean isAfterError) {
-    StoreSession before = standing.session();
+    StoreSession before = current.session();
     try {
       StoreSession opened = openSession(before.store().reopenState());
-      standing = new Standing(opened, null);
+      current = new Current(opened, null);
       changedNanos = System.nanoTime();
       failures.incrementAndGet(); // until it has stayed open for a while
       if (isAfterError) {
@@ -374,7 +374,7 @@ public final class StoreManager implements AutoCloseable {
       failures.incrementAndGet();
       changedNanos = System.nanoTime();
       String reason = REOPENING + " The last attempt failed: " + describe(e);
-      standing = new Standing(before, new Outage(StoreState.REOPENING, reason));
+      current = new Current(before, new Outage(StoreState.REOPENING, reason));
       listener.reopening("Opening the store again failed; it will be tried again.", e);
       schedule(pause());
       return false;

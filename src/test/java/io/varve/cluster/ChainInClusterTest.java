@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of a chain on the log of a group, which bounds the size of a commit. */
+/** Tests of a chain on the log of a cluster, which bounds the size of a commit. */
 @Tag("system")
 final class ChainInClusterTest {
   private static final long GAS = 300_000_000;
@@ -50,11 +50,11 @@ final class ChainInClusterTest {
     SignedTransaction huge =
         sign(0, transaction(0, null, ZERO, LOG_ONE_MEGABYTE.repeat(33), 2).withGasLimit(GAS));
     SignedTransaction small = sign(1, transaction(0, Address.ZERO, ZERO, "", 1));
-    try (TestCluster group = TestCluster.start(directory, 1);
+    try (TestCluster cluster = TestCluster.start(directory, 1);
         Chain chain =
             new Chain(
                 SETTINGS,
-                group.leader().sessions()::transactions,
+                cluster.leader().sessions()::transactions,
                 InstantSource.system(),
                 ChainListener.NONE)) {
       chain.submit(huge).run();

@@ -65,7 +65,7 @@ final class ClockSkewCheckTest {
             .map(each -> Long.parseLong(each) * 1_000)
             .toList();
     assertThat(check.mayLead(members(others.length + 1), aheadMs)).as(story).isEqualTo(mayLead);
-    assertThat(check.isWrong()).isEqualTo(!mayLead);
+    assertThat(check.isSkewed()).isEqualTo(!mayLead);
     assertThat(clock.instant()).isEqualTo(START.plusSeconds(step));
   }
 
@@ -80,7 +80,7 @@ final class ClockSkewCheckTest {
   }
 
   @Test
-  void mayLead_withoutGreetings_asksNoMoreThanAMajority() {
+  void mayLead_withoutHandshakes_asksNoMoreThanAMajority() {
     var silent = new CompletableFuture<Long>();
     var asking =
         new ClockSkewCheck("0", clock, node -> node.id().equals("1") ? silent.join() : -900_000);
@@ -102,11 +102,11 @@ final class ClockSkewCheckTest {
   }
 
   @Test
-  void update_ignoresGreetingsFromBeforeItsStep() {
+  void update_ignoresHandshakesFromBeforeItsStep() {
     system = START.plusSeconds(900);
     check.update(3, List.of(900_000L, 900_000L));
     check.update(3, List.of(900_000L, 900_000L));
-    assertThat(check.isWrong()).isFalse();
+    assertThat(check.isSkewed()).isFalse();
   }
 
   private static long noResponse(Member node) throws IOException {

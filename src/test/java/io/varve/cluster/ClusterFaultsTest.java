@@ -72,15 +72,15 @@ final class ClusterFaultsTest {
   @Test
   void killedNodes_loseNothing() throws Exception {
     Random random = new Random(SEED);
-    try (TestCluster group = TestCluster.start(directory, 3)) {
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
       List<Thread> workers = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
-        workers.add(Thread.ofPlatform().start(() -> append(group)));
-        workers.add(Thread.ofPlatform().start(() -> read(group)));
+        workers.add(Thread.ofPlatform().start(() -> append(cluster)));
+        workers.add(Thread.ofPlatform().start(() -> read(cluster)));
       }
       try {
         for (int round = 0; round < ROUNDS; round++) {
-          kill(group, random);
+          kill(cluster, random);
         }
         awaitProgress();
       } finally {
@@ -89,13 +89,13 @@ final class ClusterFaultsTest {
           worker.join();
         }
       }
-      check(group);
+      check(cluster);
     }
   }
 
-  private void kill(TestCluster group, Random random) {
+  private void kill(TestCluster cluster, Random random) {
     awaitProgress();
-    List<Node> killed = choose(group, random);
+    List<Node> killed = choose(cluster, random);
     killed.forEach(random.nextBoolean() ? Node::kill : Node::stop);
     if (killed.size() == 1) {
       awaitProgress();
@@ -103,18 +103,18 @@ final class ClusterFaultsTest {
     killed.forEach(Node::start);
   }
 
-  private static List<Node> choose(TestCluster group, Random random) {
+  private static List<Node> choose(TestCluster cluster, Random random) {
     return switch (random.nextInt(4)) {
-      case 0 -> group.nodes();
-      case 1 -> List.of(group.nodes().get(random.nextInt(3)));
-      default -> List.of(group.leader());
+      case 0 -> cluster.nodes();
+      case 1 -> List.of(cluster.nodes().get(random.nextInt(3)));
+      default -> List.of(cluster.leader());
     };
   }
 
   private void awaitProgress() {
     int before = acknowledged.size();
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .until(() -> acknowledged.size() > before + 50 || !wrong.isEmpty());
     assertThat(wrong).isEmpty();
   }
@@ -123,12 +123,12 @@ final class ClusterFaultsTest {
     return Key.of("list-" + id / IDS_TOGETHER + "-" + id % LISTS);
   }
 
-  private void append(TestCluster group) {
+  private void append(TestCluster cluster) {
     while (!stopped) {
       int id = ids.incrementAndGet();
       try {
         Revision made =
-            group
+            cluster
                 .leader()
                 .sessions()
                 .transactions()
@@ -157,12 +157,12 @@ final class ClusterFaultsTest {
   }
 
   /** What was acknowledged before a read began must be in what it sees. */
-  private void read(TestCluster group) {
+  private void read(TestCluster cluster) {
     while (!stopped) {
       List<Integer> before = List.copyOf(latest);
       try {
-        var _ = group.leader(); // waits while there is none
-        Node node = group.nodes().get(ThreadLocalRandom.current().nextInt(3));
+        var _ = cluster.leader(); // waits while there is none
+        Node node = cluster.nodes().get(ThreadLocalRandom.current().nextInt(3));
         StoreManager sessions = node.sessions(); // before the check: the node may be restarted
         if (!node.member().awaitCurrent()) {
           continue;
@@ -198,11 +198,11 @@ final class ClusterFaultsTest {
                     .toList());
   }
 
-  private void check(TestCluster group) {
+  private void check(TestCluster cluster) {
     assertThat(wrong).isEmpty();
     assertThat(reads.get()).isPositive();
     List<Integer> all = IntStream.rangeClosed(1, ids.get()).boxed().toList();
-    List<Integer> seen = lists(group.leader().sessions(), all);
+    List<Integer> seen = lists(cluster.leader().sessions(), all);
     assertThat(seen).doesNotHaveDuplicates().containsAll(acknowledged.keySet());
     assertThat(acknowledged.values()).as("no revision twice").doesNotHaveDuplicates();
     Map<Key, List<Long>> orders = new TreeMap<>();
@@ -213,8 +213,8 @@ final class ClusterFaultsTest {
       }
     }
     assertThat(orders.values()).allSatisfy(order -> assertThat(order).isSorted());
-    for (Node node : group.nodes()) {
-      await().atMost(TestCluster.PATIENCE).until(() -> lists(node.sessions(), all).equals(seen));
+    for (Node node : cluster.nodes()) {
+      await().atMost(TestCluster.TIMEOUT).until(() -> lists(node.sessions(), all).equals(seen));
     }
   }
 }

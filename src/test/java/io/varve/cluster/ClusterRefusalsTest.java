@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What does not fit a group is kept out of it, is told why, and harms nothing. */
+/** What does not fit a cluster is kept out of it, is told why, and harms nothing. */
 @Tag("system")
 final class ClusterRefusalsTest {
   private final LogLines log = new LogLines();
@@ -33,28 +33,28 @@ final class ClusterRefusalsTest {
 
   @Test
   void idThatIsTaken_isRefusedAtTheStart() {
-    try (TestCluster group = TestCluster.start(temp, 3)) {
-      Node taken = group.doubleOf(group.nodes().getLast());
+    try (TestCluster cluster = TestCluster.start(temp, 3)) {
+      Node taken = cluster.duplicateOf(cluster.nodes().getLast());
       assertThatThrownBy(taken::start)
           .isInstanceOf(StoreException.class)
           .hasMessageContaining("Another process runs as this node, and answers in its place: n3=")
           .hasMessageContaining("varve.cluster.node-id");
-      assertThat(group.leader().member().status().members()).hasSize(3);
+      assertThat(cluster.leader().member().status().members()).hasSize(3);
     }
   }
 
   @Test
   void idThatIsTakenLater_isGivenUpByTheOneThatNobodyReaches() {
-    try (TestCluster group = TestCluster.start(temp, 3)) {
-      Node real = group.nodes().getLast();
+    try (TestCluster cluster = TestCluster.start(temp, 3)) {
+      Node real = cluster.nodes().getLast();
       real.stop();
-      Node other = group.doubleOf(real);
+      Node other = cluster.duplicateOf(real);
       other.start();
       real.start();
       await()
-          .atMost(TestCluster.PATIENCE)
+          .atMost(TestCluster.TIMEOUT)
           .until(() -> other.member().state() == MemberState.DUPLICATE);
-      assertThat(log.count("This one is in no group until it is started again")).isEqualTo(1);
+      assertThat(log.count("This one is in no cluster until it is started again")).isEqualTo(1);
       real.awaitMembers(3);
       assertThat(real.member().state().isOutOfService()).isFalse();
     }
@@ -62,40 +62,40 @@ final class ClusterRefusalsTest {
 
   @Test
   void nodeThatHasLostItsStoreAndKeptItsLog_doesNotStart() throws IOException {
-    try (TestCluster group = TestCluster.start(temp, 3)) {
-      Node lost = group.nodes().getLast();
+    try (TestCluster cluster = TestCluster.start(temp, 3)) {
+      Node lost = cluster.nodes().getLast();
       lost.stop();
       lost.wipeStore();
       assertThatThrownBy(lost::start)
           .isInstanceOf(StoreException.class)
           .hasMessageContaining("The store of this node is gone")
-          .hasMessageContaining("add the node to the group again");
+          .hasMessageContaining("add the node to the cluster again");
     }
   }
 
   @Test
   void damagedRaftLog_isFoundByACheck_isRefused_andItsRemedyWorks() throws IOException {
-    try (TestCluster group = TestCluster.start(temp, 3)) {
-      Node damaged = group.nodes().getLast();
-      group.leader().put("x", "before");
+    try (TestCluster cluster = TestCluster.start(temp, 3)) {
+      Node damaged = cluster.nodes().getLast();
+      cluster.leader().put("x", "before");
       assertThat(damaged.getCurrent("x")).isEqualTo("before");
       damaged.stop();
       damaged.tearLog();
       assertThat(check(damaged)).as("a torn write is no damage").contains("No damage was found.");
 
-      String segment = damaged.damageLog();
+      String segment = damaged.corruptLog();
       String remedy = "Remove the node from the cluster, and add it again with an empty disk.";
       assertThat(check(damaged)).contains("Damaged: raft/", segment, remedy);
       assertThatThrownBy(damaged::start).hasMessageContainingAll(segment, remedy);
       damaged.sessions().close();
 
-      group.leader().member().remove(damaged.asMember().id());
+      cluster.leader().member().remove(damaged.asMember().id());
       damaged.wipe();
       damaged.start();
-      group.leader().member().add(damaged.asMember());
+      cluster.leader().member().add(damaged.asMember());
       damaged.awaitMembers(3);
       assertThat(damaged.getCurrent("x")).isEqualTo("before");
-      group.leader().put("x", "after");
+      cluster.leader().put("x", "after");
       assertThat(damaged.getCurrent("x")).isEqualTo("after");
     }
   }
@@ -115,11 +115,11 @@ final class ClusterRefusalsTest {
   }
 
   @Test
-  void listsOfMembersThatDisagree_beginNoGroup() {
-    try (TestCluster group = TestCluster.startInDisagreement(temp)) {
+  void listsOfMembersThatDisagree_beginNoCluster() {
+    try (TestCluster cluster = TestCluster.startInDisagreement(temp)) {
       log.await("Node n1 has another list of members");
       log.await("Node n2 has another list of members");
-      for (Node node : group.nodes()) {
+      for (Node node : cluster.nodes()) {
         assertThat(node.member().status().members()).isEmpty();
       }
     }
@@ -127,34 +127,34 @@ final class ClusterRefusalsTest {
 
   @Test
   void wrongClock_doesNotJoin_andDoesNotLead() {
-    try (TestCluster group = TestCluster.start(temp, 3)) {
-      Node leader = group.leader();
-      Node added = group.startAnother();
+    try (TestCluster cluster = TestCluster.start(temp, 3)) {
+      Node leader = cluster.leader();
+      Node added = cluster.startAnother();
       added.setClockAhead(Duration.ofHours(-1));
       assertThatThrownBy(() -> leader.member().add(added.asMember()))
           .isInstanceOf(StoreException.class)
           .hasMessageContaining("clock is 3")
           .hasMessageContaining("behind the one here");
       leader.setClockAhead(Duration.ofHours(1));
-      await().atMost(TestCluster.PATIENCE).until(() -> !leader.member().isLeader());
-      assertThat(group.leader()).isNotSameAs(leader);
+      await().atMost(TestCluster.TIMEOUT).until(() -> !leader.member().isLeader());
+      assertThat(cluster.leader()).isNotSameAs(leader);
       assertThat(log.count("The clock of this node is more than 10 s away")).isEqualTo(1);
     }
   }
 
   @Test
   void oldDiskOfANodeThatWasReplaced_staysOut() {
-    try (TestCluster group = TestCluster.start(temp, 3)) {
-      Node old = group.nodes().getLast();
+    try (TestCluster cluster = TestCluster.start(temp, 3)) {
+      Node old = cluster.nodes().getLast();
       old.stop();
-      Node next = group.replacementOf(old);
+      Node next = cluster.replacementOf(old);
       next.start();
-      group.leader().member().add(next.asMember());
+      cluster.leader().member().add(next.asMember());
       next.awaitMembers(3);
       old.start();
-      log.await("This node is no member of its group any more");
+      log.await("This node is no member of its cluster any more");
       assertThat(old.member().isLeader()).isFalse();
-      assertThat(group.leader().member().status().members())
+      assertThat(cluster.leader().member().status().members())
           .extracting(each -> each.member().address())
           .contains(next.asMember().address())
           .doesNotContain(old.asMember().address());

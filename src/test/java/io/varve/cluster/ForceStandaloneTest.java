@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of stores that leave their group. */
+/** Tests of stores that leave their cluster. */
 @NullMarked
 @Timeout(120)
 @Tag("system")
@@ -43,9 +43,9 @@ final class ForceStandaloneTest {
   }
 
   @Test
-  void memberOfAGroupWithOthers_doesNotLeaveUnlessForced() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      Node node = group.nodes().getLast();
+  void memberOfAClusterWithOthers_doesNotLeaveUnlessForced() {
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      Node node = cluster.nodes().getLast();
       node.stop();
       assertThatThrownBy(() -> node.leave(false))
           .isInstanceOf(StoreException.class)
@@ -62,14 +62,14 @@ final class ForceStandaloneTest {
    */
   @Test
   void lastNode_hasAllThatItEverConfirmed() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      Node leader = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      Node leader = cluster.leader();
       put(leader.sessions(), "before");
-      List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
+      List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();
       others.getLast().kill();
       Node left = others.getFirst();
-      await().atMost(TestCluster.PATIENCE).until(() -> has(left.sessions(), "before"));
-      left.replicated().end(); // applies nothing more, and still confirms entries
+      await().atMost(TestCluster.TIMEOUT).until(() -> has(left.sessions(), "before"));
+      left.replicated().stopApplying(); // applies nothing more, and still confirms entries
       put(leader.sessions(), "acknowledged");
       assertThat(has(left.sessions(), "acknowledged")).isFalse();
       left.kill();
@@ -86,11 +86,11 @@ final class ForceStandaloneTest {
 
   @Test
   void storeThatAwaitsARepair_leavesOnlyIfDataLossIsAccepted() {
-    try (TestCluster group = TestCluster.start(directory, 1)) {
-      Node only = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      Node only = cluster.leader();
       put(only.sessions(), "doubtful");
       only.stop();
-      only.replicated().quarantine().begin("The test says so.");
+      only.replicated().quarantine().start("The test says so.");
 
       assertThatThrownBy(() -> only.leave(true))
           .isInstanceOf(StoreException.class)
@@ -108,9 +108,9 @@ final class ForceStandaloneTest {
   /** It would differ from the others, and no record would tell. */
   @Test
   void storeThatWroteAlone_doesNotRejoin() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      put(group.leader().sessions(), "together");
-      Node node = group.nodes().getLast();
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      put(cluster.leader().sessions(), "together");
+      Node node = cluster.nodes().getLast();
       node.stop();
       try (StoreManager alone = node.openAlone()) {
         put(alone, "alone");
@@ -122,19 +122,20 @@ final class ForceStandaloneTest {
   }
 
   @Test
-  void onlyMember_leavesByItself_andBeginsAnotherGroup() {
-    try (TestCluster group = TestCluster.start(directory, 1)) {
-      Node only = group.leader();
-      put(only.sessions(), "first group");
+  void onlyMember_leavesByItself_andBeginsAnotherCluster() {
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      Node only = cluster.leader();
+      put(only.sessions(), "first cluster");
       only.stop();
       only.leave(false);
       try (StoreManager alone = only.openAlone()) {
         put(alone, "alone");
       }
       only.start();
-      StoreManager again = group.leader().sessions();
-      put(again, "second group");
-      assertThat(List.of("first group", "alone", "second group")).allMatch(key -> has(again, key));
+      StoreManager again = cluster.leader().sessions();
+      put(again, "second cluster");
+      assertThat(List.of("first cluster", "alone", "second cluster"))
+          .allMatch(key -> has(again, key));
     }
   }
 }

@@ -30,7 +30,7 @@ final class LogLines extends AppenderBase<ILoggingEvent> implements AutoCloseabl
   }
 
   void await(String text) {
-    Awaitility.await(text).atMost(TestCluster.PATIENCE).until(() -> count(text) > 0);
+    Awaitility.await(text).atMost(TestCluster.TIMEOUT).until(() -> count(text) > 0);
   }
 
   @Override

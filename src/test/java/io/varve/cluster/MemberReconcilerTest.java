@@ -32,29 +32,29 @@ final class MemberReconcilerTest {
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  private static void assertServe(List<Node> nodes, TestCluster group, String value) {
+  private static void assertServe(List<Node> nodes, TestCluster cluster, String value) {
     nodes.forEach(node -> node.awaitMembers(nodes.size()));
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .ignoreExceptions()
-        .untilAsserted(() -> group.leader().put("key", value));
+        .untilAsserted(() -> cluster.leader().put("key", value));
     nodes.forEach(node -> assertThat(node.getCurrent("key")).isEqualTo(value));
     nodes.forEach(node -> assertThat(node.getCurrent("first")).isEqualTo("kept"));
   }
 
   @Test
   void cluster_growsAndShrinks_alsoWithTheOldDisksOfRemovedMembers() {
-    try (TestCluster group = TestCluster.startListed(temp, 1, 5)) {
-      List<Node> nodes = group.nodes();
-      group.leader().put("first", "kept");
+    try (TestCluster cluster = TestCluster.startListed(temp, 1, 5)) {
+      List<Node> nodes = cluster.nodes();
+      cluster.leader().put("first", "kept");
       int size = 1;
       for (int next : List.of(3, 5, 3, 5, 1)) {
         // The nodes start or stop first, and the others see the list later.
         nodes.subList(Math.min(size, next), next).forEach(Node::start);
         var stopped = stop(nodes.subList(next, Math.max(size, next)));
-        group.list(next);
-        await().atMost(TestCluster.PATIENCE).until(stopped::isDone);
-        assertServe(nodes.subList(0, next), group, size + " to " + next);
+        cluster.list(next);
+        await().atMost(TestCluster.TIMEOUT).until(stopped::isDone);
+        assertServe(nodes.subList(0, next), cluster, size + " to " + next);
         size = next;
       }
     }
@@ -62,14 +62,14 @@ final class MemberReconcilerTest {
 
   @Test
   void node_thatIsBeingAdded_isNotReadyBeforeItIsAMember() {
-    try (TestCluster group = TestCluster.startListed(temp, 1, 3)) {
-      group.leader().put("first", "kept");
-      Node joining = group.nodes().get(1);
+    try (TestCluster cluster = TestCluster.startListed(temp, 1, 3)) {
+      cluster.leader().put("first", "kept");
+      Node joining = cluster.nodes().get(1);
       joining.start();
-      group.list(3);
+      cluster.list(3);
 
       await()
-          .atMost(TestCluster.PATIENCE)
+          .atMost(TestCluster.TIMEOUT)
           .pollInterval(Duration.ofMillis(1))
           .pollInSameThread()
           .until(() -> joining.member().isReady());
@@ -83,17 +83,17 @@ final class MemberReconcilerTest {
   @Test
   void firstNode_thatHasLostItsDisk_joinsAsANewMember_andAnUnlistedOneThatRunsStays()
       throws IOException {
-    try (TestCluster group = TestCluster.startListed(temp, 5, 5)) {
-      group.leader().put("first", "kept");
-      group.list(3);
-      Node first = group.nodes().getFirst();
+    try (TestCluster cluster = TestCluster.startListed(temp, 5, 5)) {
+      cluster.leader().put("first", "kept");
+      cluster.list(3);
+      Node first = cluster.nodes().getFirst();
       var oldId = first.member().raftServer().id();
       first.stop();
       first.wipe();
       first.start();
 
-      assertServe(group.nodes(), group, "after");
-      assertThat(group.leader().member().raftServer().members())
+      assertServe(cluster.nodes(), cluster, "after");
+      assertThat(cluster.leader().member().raftServer().members())
           .extracting(RaftPeer::getId)
           .contains(first.member().raftServer().id())
           .doesNotContain(oldId);
@@ -102,19 +102,19 @@ final class MemberReconcilerTest {
 
   @Test
   void firstNode_thatHasLostItsDisk_beginsNoClusterWhenTheOthersAreUnlisted() throws IOException {
-    try (TestCluster group = TestCluster.startListed(temp, 3, 3)) {
-      Node first = group.nodes().getFirst();
+    try (TestCluster cluster = TestCluster.startListed(temp, 3, 3)) {
+      Node first = cluster.nodes().getFirst();
       first.stop();
-      group.nodes().getLast().stop();
+      cluster.nodes().getLast().stop();
       first.wipe();
       try (LogLines log = new LogLines()) {
         first.start();
         log.await("node n3 does not");
         first.stop();
         assertThat(new ForceStandalone(first.raftDirectory(), true).needsOtherNodes()).isTrue();
-        group.list(1);
+        cluster.list(1);
         first.start();
-        log.await("This node has no group, and node n2 has");
+        log.await("This node has no cluster, and node n2 has");
       }
       assertThat(first.member().state()).isEqualTo(MemberState.JOINING);
     }
@@ -122,44 +122,44 @@ final class MemberReconcilerTest {
 
   @Test
   void nodes_thatRestartInAChangeOfTheMembers_electALeader() {
-    try (TestCluster group = TestCluster.startListed(temp, 1, 3)) {
-      group.leader().put("first", "kept");
-      List<Node> two = group.nodes().subList(0, 2);
+    try (TestCluster cluster = TestCluster.startListed(temp, 1, 3)) {
+      cluster.leader().put("first", "kept");
+      List<Node> two = cluster.nodes().subList(0, 2);
       var refused = new CompletableFuture<Boolean>();
       try (RaftFaults _ = RaftFaults.refuseEndOfMemberChange(() -> refused.complete(true))) {
-        group.list(2);
+        cluster.list(2);
         two.getLast().start();
-        assertThat(refused).succeedsWithin(TestCluster.PATIENCE);
+        assertThat(refused).succeedsWithin(TestCluster.TIMEOUT);
         two.forEach(Node::stop);
       }
       two.forEach(Node::start);
-      assertServe(two, group, "after");
+      assertServe(two, cluster, "after");
     }
   }
 
   @Test
   void diskOfAnEarlierClusterOfTheSameName_isRefused() throws IOException {
-    try (TestCluster group = TestCluster.startListed(temp, 3, 3)) {
-      group.nodes().forEach(Node::stop);
-      Node first = group.nodes().getFirst();
-      Node old = group.nodes().get(1);
+    try (TestCluster cluster = TestCluster.startListed(temp, 3, 3)) {
+      cluster.nodes().forEach(Node::stop);
+      Node first = cluster.nodes().getFirst();
+      Node old = cluster.nodes().get(1);
       first.leave(true);
       old.start();
       assertThat(BootstrapPreflight.obstacle(first.settings(), InstantSource.system()))
           .startsWith("Node n2 has the data of another cluster");
 
       // With a majority the old cluster serves, and the single store must not serve beside it.
-      group.nodes().getLast().start();
+      cluster.nodes().getLast().start();
       await()
-          .atMost(TestCluster.PATIENCE)
+          .atMost(TestCluster.TIMEOUT)
           .until(
               () -> BootstrapPreflight.obstacle(first.settings(), InstantSource.system()) == null);
-      group.nodes().getLast().stop();
-      await().atMost(TestCluster.PATIENCE).until(() -> !old.member().isLeader());
+      cluster.nodes().getLast().stop();
+      await().atMost(TestCluster.TIMEOUT).until(() -> !old.member().isLeader());
 
-      group.list(1);
+      cluster.list(1);
       first.start();
-      assertThatThrownBy(() -> group.leader().member().add(old.asMember()))
+      assertThatThrownBy(() -> cluster.leader().member().add(old.asMember()))
           .hasMessageContaining("Node n2 has the data of another cluster");
       assertThat(first.member().status().members()).hasSize(1);
     }
@@ -169,15 +169,15 @@ final class MemberReconcilerTest {
   void member_whoseNameResolvesToAnOldAddress_isFoundWhereItCallsFrom() {
     String host = "moved.invalid";
     PeerTestAccess.overrideAddress(host, InetAddress.getLoopbackAddress());
-    try (TestCluster group =
+    try (TestCluster cluster =
         TestCluster.startListed(temp, 3, 3, id -> id.equals("n3") ? host : "localhost")) {
-      Node moved = group.nodes().getLast();
-      group.leader().put("first", "kept");
+      Node moved = cluster.nodes().getLast();
+      cluster.leader().put("first", "kept");
       moved.stop();
       // The others forget the address with their next probe, and no name server has the name.
-      await().atMost(TestCluster.PATIENCE).until(() -> !resolves(host));
+      await().atMost(TestCluster.TIMEOUT).until(() -> !resolves(host));
       moved.start();
-      assertServe(group.nodes(), group, "after");
+      assertServe(cluster.nodes(), cluster, "after");
     } finally {
       PeerTestAccess.removeAddress(host);
     }

@@ -77,29 +77,29 @@ final class RepairTest {
 
   @Test
   void healthyNodes_agree_whenEmptyAndUnderLoad() {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      DigestComparison empty = follower(group, 0).member().compare();
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      DigestComparison empty = follower(cluster, 0).member().compareStores();
       assertThat(verdicts(empty)).containsOnly(AGREES);
       assertThat(empty.majority()).extracting(digest -> digest.keys()).isEqualTo(0L);
 
       // Not in the common pool: Ratis needs it, and it may have one thread.
       CompletableFuture<Void> load =
-          CompletableFuture.runAsync(() -> churn(group), Thread::startVirtualThread);
+          CompletableFuture.runAsync(() -> churn(cluster), Thread::startVirtualThread);
       do {
-        assertThat(verdicts(group.leader().member().compare())).containsOnly(AGREES);
+        assertThat(verdicts(cluster.leader().member().compareStores())).containsOnly(AGREES);
       } while (!load.isDone());
       load.join();
-      assertThat(verdicts(group.leader().member().compare())).containsOnly(AGREES);
-      assertThat(group.nodes()).allMatch(node -> node.member().repairs() == 0);
+      assertThat(verdicts(cluster.leader().member().compareStores())).containsOnly(AGREES);
+      assertThat(cluster.nodes()).allMatch(node -> node.member().repairs() == 0);
     }
   }
 
   /** Writes, expires and deletes keys, while each node flushes and prunes at its own times. */
-  private static void churn(TestCluster group) {
+  private static void churn(TestCluster cluster) {
     Random random = new Random(1);
     for (int round = 0; round < 25; round++) {
       write(
-          group,
+          cluster,
           view -> {
             view.deleteRange(KeyRange.prefix(Key.of("k" + random.nextInt(100))));
             for (int i = 0; i < 100; i++) {
@@ -108,10 +108,10 @@ final class RepairTest {
             }
           });
       if (round % 3 == 0) {
-        var leader = group.leader().sessions();
+        var leader = cluster.leader().sessions();
         var _ = new KeyExpiry(leader.store(), leader.transactions()).expireOverdue();
       }
-      MvccStore store = group.nodes().get(random.nextInt(3)).sessions().store();
+      MvccStore store = cluster.nodes().get(random.nextInt(3)).sessions().store();
       var _ = store.flush();
       var _ = store.prune(new PruneRequest(null, false, Duration.ofSeconds(1)));
     }
@@ -119,61 +119,61 @@ final class RepairTest {
 
   @Test
   void followerThatDiffers_isFoundOnSchedule_andRepairedWithItsLog() {
-    try (TestCluster group =
+    try (TestCluster cluster =
         TestCluster.start(directory, 3, ELECTION_TIMEOUT, Duration.ofSeconds(1))) {
-      Node bad = follower(group, 0);
-      Revision forged = diverge(group, bad);
+      Node bad = follower(cluster, 0);
+      Revision forged = diverge(cluster, bad);
 
       awaitRepaired(bad);
       assertThatThrownBy(() -> bad.sessions().store().commit(forged, KeyRanges.ALL, 1))
           .as("the forged commit is not in the log any more")
           .isInstanceOf(StoreException.class);
-      assertHealthy(group, bad);
+      assertHealthy(cluster, bad);
     }
   }
 
   @Test
   void leaderThatDiffers_handsOver_andIsRepaired() {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      Node bad = follower(group, 0);
-      var _ = diverge(group, bad);
-      group.leader().member().transfer(bad.asMember().id());
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(cluster, 0);
+      var _ = diverge(cluster, bad);
+      cluster.leader().member().transferLeadershipTo(bad.asMember().id());
       eventually(() -> bad.member().isLeader());
       long term = bad.member().status().term();
 
-      assertThat(verdict(bad.member().compare(), bad)).isEqualTo(DIFFERS);
+      assertThat(verdict(bad.member().compareStores(), bad)).isEqualTo(DIFFERS);
 
       awaitRepaired(bad);
-      assertThat(group.leader().member().status().term()).isGreaterThan(term);
-      assertHealthy(group, bad);
+      assertThat(cluster.leader().member().status().term()).isGreaterThan(term);
+      assertHealthy(cluster, bad);
     }
   }
 
   @Test
   void withoutAMajority_noNodeIsReplaced() {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      Node bad = follower(group, 0);
-      Node absent = follower(group, 1);
-      var _ = diverge(group, bad);
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(cluster, 0);
+      Node absent = follower(cluster, 1);
+      var _ = diverge(cluster, bad);
       absent.stop();
 
-      assertThat(verdicts(group.leader().member().compare()))
+      assertThat(verdicts(cluster.leader().member().compareStores()))
           .containsExactlyInAnyOrder(UNDECIDED, UNDECIDED, UNAVAILABLE);
       assertThat(bad.member().isComparisonUndecided()).isTrue();
       assertThat(bad.member().repairs()).isZero();
 
       absent.start();
-      eventually(() -> verdict(group.leader().member().compare(), bad) == DIFFERS);
+      eventually(() -> verdict(cluster.leader().member().compareStores(), bad) == DIFFERS);
       assertThat(bad.member().isComparisonUndecided()).isFalse();
     }
   }
 
   @Test
   void damagedFile_isFoundByTheDigest_andRepaired() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      Node bad = follower(group, 0);
-      write(group, RepairTest::putNoise);
-      put(group, "right");
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(cluster, 0);
+      write(cluster, RepairTest::putNoise);
+      put(cluster, "right");
       eventually(() -> "right".equals(read(bad)));
       bad.stop();
       flipByteOfLargestFile(database(bad));
@@ -182,21 +182,21 @@ final class RepairTest {
 
       eventually(
           () -> {
-            assertThat(verdicts(group.leader().member().compare())).doesNotContain(DIFFERS);
+            assertThat(verdicts(cluster.leader().member().compareStores())).doesNotContain(DIFFERS);
             return bad.member().repairs() > 0;
           });
 
       awaitRepaired(bad);
-      assertHealthy(group, bad);
+      assertHealthy(cluster, bad);
     }
   }
 
   @Test
   void damageThatTheScrubFinds_isRepaired() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      Node bad = follower(group, 0);
-      write(group, RepairTest::putNoise);
-      put(group, "right");
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(cluster, 0);
+      write(cluster, RepairTest::putNoise);
+      put(cluster, "right");
       eventually(() -> "right".equals(read(bad)));
       var _ = bad.sessions().store().flush();
       flipByteOfLargestFile(database(bad));
@@ -206,7 +206,7 @@ final class RepairTest {
       var _ = new ScrubJob(bad.sessions(), List::of, settings, InstantSource.system()).runOnce();
 
       awaitRepaired(bad);
-      assertHealthy(group, bad);
+      assertHealthy(cluster, bad);
       bad.kill();
       Path home = directory.resolve(bad.asMember().id());
       var report = new ByteArrayOutputStream();
@@ -218,26 +218,26 @@ final class RepairTest {
 
   @Test
   void damageWithoutAnIntactSource_leavesAllNodesServing() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      write(group, RepairTest::putNoise);
-      put(group, "right");
-      for (Node node : group.nodes()) {
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      write(cluster, RepairTest::putNoise);
+      put(cluster, "right");
+      for (Node node : cluster.nodes()) {
         eventually(() -> "right".equals(read(node)));
       }
-      group.nodes().forEach(Node::stop);
-      for (Node node : group.nodes()) {
+      cluster.nodes().forEach(Node::stop);
+      for (Node node : cluster.nodes()) {
         flipByteOfLargestFile(database(node));
         node.start();
       }
 
       eventually(
           () ->
-              group.leader().member().compare().nodes().stream()
+              cluster.leader().member().compareStores().nodes().stream()
                   .allMatch(DigestComparison.Node::needsRepair));
 
       log.await("No node has a store to trust");
-      put(group, "after");
-      for (Node node : group.nodes()) {
+      put(cluster, "after");
+      for (Node node : cluster.nodes()) {
         eventually(() -> node.member().needsRepair() && node.member().isReady());
         eventually(() -> "after".equals(read(node)));
         assertThat(node.member().repairs()).isZero();
@@ -248,22 +248,24 @@ final class RepairTest {
   /** The damage of the sources is in the middle of old versions, which a digest skips. */
   @Test
   void copyThatIsDamaged_replacesNothing() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Random random = new Random(1);
       for (int i = 0; i < 60; i++) {
         byte[] noise = new byte[10_000];
         random.nextBytes(noise);
-        write(group, view -> view.put(KEY, Value.wrap(noise, null)));
+        write(cluster, view -> view.put(KEY, Value.wrap(noise, null)));
       }
-      put(group, "right");
-      for (Node node : group.nodes()) {
+      put(cluster, "right");
+      for (Node node : cluster.nodes()) {
         eventually(() -> "right".equals(read(node)));
         var _ = node.sessions().store().flush();
         flipByteOfLargestFile(database(node));
       }
-      Node bad = follower(group, 0);
+      Node bad = follower(cluster, 0);
 
-      bad.replicated().quarantine().noteDamage(StoreErrors.corrupted("the test says so.", null));
+      bad.replicated()
+          .quarantine()
+          .recordCorruption(StoreErrors.corrupted("the test says so.", null));
 
       log.await("The copy from node");
       assertThat(bad.member().repairs()).isZero();
@@ -273,9 +275,9 @@ final class RepairTest {
 
   @Test
   void copyForANodeThatIsFarBehind_isVerifiedOnArrival() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 1, ELECTION_TIMEOUT)) {
-      write(group, RepairTest::putNoise);
-      Node only = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 1, ELECTION_TIMEOUT)) {
+      write(cluster, RepairTest::putNoise);
+      Node only = cluster.leader();
       Path arrived =
           database(only).resolveSibling(ReplicaTestAccess.SNAPSHOT_DIRECTORY).resolve("sent");
       Files.createDirectories(arrived.getParent());
@@ -300,10 +302,10 @@ final class RepairTest {
   /** The third node is down, so there is no leader without the vote of the one in repair. */
   @Test
   void storeThatDoesNotOpen_waitsForRoom_andForASecondOpinion() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      put(group, "right");
-      Node bad = follower(group, 0);
-      Node absent = follower(group, 1);
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      put(cluster, "right");
+      Node bad = follower(cluster, 0);
+      Node absent = follower(cluster, 1);
       bad.stop();
       absent.stop();
       Files.writeString(database(bad).resolve("CURRENT"), "damaged");
@@ -317,23 +319,23 @@ final class RepairTest {
       log.await("Free disk space");
       Files.delete(sparse);
       log.await("No node has a store to trust");
-      eventually(() -> put(group, "right").value() > 0);
+      eventually(() -> put(cluster, "right").value() > 0);
       assertThat(bad.member().state()).isEqualTo(MemberState.REPAIRING);
 
       absent.start();
       awaitRepaired(bad);
-      assertHealthy(group, bad);
+      assertHealthy(cluster, bad);
     }
   }
 
   @Test
   void repairThatIsKilled_servesNothing_andIsResumed() {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      Node bad = follower(group, 0);
-      var _ = diverge(group, bad);
-      List<Node> others = group.nodes().stream().filter(node -> node != bad).toList();
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node bad = follower(cluster, 0);
+      var _ = diverge(cluster, bad);
+      List<Node> others = cluster.nodes().stream().filter(node -> node != bad).toList();
       others.forEach(Node::stop);
-      bad.replicated().quarantine().begin("The test says so.");
+      bad.replicated().quarantine().start("The test says so.");
       assertThat(bad.member().state()).isEqualTo(MemberState.REPAIRING);
 
       bad.kill();
@@ -346,7 +348,7 @@ final class RepairTest {
           .hasMessage(ReplicaTestAccess.QUARANTINE_REFUSAL);
       others.forEach(Node::start);
       awaitRepaired(bad);
-      assertHealthy(group, bad);
+      assertHealthy(cluster, bad);
 
       bad.kill();
       bad.start();
@@ -355,15 +357,15 @@ final class RepairTest {
   }
 
   /** Gives a follower a commit of its own, so that it skips the leader's. Returns its revision. */
-  private static Revision diverge(TestCluster group, Node follower) {
-    long before = put(group, "before").value();
+  private static Revision diverge(TestCluster cluster, Node follower) {
+    long before = put(cluster, "before").value();
     eventually(() -> follower.sessions().visible().value() == before);
     TermIndex place = follower.replicated().position().applied().entry();
     List<Write> wrong = List.of(new Write(KEY, Value.of("wrong")));
     Commit forged = new Commit(before + 1, before, System.currentTimeMillis(), null, null, wrong);
     ReplicaTestAccess.apply(
         follower.replicated(), place, new RaftEntry(place.getTerm(), List.of(forged)));
-    assertThat(put(group, "right").value()).isEqualTo(forged.revision());
+    assertThat(put(cluster, "right").value()).isEqualTo(forged.revision());
     return new Revision(forged.revision());
   }
 
@@ -371,22 +373,24 @@ final class RepairTest {
     eventually(() -> node.member().repairs() == 1 && node.member().isReady());
   }
 
-  private static void assertHealthy(TestCluster group, Node repaired) {
+  private static void assertHealthy(TestCluster cluster, Node repaired) {
     eventually(() -> "right".equals(read(repaired)));
-    put(group, "after");
+    put(cluster, "after");
     eventually(
-        () -> verdicts(group.leader().member().compare()).equals(List.of(AGREES, AGREES, AGREES)));
+        () ->
+            verdicts(cluster.leader().member().compareStores())
+                .equals(List.of(AGREES, AGREES, AGREES)));
     assertThat(read(repaired)).isEqualTo("after");
-    assertThat(group.nodes().stream().mapToLong(node -> node.member().repairs()).sum()).isOne();
+    assertThat(cluster.nodes().stream().mapToLong(node -> node.member().repairs()).sum()).isOne();
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().atMost(TestCluster.PATIENCE).ignoreException(StoreException.class).until(condition);
+    await().atMost(TestCluster.TIMEOUT).ignoreException(StoreException.class).until(condition);
   }
 
-  private static Node follower(TestCluster group, int number) {
-    Node leader = group.leader();
-    return group.nodes().stream().filter(node -> node != leader).toList().get(number);
+  private static Node follower(TestCluster cluster, int number) {
+    Node leader = cluster.leader();
+    return cluster.nodes().stream().filter(node -> node != leader).toList().get(number);
   }
 
   private static List<DigestComparison.Verdict> verdicts(DigestComparison comparison) {
@@ -401,12 +405,12 @@ final class RepairTest {
         .orElseThrow();
   }
 
-  private static Revision put(TestCluster group, String value) {
-    return write(group, view -> view.put(KEY, Value.of(value)));
+  private static Revision put(TestCluster cluster, String value) {
+    return write(cluster, view -> view.put(KEY, Value.of(value)));
   }
 
-  private static Revision write(TestCluster group, Consumer<WriteView> work) {
-    return group
+  private static Revision write(TestCluster cluster, Consumer<WriteView> work) {
+    return cluster
         .leader()
         .sessions()
         .transactions()

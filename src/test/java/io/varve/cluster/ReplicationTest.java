@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests of stores that are members of one group. */
+/** Tests of stores that are members of one cluster. */
 @NullMarked
 @Timeout(120)
 @Tag("system")
@@ -82,7 +82,7 @@ final class ReplicationTest {
 
   private static void awaitValue(TestCluster.Node node, String key, String value) {
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .ignoreExceptionsMatching(
             e -> e instanceof StoreException closed && closed.code() == ErrorCode.STORE_UNAVAILABLE)
         .until(() -> value.equals(get(node, key)));
@@ -90,34 +90,34 @@ final class ReplicationTest {
 
   @Test
   void whatTheLeaderWrites_allHave() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      TestCluster.Node leader = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = cluster.leader();
       put(leader, "a", "1");
       Revision last = put(leader, "a", "2");
 
-      group.nodes().forEach(node -> awaitValue(node, "a", "2"));
-      assertThat(group.nodes()).allMatch(node -> node.sessions().visible().compareTo(last) >= 0);
+      cluster.nodes().forEach(node -> awaitValue(node, "a", "2"));
+      assertThat(cluster.nodes()).allMatch(node -> node.sessions().visible().compareTo(last) >= 0);
     }
   }
 
   @Test
   void firstRenewal_waitsUntilAllMembersAreKnownToReadIt() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      TestCluster.Node leader = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = cluster.leader();
       TestCluster.Node absent =
-          group.nodes().stream().filter(n -> !n.equals(leader)).toList().getFirst();
+          cluster.nodes().stream().filter(n -> !n.equals(leader)).toList().getFirst();
       String large = "x".repeat(100_000);
       absent.kill();
-      await().atMost(TestCluster.PATIENCE).until(() -> !leader.readsEverywhere(StoreFormat.NEWEST));
+      await().atMost(TestCluster.TIMEOUT).until(() -> !leader.readsEverywhere(StoreFormat.NEWEST));
       put(leader, "a", large);
       assertThat(bytesOfTouch(leader)).isGreaterThan(large.length());
 
       absent.start();
-      await().atMost(TestCluster.PATIENCE).until(() -> leader.readsEverywhere(StoreFormat.NEWEST));
+      await().atMost(TestCluster.TIMEOUT).until(() -> leader.readsEverywhere(StoreFormat.NEWEST));
       assertThat(bytesOfTouch(leader)).isLessThan(1_000);
       put(leader, "b", "after");
-      group.nodes().forEach(node -> awaitValue(node, "b", "after"));
-      assertThat(group.nodes()).allMatch(node -> large.equals(get(node, "a")));
+      cluster.nodes().forEach(node -> awaitValue(node, "b", "after"));
+      assertThat(cluster.nodes()).allMatch(node -> large.equals(get(node, "a")));
     }
   }
 
@@ -133,12 +133,12 @@ final class ReplicationTest {
 
   @Test
   void leaderThatDies_isReplaced_andComesBack() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      TestCluster.Node first = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      TestCluster.Node first = cluster.leader();
       put(first, "a", "1");
       first.kill();
 
-      TestCluster.Node second = group.leader();
+      TestCluster.Node second = cluster.leader();
       assertThat(get(second, "a")).isEqualTo("1");
       put(second, "a", "2");
 
@@ -149,7 +149,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void storeThatWasAlone_becomesAGroup() {
+  void storeThatWasAlone_becomesACluster() {
     Path home = directory.resolve("n1");
     try (StoreManager alone =
         TestSessions.open(
@@ -158,10 +158,10 @@ final class ReplicationTest {
       put(alone, "old", "1");
     }
 
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      group.nodes().forEach(node -> awaitValue(node, "old", "1"));
-      put(group.leader(), "new", "2");
-      group.nodes().forEach(node -> awaitValue(node, "new", "2"));
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      cluster.nodes().forEach(node -> awaitValue(node, "old", "1"));
+      put(cluster.leader(), "new", "2");
+      cluster.nodes().forEach(node -> awaitValue(node, "new", "2"));
     }
   }
 
@@ -172,8 +172,8 @@ final class ReplicationTest {
   /** The copy waits for commits, which are applied by the thread that asks whether there is one. */
   @Test
   void copyIsMade_whileWritesGoOn() throws Exception {
-    try (TestCluster group = TestCluster.start(directory, 1)) {
-      TestCluster.Node only = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      TestCluster.Node only = cluster.leader();
       ReplicatedStore store = only.replicated();
       // An entry each, and too few for a flush: Ratis then asks after every further entry.
       IntStream.range(0, 1_500).forEach(_ -> put(only, "before", "x"));
@@ -194,10 +194,10 @@ final class ReplicationTest {
         writers.add(Thread.ofPlatform().start(write));
       }
       try {
-        await().atMost(TestCluster.PATIENCE).until(() -> written.get() > 0);
+        await().atMost(TestCluster.TIMEOUT).until(() -> written.get() > 0);
         assertThat(ReplicaTestAccess.createSnapshot(store)).isNotEmpty();
         int before = written.get();
-        await().atMost(TestCluster.PATIENCE).until(() -> written.get() > before + 100);
+        await().atMost(TestCluster.TIMEOUT).until(() -> written.get() > before + 100);
       } finally {
         isOver.set(true);
         for (Thread writer : writers) {
@@ -209,15 +209,15 @@ final class ReplicationTest {
 
   /** With one node down the other two are needed: one of them and the dead one cannot go on. */
   @Test
-  void removal_thatWouldStopTheGroup_isRefused() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      TestCluster.Node leader = group.leader();
+  void removal_thatWouldStopTheCluster_isRefused() {
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = cluster.leader();
       List<TestCluster.Node> others =
-          group.nodes().stream().filter(node -> node != leader).toList();
+          cluster.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().kill();
       ClusterNode member = leader.member();
       String healthy = others.getLast().asMember().id();
-      await().atMost(TestCluster.PATIENCE).until(() -> silentMs(member, others.getFirst()) > 1_000);
+      await().atMost(TestCluster.TIMEOUT).until(() -> silentMs(member, others.getFirst()) > 1_000);
       assertThatThrownBy(() -> member.remove(healthy)).hasMessageContaining("do not answer");
       member.add(others.getLast().asMember()); // is one already, so nothing happens
       put(leader, "a", "1");
@@ -228,14 +228,15 @@ final class ReplicationTest {
   /** A client would repeat the call, and could move the lead twice. */
   @Test
   void transfer_thatRatisGivesUp_hasAnUnknownOutcome() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      TestCluster.Node leader = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = cluster.leader();
       TestCluster.Node dead =
-          group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+          cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       dead.kill();
       StoreException failure =
           StoreFailure.expect(
-              ErrorCode.STORE_UNAVAILABLE, () -> leader.member().transfer(dead.asMember().id()));
+              ErrorCode.STORE_UNAVAILABLE,
+              () -> leader.member().transferLeadershipTo(dead.asMember().id()));
       assertThat(failure.context()).containsEntry("outcome", "unknown");
     }
   }
@@ -249,48 +250,51 @@ final class ReplicationTest {
 
   @Test
   void mirroredRange_staysWithItsFollower_whoeverLeads() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      TestCluster.Node first = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      TestCluster.Node first = cluster.leader();
       MirroredRange range = new MirroredRange("bank", Key.of("bank/"), Key.of("there/"));
       first.sessions().transactions().mirrors().attach(range, false);
       String next =
-          group.nodes().stream()
+          cluster.nodes().stream()
               .filter(node -> node != first)
               .findFirst()
               .orElseThrow()
               .asMember()
               .id();
-      first.member().transfer(next);
-      await().atMost(TestCluster.PATIENCE).until(() -> group.leader().asMember().id().equals(next));
-      StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> put(group.leader(), "bank/a", "mine"));
+      first.member().transferLeadershipTo(next);
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> cluster.leader().asMember().id().equals(next));
+      StoreFailure.expect(
+          ErrorCode.RANGE_IS_MIRRORED, () -> put(cluster.leader(), "bank/a", "mine"));
     }
   }
 
-  /** Only the node that began the group knows who is missing. */
+  /** Only the node that began the cluster knows who is missing. */
   @Test
-  void groupThatIsNotWholeYet_isLedByTheNodeThatBeganIt() {
-    try (TestCluster group = TestCluster.begin(directory, 3)) {
-      TestCluster.Node first = group.nodes().getFirst();
-      TestCluster.Node second = group.nodes().get(1);
-      TestCluster.Node last = group.nodes().getLast();
+  void clusterThatIsNotWholeYet_isLedByTheNodeThatBeganIt() {
+    try (TestCluster cluster = TestCluster.begin(directory, 3)) {
+      TestCluster.Node first = cluster.nodes().getFirst();
+      TestCluster.Node second = cluster.nodes().get(1);
+      TestCluster.Node last = cluster.nodes().getLast();
       first.awaitMembers(1);
       last.setClockAhead(Duration.ofHours(1)); // so it cannot join yet
       second.awaitMembers(2);
       try {
-        first.member().transfer(second.asMember().id());
+        first.member().transferLeadershipTo(second.asMember().id());
       } catch (StoreException _) {
         // It need not come to that.
       }
       last.setClockAhead(Duration.ZERO);
-      group.nodes().forEach(node -> node.awaitMembers(3));
+      cluster.nodes().forEach(node -> node.awaitMembers(3));
     }
   }
 
   /** A new leader would have to look at all that ever expired. */
   @Test
   void followerForgetsTheExpiriesOfKeysThatAreDeleted() {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      TestCluster.Node leader = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = cluster.leader();
       Value expiring = Value.of("x").expiringAt(1);
       var _ =
           leader
@@ -304,10 +308,10 @@ final class ReplicationTest {
                   });
       assertThat(expire(leader)).isEqualTo(1);
       TestCluster.Node other =
-          group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+          cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       Revision last = put(leader, "b", "1");
       await()
-          .atMost(TestCluster.PATIENCE)
+          .atMost(TestCluster.TIMEOUT)
           .until(() -> other.sessions().visible().compareTo(last) >= 0);
       assertThat(expire(other)).isZero();
       assertThat(other.sessions().store().forgetReplaced(1, _ -> true)).as("left of it").isZero();
@@ -320,9 +324,9 @@ final class ReplicationTest {
 
   /** Neither the leader's configuration nor that of another store bounds a mirrored commit. */
   @Test
-  void commitThatIsTooLargeForTheGroup_isRefused_andTheLeaderStays() {
-    try (TestCluster group = TestCluster.start(directory, 1)) {
-      TestCluster.Node only = group.leader();
+  void commitThatIsTooLargeForTheCluster_isRefused_andTheLeaderStays() {
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      TestCluster.Node only = cluster.leader();
       long term = only.member().status().term();
       Mirrors mirrors = only.sessions().transactions().mirrors();
       mirrors.attach(new MirroredRange("copy", Key.of("copy/"), Key.of("copy/")), false);
@@ -340,28 +344,28 @@ final class ReplicationTest {
   }
 
   @Test
-  void groupThatWasHardlyBegun_isBegunAgain() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 1)) {
-      TestCluster.Node only = group.leader();
+  void clusterThatWasHardlyBegun_isBegunAgain() throws IOException {
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      TestCluster.Node only = cluster.leader();
       only.stop();
-      only.wipeAllButTheBeginning();
+      only.interruptBootstrap();
 
       only.start();
-      put(group.leader(), "a", "1");
+      put(cluster.leader(), "a", "1");
       assertThat(get(only, "a")).isEqualTo("1");
     }
   }
 
   @Test
   void nodeThatLostItsPowerWhileItWrote_comesBack() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 1)) {
-      TestCluster.Node only = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      TestCluster.Node only = cluster.leader();
       put(only, "a", "1");
       only.kill();
       only.tearLog();
 
       only.start();
-      assertThat(get(group.leader(), "a")).isEqualTo("1");
+      assertThat(get(cluster.leader(), "a")).isEqualTo("1");
       put(only, "a", "2");
     }
   }
@@ -376,59 +380,59 @@ final class ReplicationTest {
             MvccSettings.defaults(home))) {
       put(alone, "mine", "1");
     }
-    try (TestCluster group = TestCluster.start(directory, 1)) {
-      TestCluster.Node other = group.startAnother();
-      ClusterNode leader = group.leader().member();
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      TestCluster.Node other = cluster.startAnother();
+      ClusterNode leader = cluster.leader().member();
       assertThatThrownBy(() -> leader.add(other.asMember())).hasMessageContaining("n2 cannot join");
       assertThat(get(other, "mine")).isEqualTo("1");
       assertThat(leader.status().members()).hasSize(1);
     }
   }
 
-  /** Had it a vote, the group might forget what only it and the dead node had. */
+  /** Had it a vote, the cluster might forget what only it and the dead node had. */
   @Test
   void memberWithoutItsDisk_waits_untilItIsAddedAgain() throws IOException {
-    try (TestCluster group = TestCluster.start(directory, 3)) {
-      put(group.leader(), "a", "1");
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      put(cluster.leader(), "a", "1");
       TestCluster.Node lost =
-          group.nodes().stream()
+          cluster.nodes().stream()
               .filter(node -> !node.member().isLeader())
               .findFirst()
               .orElseThrow();
       lost.stop();
       lost.wipe();
       lost.start();
-      put(group.leader(), "a", "2");
+      put(cluster.leader(), "a", "2");
       assertThat(lost.member().status().members()).isEmpty();
 
-      group.leader().member().add(lost.asMember());
+      cluster.leader().member().add(lost.asMember());
       lost.awaitMembers(3);
       awaitValue(lost, "a", "2");
     }
   }
 
   @Test
-  void group_growsAndShrinks_withAllItHas() {
-    try (TestCluster group = TestCluster.start(directory, 1)) {
-      put(group.leader(), "a", "1");
-      TestCluster.Node second = group.startAnother();
-      group.leader().member().add(second.asMember());
-      TestCluster.Node third = group.startAnother();
-      group.leader().member().add(third.asMember());
+  void cluster_growsAndShrinks_withAllItHas() {
+    try (TestCluster cluster = TestCluster.start(directory, 1)) {
+      put(cluster.leader(), "a", "1");
+      TestCluster.Node second = cluster.startAnother();
+      cluster.leader().member().add(second.asMember());
+      TestCluster.Node third = cluster.startAnother();
+      cluster.leader().member().add(third.asMember());
       third.awaitMembers(3);
 
-      TestCluster.Node first = group.nodes().getFirst();
+      TestCluster.Node first = cluster.nodes().getFirst();
       first.kill();
-      put(group.leader(), "a", "2");
-      group.leader().member().remove(first.asMember().id());
-      group.leader().awaitMembers(2);
-      TestCluster.Node last = group.leader();
+      put(cluster.leader(), "a", "2");
+      cluster.leader().member().remove(first.asMember().id());
+      cluster.leader().awaitMembers(2);
+      TestCluster.Node last = cluster.leader();
       TestCluster.Node other = last == second ? third : second;
       last.member().remove(other.asMember().id());
       last.awaitMembers(1);
       other.stop();
 
-      put(group.leader(), "a", "3");
+      put(cluster.leader(), "a", "3");
       assertThat(get(last, "a")).isEqualTo("3");
     }
   }
@@ -436,16 +440,13 @@ final class ReplicationTest {
   /** The first node has priority until the forming is over, which must not outlast it. */
   @Test
   void nodeThatIsAddedWhileTheClusterForms_canTakeTheLead() {
-    try (TestCluster group = TestCluster.begin(directory, 1)) {
-      TestCluster.Node second = group.startAnother();
-      ClusterNode first = group.nodes().getFirst().member();
-      await()
-          .atMost(TestCluster.PATIENCE)
-          .pollInterval(Duration.ofMillis(1))
-          .until(first::isLeader);
+    try (TestCluster cluster = TestCluster.begin(directory, 1)) {
+      TestCluster.Node second = cluster.startAnother();
+      ClusterNode first = cluster.nodes().getFirst().member();
+      await().atMost(TestCluster.TIMEOUT).pollInterval(Duration.ofMillis(1)).until(first::isLeader);
       first.add(second.asMember());
-      first.transfer("n2");
-      await().atMost(TestCluster.PATIENCE).until(() -> second.member().isLeader());
+      first.transferLeadershipTo("n2");
+      await().atMost(TestCluster.TIMEOUT).until(() -> second.member().isLeader());
     }
   }
 }

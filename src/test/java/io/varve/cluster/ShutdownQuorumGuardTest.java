@@ -21,41 +21,41 @@ final class ShutdownQuorumGuardTest {
   private static final String WAITS = "would have no majority without this node";
 
   private final LogLines log = new LogLines();
-  private TestCluster group;
+  private TestCluster cluster;
   private List<Node> nodes;
 
   @BeforeEach
   void start(@TempDir Path temp) {
-    group = TestCluster.start(temp, 3);
-    nodes = group.nodes();
+    cluster = TestCluster.start(temp, 3);
+    nodes = cluster.nodes();
   }
 
   @AfterEach
   void stop() {
     log.close();
-    group.close();
+    cluster.close();
   }
 
   private void assertWrites(String value) {
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .ignoreExceptions()
-        .untilAsserted(() -> group.leader().put("key", value));
+        .untilAsserted(() -> cluster.leader().put("key", value));
   }
 
   private static void awaitDone(CompletableFuture<?> stop) {
-    assertThat(stop).succeedsWithin(TestCluster.PATIENCE);
+    assertThat(stop).succeedsWithin(TestCluster.TIMEOUT);
   }
 
   @Test
   void stop_whileAnotherNodeIsDown_waitsUntilThatIsBack() {
     nodes.get(0).stop();
-    Node waiting = group.leader();
+    Node waiting = cluster.leader();
     Node staying = nodes.get(waiting == nodes.get(1) ? 2 : 1);
     var stop = waiting.stopWithin(FOREVER);
 
     log.await(WAITS);
-    await().atMost(TestCluster.PATIENCE).until(() -> staying.member().isLeader());
+    await().atMost(TestCluster.TIMEOUT).until(() -> staying.member().isLeader());
     assertWrites("while it waits");
     assertThat(stop).isNotDone();
 

@@ -21,16 +21,16 @@ final class StaleReadTest {
 
   @Test
   void replacedLeader_answersNoRead_andItsFollowersSeeTheNewValue() throws InterruptedException {
-    try (TestCluster group = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
-      Node old = group.leader();
-      List<Node> others = group.nodes().stream().filter(node -> node != old).toList();
+    try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
+      Node old = cluster.leader();
+      List<Node> others = cluster.nodes().stream().filter(node -> node != old).toList();
       old.put("x", "old");
-      group.nodes().forEach(node -> assertThat(node.getCurrent("x")).isEqualTo("old"));
+      cluster.nodes().forEach(node -> assertThat(node.getCurrent("x")).isEqualTo("old"));
 
       try (RaftFaults _ = RaftFaults.isolate(old.member().nodeId())) {
         RaftFaults.campaign(others.getFirst().member());
         await()
-            .atMost(TestCluster.PATIENCE)
+            .atMost(TestCluster.TIMEOUT)
             .until(() -> others.stream().anyMatch(node -> node.member().isLeader()));
         others.stream().filter(node -> node.member().isLeader()).forEach(n -> n.put("x", "new"));
 

@@ -25,30 +25,30 @@ final class StalledNodeTest {
 
   @Test
   void leader_stepsDown_isNamedByAll_andServesAgainLater() {
-    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
-      Node ill = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
+      Node ill = cluster.leader();
       String id = ill.member().nodeId();
       try (RaftFaults _ = RaftFaults.dropEntries(id)) {
         assertThatThrownBy(() -> ill.put("x", "stuck")).isInstanceOf(StoreException.class);
-        await().atMost(TestCluster.PATIENCE).until(() -> group.leader() != ill);
-        group.leader().put("x", "new");
+        await().atMost(TestCluster.TIMEOUT).until(() -> cluster.leader() != ill);
+        cluster.leader().put("x", "new");
 
         assertThat(ill.member().isReady()).isFalse();
         assertThat(ill.member().stalls()).isEqualTo(1);
-        group.nodes().forEach(node -> awaitState(node, id, MemberState.STALLED));
-        assertThatThrownBy(() -> group.leader().member().transfer(id))
+        cluster.nodes().forEach(node -> awaitState(node, id, MemberState.STALLED));
+        assertThatThrownBy(() -> cluster.leader().member().transferLeadershipTo(id))
             .hasMessageContaining("Node " + id + " is STALLED");
       }
       assertThat(ill.getCurrent("x")).isEqualTo("new");
-      group.nodes().forEach(node -> awaitState(node, id, MemberState.FOLLOWER));
+      cluster.nodes().forEach(node -> awaitState(node, id, MemberState.FOLLOWER));
     }
   }
 
   @Test
   void follower_answersNoReadOfAWriteThatItLacks() throws InterruptedException {
-    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
-      Node leader = group.leader();
-      Node ill = group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = cluster.leader();
+      Node ill = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       leader.put("x", "old");
       assertThat(ill.getCurrent("x")).isEqualTo("old");
       try (RaftFaults _ = RaftFaults.dropEntries(ill.member().nodeId())) {
@@ -61,9 +61,9 @@ final class StalledNodeTest {
 
   @Test
   void leaderThatWaitsForItsLastFollower_isNotBlamed() throws InterruptedException {
-    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
-      Node leader = group.leader();
-      List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = cluster.leader();
+      List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();
       leader.put("x", "old");
       others.getFirst().stop();
       Thread writer;
@@ -71,7 +71,7 @@ final class StalledNodeTest {
         writer = Thread.startVirtualThread(() -> leader.put("x", "new"));
         await()
             .during(Duration.ofSeconds(5)) // longer than an entry may take
-            .atMost(TestCluster.PATIENCE)
+            .atMost(TestCluster.TIMEOUT)
             .until(() -> leader.member().stalls() == 0);
         assertThat(leader.getCurrent("x")).isEqualTo("old");
       }
@@ -82,9 +82,9 @@ final class StalledNodeTest {
   /** Ratis learns what a follower has only from the acknowledgment of an entry. */
   @Test
   void lostAcknowledgmentOfTheLastFollower_isAskedForAgain() {
-    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
-      Node leader = group.leader();
-      List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = cluster.leader();
+      List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().stop();
       leader.put("x", "old");
       LocalRaftServer raft = leader.member().raftServer();
@@ -92,7 +92,7 @@ final class StalledNodeTest {
       try (RaftFaults _ = RaftFaults.loseAcknowledgment(() -> raft.reconnect(follower))) {
         var write =
             CompletableFuture.runAsync(() -> leader.put("x", "new"), Thread::startVirtualThread);
-        assertThat(write).succeedsWithin(TestCluster.PATIENCE);
+        assertThat(write).succeedsWithin(TestCluster.TIMEOUT);
       }
       assertThat(others.getLast().getCurrent("x")).isEqualTo("new");
     }
@@ -101,16 +101,16 @@ final class StalledNodeTest {
   /** Heartbeats come every 2 s here, and a read gives up after 1 s. */
   @Test
   void followerOfAQuietCluster_readsAWrite_withoutWaitingForTheNextHeartbeat() {
-    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
-      Node leader = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
+      Node leader = cluster.leader();
       await()
-          .atMost(TestCluster.PATIENCE)
+          .atMost(TestCluster.TIMEOUT)
           .until(
               () -> {
                 boolean isCurrent = true;
                 for (int i = 0; i < 12 && isCurrent; i++) {
                   leader.put("x", "value " + i);
-                  isCurrent = group.nodes().get(1 + i % 2).member().awaitCurrent();
+                  isCurrent = cluster.nodes().get(1 + i % 2).member().awaitCurrent();
                 }
                 return isCurrent;
               });
@@ -122,9 +122,9 @@ final class StalledNodeTest {
    */
   @Test
   void followerThatMissesTheHeartbeat_readsAWrite() {
-    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
-      Node leader = group.leader();
-      Node slow = group.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(4))) {
+      Node leader = cluster.leader();
+      Node slow = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       leader.put("x", "old");
       assertThat(slow.getCurrent("x")).isEqualTo("old");
       try (RaftFaults _ = RaftFaults.dropHeartbeats(slow.member().nodeId())) {
@@ -136,33 +136,33 @@ final class StalledNodeTest {
 
   @Test
   void leaderThatIsCutOff_stepsDown_alsoWhileAWriteWaits() {
-    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
-      Node leader = group.leader();
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = cluster.leader();
       try (RaftFaults _ = RaftFaults.isolate(leader.member().nodeId())) {
         var write =
             CompletableFuture.runAsync(() -> leader.put("x", "1"), Thread::startVirtualThread);
-        await().atMost(TestCluster.PATIENCE).until(() -> !leader.member().isLeader());
-        await().atMost(TestCluster.PATIENCE).until(write::isCompletedExceptionally);
+        await().atMost(TestCluster.TIMEOUT).until(() -> !leader.member().isLeader());
+        await().atMost(TestCluster.TIMEOUT).until(write::isCompletedExceptionally);
       }
     }
   }
 
   @Test
   void leaderWithAFullDisk_handsOverToANodeThatHasRoom() {
-    try (TestCluster group = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
-      Node leader = group.leader();
-      List<Node> others = group.nodes().stream().filter(node -> node != leader).toList();
+    try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
+      Node leader = cluster.leader();
+      List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();
       others.getFirst().reportFullDisk();
       awaitState(leader, others.getFirst().member().nodeId(), MemberState.DISK_FULL);
 
       leader.reportFullDisk();
-      await().atMost(TestCluster.PATIENCE).until(() -> others.getLast().member().isLeader());
+      await().atMost(TestCluster.TIMEOUT).until(() -> others.getLast().member().isLeader());
     }
   }
 
   private static void awaitState(Node asked, String id, MemberState state) {
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .until(
             () ->
                 asked.member().status().members().stream()

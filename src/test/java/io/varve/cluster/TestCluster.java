@@ -56,10 +56,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Nodes of one group in this process, on ports that were free. */
+/** Nodes of one cluster in this process, on ports that were free. */
 @NullMarked
 final class TestCluster implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   static {
     // It tells of each member that does not answer, several times a second.
@@ -169,7 +169,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Reads a key that exists, as soon as this node says that it is current. */
     String getCurrent(String key) {
-      await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> member().awaitCurrent());
+      await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> member().awaitCurrent());
       var found = sessions().transactions().read(ReadPoint.LATEST, view -> view.get(Key.of(key)));
       return new String(Objects.requireNonNull(found).value().array(), StandardCharsets.UTF_8);
     }
@@ -196,7 +196,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits until this node knows so many members. */
     void awaitMembers(int count) {
-      await().atMost(PATIENCE).until(() -> member().status().members().size() == count);
+      await().atMost(TIMEOUT).until(() -> member().status().members().size() == count);
     }
 
     /** Takes the disk of a node that is stopped. */
@@ -204,24 +204,24 @@ final class TestCluster implements AutoCloseable {
       FileUtils.deleteFully(mvcc.directory());
     }
 
-    /** The same, but for the log of the group. */
+    /** The same, but for the log of the cluster. */
     void wipeStore() throws IOException {
       FileUtils.deleteFully(mvcc.directory().resolve("db"));
       FileUtils.deleteFully(mvcc.directory().resolve("log"));
     }
 
-    /** Leaves what a node has that was killed while it began the group. */
-    void wipeAllButTheBeginning() throws IOException {
+    /** Leaves what a node has that was killed while it began the cluster. */
+    void interruptBootstrap() throws IOException {
       wipeStore();
       Files.write(settings.directory().resolve("FORMING"), new byte[0]);
-      for (Path file : logOfTheGroup()) {
+      for (Path file : raftFiles()) {
         Files.delete(file);
       }
     }
 
-    /** Adds an entry to the log of the group of which only the first sector was written. */
+    /** Adds an entry to the log of the cluster of which only the first sector was written. */
     void tearLog() throws IOException {
-      Path open = logOfTheGroup().getLast();
+      Path open = raftFiles().getLast();
       byte[] torn = new byte[20_000];
       Arrays.fill(torn, 0, 512 - (int) (Files.size(open) % 512), (byte) 0x7f);
       torn[0] |= (byte) 0x80; // its size goes on in the second byte: 16 383
@@ -229,14 +229,14 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Flips a bit in the first entry of the Raft log, and returns the name of that segment. */
-    String damageLog() throws IOException {
-      Path segment = logOfTheGroup().get(1);
+    String corruptLog() throws IOException {
+      Path segment = raftFiles().get(1);
       BitRot.flipBit(segment, 20);
       return segment.getFileName().toString();
     }
 
     /** The members that it knows, and the entries. */
-    private List<Path> logOfTheGroup() throws IOException {
+    private List<Path> raftFiles() throws IOException {
       try (Stream<Path> files = Files.walk(settings.directory())) {
         return files
             .filter(file -> file.getFileName().toString().matches("raft-meta.conf|log_.*"))
@@ -245,7 +245,7 @@ final class TestCluster implements AutoCloseable {
       }
     }
 
-    /** Takes the store of a node that is stopped out of the group. */
+    /** Takes the store of a node that is stopped out of the cluster. */
     void leave(boolean isForced) {
       leave(isForced, false);
     }
@@ -253,11 +253,11 @@ final class TestCluster implements AutoCloseable {
     void leave(boolean isForced, boolean acceptsDataLoss) {
       new ForceStandalone(settings.directory(), isForced)
           .run(
-              group ->
+              cluster ->
                   MvccStore.open(
                       RocksDbStorageService.open(
                           RocksDbSettings.defaults(mvcc.directory().resolve("db"))),
-                      mvcc.with(mvcc.logs().with(group)),
+                      mvcc.with(mvcc.logs().with(cluster)),
                       InstantSource.system(),
                       StoreId.of(1),
                       MvccListener.NONE),
@@ -338,7 +338,7 @@ final class TestCluster implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** A group of {@code size} nodes, all started and members. */
+  /** A cluster of {@code size} nodes, all started and members. */
   static TestCluster start(Path directory, int size) {
     return start(directory, size, ELECTION_TIMEOUT);
   }
@@ -349,33 +349,33 @@ final class TestCluster implements AutoCloseable {
 
   static TestCluster start(
       Path directory, int size, Duration electionTimeout, Duration compareInterval) {
-    TestCluster group = begin(directory, size, electionTimeout, compareInterval);
-    group.nodes.forEach(node -> node.awaitMembers(size));
+    TestCluster cluster = begin(directory, size, electionTimeout, compareInterval);
+    cluster.nodes.forEach(node -> node.awaitMembers(size));
     // Only then may the members change again, and the lead.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
-                group.nodes.stream()
+                cluster.nodes.stream()
                     .noneMatch(node -> ClusterBootstrap.isUnfinished(node.settings)));
-    return group;
+    return cluster;
   }
 
-  /** A group of {@code size} nodes, all started, which become members one after the other. */
+  /** A cluster of {@code size} nodes, all started, which become members one after the other. */
   static TestCluster begin(Path directory, int size) {
     return begin(directory, size, ELECTION_TIMEOUT, Duration.ZERO);
   }
 
   private static TestCluster begin(
       Path directory, int size, Duration electionTimeout, Duration compareInterval) {
-    TestCluster group = new TestCluster(directory, electionTimeout, compareInterval);
+    TestCluster cluster = new TestCluster(directory, electionTimeout, compareInterval);
     List<Member> members = new ArrayList<>();
     for (int port : FreePorts.find(size)) {
       members.add(member(members.size() + 1, port));
     }
-    members.forEach(member -> group.nodes.add(group.node(member, members)));
-    group.nodes.forEach(Node::start);
-    return group;
+    members.forEach(member -> cluster.nodes.add(cluster.node(member, members)));
+    cluster.nodes.forEach(Node::start);
+    return cluster;
   }
 
   private static Member member(int number, int port) {
@@ -415,20 +415,20 @@ final class TestCluster implements AutoCloseable {
 
   /** As {@link #startListed(Path, int, int)}, with the host name of each node by its id. */
   static TestCluster startListed(Path directory, int size, int total, UnaryOperator<String> hosts) {
-    TestCluster group = new TestCluster(directory, ELECTION_TIMEOUT, Duration.ZERO);
+    TestCluster cluster = new TestCluster(directory, ELECTION_TIMEOUT, Duration.ZERO);
     for (int port : FreePorts.find(total)) {
-      String id = "n" + (group.listable.size() + 1);
+      String id = "n" + (cluster.listable.size() + 1);
       var address = InetSocketAddress.createUnresolved(hosts.apply(id), port);
-      group.listable.put(id, new Member(id, address, "localhost:1"));
+      cluster.listable.put(id, new Member(id, address, "localhost:1"));
     }
-    List<Member> all = List.copyOf(group.listable.values());
-    all.forEach(member -> group.nodes.add(group.node(member, all)));
-    group.list(size);
-    List<Node> first = group.nodes.subList(0, size);
+    List<Member> all = List.copyOf(cluster.listable.values());
+    all.forEach(member -> cluster.nodes.add(cluster.node(member, all)));
+    cluster.list(size);
+    List<Node> first = cluster.nodes.subList(0, size);
     first.forEach(Node::start);
     first.forEach(node -> node.awaitMembers(size));
-    await().atMost(PATIENCE).until(() -> !ClusterBootstrap.isUnfinished(first.getFirst().settings));
-    return group;
+    await().atMost(TIMEOUT).until(() -> !ClusterBootstrap.isUnfinished(first.getFirst().settings));
+    return cluster;
   }
 
   /** Lists the first {@code size} nodes in the members file of each node, and has it read. */
@@ -467,7 +467,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** A node with the settings of another one, but for its port and its disk; not started. */
-  Node doubleOf(Node other) {
+  Node duplicateOf(Node other) {
     Node added =
         node(
             other.asMember(),
@@ -497,14 +497,14 @@ final class TestCluster implements AutoCloseable {
 
   /** Two nodes each of which is the first member in its own settings; started. */
   static TestCluster startInDisagreement(Path directory) {
-    TestCluster group = new TestCluster(directory, ELECTION_TIMEOUT, Duration.ZERO);
+    TestCluster cluster = new TestCluster(directory, ELECTION_TIMEOUT, Duration.ZERO);
     List<Integer> ports = FreePorts.find(2);
     Member first = member(1, ports.getFirst());
     Member second = member(2, ports.getLast());
-    group.nodes.add(group.node(first, List.of(first, second)));
-    group.nodes.add(group.node(second, List.of(second, first)));
-    group.nodes.forEach(Node::start);
-    return group;
+    cluster.nodes.add(cluster.node(first, List.of(first, second)));
+    cluster.nodes.add(cluster.node(second, List.of(second, first)));
+    cluster.nodes.forEach(Node::start);
+    return cluster;
   }
 
   /** Starts one more node, which is no member yet. */
@@ -528,7 +528,7 @@ final class TestCluster implements AutoCloseable {
           return node;
         }
       }
-      await().atMost(PATIENCE).until(this::isLed);
+      await().atMost(TIMEOUT).until(this::isLed);
     }
   }
 

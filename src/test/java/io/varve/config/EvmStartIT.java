@@ -268,7 +268,7 @@ final class EvmStartIT {
             () -> {
               members.stream()
                   .filter(member -> member.isLeader() && !member.equals(next))
-                  .forEach(leader -> leader.transfer(next.nodeId()));
+                  .forEach(leader -> leader.transferLeadershipTo(next.nodeId()));
               return next.isLeader() && next.awaitCurrent();
             });
   }

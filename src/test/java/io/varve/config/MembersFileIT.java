@@ -63,7 +63,7 @@ final class MembersFileIT {
 
   private ConfigurableApplicationContext start(int node, String... more) {
     SpringApplication application = new SpringApplication(VarveApplication.class);
-    application.addInitializers(context -> SigtermHandler.handleFor(context, exitCode::complete));
+    application.addInitializers(context -> SigtermHandler.install(context, exitCode::complete));
     Stream<String> settings =
         Stream.of(
             "--varve.data-dir=" + temp.resolve("n" + node),

@@ -22,7 +22,7 @@ final class ReclaimBackoffTest {
 
   @Test
   void withoutCommits_eachPauseIsTwiceTheOneBefore_upToAMinute() {
-    pace.begin(rev(5), Duration.ofSeconds(seconds).toNanos());
+    pace.reset(rev(5), Duration.ofSeconds(seconds).toNanos());
     for (long pause : new long[] {2, 4, 8, 16, 32, 60, 60, 60}) {
       assertThat(isDueAfter(pause - 1, 5)).as("before %s s", pause).isFalse();
       assertThat(isDueAfter(1, 5)).as("after %s s", pause).isTrue();
@@ -31,7 +31,7 @@ final class ReclaimBackoffTest {
 
   @Test
   void commit_isFollowedSoon_butNotAtOnce() {
-    pace.begin(rev(5), Duration.ofSeconds(seconds).toNanos());
+    pace.reset(rev(5), Duration.ofSeconds(seconds).toNanos());
     assertThat(isDueAfter(1, 6)).isFalse();
     assertThat(isDueAfter(1, 6)).isTrue();
     assertThat(isDueAfter(4, 6)).isTrue();
@@ -41,9 +41,9 @@ final class ReclaimBackoffTest {
 
   @Test
   void newAlarm_beginsAnew() {
-    pace.begin(rev(5), Duration.ofSeconds(seconds).toNanos());
+    pace.reset(rev(5), Duration.ofSeconds(seconds).toNanos());
     assertThat(isDueAfter(60, 5)).isTrue();
-    pace.begin(rev(5), Duration.ofSeconds(seconds).toNanos());
+    pace.reset(rev(5), Duration.ofSeconds(seconds).toNanos());
     assertThat(isDueAfter(2, 5)).isTrue();
   }
 }

@@ -379,7 +379,7 @@ final class StoreManagerTest {
     StoreManager all = open(Durability.FLUSH_ONLY);
     Revision revision = put("1");
     StoreSession before = all.current();
-    long handedOut =
+    long lastAssigned =
         all.whileClosed(
             given -> {
               assertThat(all.state()).isEqualTo(StoreState.RESTORING);
@@ -388,7 +388,7 @@ final class StoreManagerTest {
                   ErrorCode.STORE_UNAVAILABLE, () -> before.transactions().history(KEY, 1));
               return given;
             });
-    assertThat(handedOut).isEqualTo(revision.value());
+    assertThat(lastAssigned).isEqualTo(revision.value());
     assertThat(all.state()).isEqualTo(StoreState.OPEN);
     assertThat(read()).isEqualTo("1");
     assertThat(all.reopenings()).isZero();

@@ -48,20 +48,21 @@ public final class ConsistencyChecker implements AutoCloseable {
    * The parts of its node that a repair needs.
    *
    * @param supervisor the single thread that starts and stops the Raft server
-   * @param handOver transfers leadership if this node has it
+   * @param transferLeadership transfers leadership if this node has it
    */
-  public record Host(LocalRaftServer node, ExecutorService supervisor, Runnable handOver) {}
+  public record Host(
+      LocalRaftServer node, ExecutorService supervisor, Runnable transferLeadership) {}
 
   public ConsistencyChecker(
       ClusterSettings settings,
       ReplicatedStore store,
-      PeerClient others,
+      PeerClient peerClient,
       Host host,
       CheckpointEngine engine) {
     this.host = host;
     this.interval = settings.compareInterval();
     this.store = store;
-    this.calls = new ConsistencyRpc(host.node().id(), others::channelTo);
+    this.calls = new ConsistencyRpc(host.node().id(), peerClient::channelTo);
     this.comparer = new StoreComparer(store, calls);
     this.transfer = new RepairTransfer(store, calls, new CheckpointReader(engine));
   }

@@ -97,13 +97,13 @@ final class RepairTransfer {
    * Throws unless the disk has room for a copy, without a call to another node. The size is that of
    * the last offer, or else that of the store here.
    */
-  void requireRoom() throws IOException {
-    Path database = store.replacement().database();
+  void requireDiskSpace() throws IOException {
+    Path database = store.replacer().database();
     long bytes = offeredBytes == 0 && Files.exists(database) ? bytesOf(database) : offeredBytes;
-    requireRoom(Files.createDirectories(store.quarantine().workDirectory()), bytes);
+    requireDiskSpace(Files.createDirectories(store.quarantine().workDirectory()), bytes);
   }
 
-  private static void requireRoom(Path directory, long bytes) throws IOException {
+  private static void requireDiskSpace(Path directory, long bytes) throws IOException {
     long freeBytes = Files.getFileStore(directory).getUsableSpace();
     if (freeBytes - SPARE_BYTES < bytes) {
       throw new IOException(
@@ -173,7 +173,7 @@ final class RepairTransfer {
         totalBytes = head.getLong();
         missingBytes = totalBytes;
       }
-      requireRoom(database, missingBytes); // each time, since others write to the disk too
+      requireDiskSpace(database, missingBytes); // each time, since others write to the disk too
     }
 
     private void append(ByteString response) throws IOException {

@@ -48,7 +48,7 @@ final class StoreComparer {
   private static final Logger log = LoggerFactory.getLogger(StoreComparer.class);
 
   /** How long a node may take to reach the agreed revision. */
-  private static final Duration CATCH_UP = Duration.ofSeconds(10);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Executor THREAD_PER_CALL =
       call -> Thread.ofPlatform().name("varve-compare-call").daemon().start(call);
@@ -72,13 +72,13 @@ final class StoreComparer {
   /** Returns the handlers of the three calls. */
   Map<Method, ConsistencyRpc.Handler> handlers() {
     return Map.of(
-        Method.REVISION, reportingDamage((_, responses) -> sendRevision(responses)),
-        Method.DIGEST, reportingDamage(this::sendDigest),
-        Method.VERDICT, (argument, _) -> takeVerdict(argument));
+        Method.REVISION, reportingCorruption((_, responses) -> sendRevision(responses)),
+        Method.DIGEST, reportingCorruption(this::sendDigest),
+        Method.VERDICT, (argument, _) -> applyVerdict(argument));
   }
 
   /** Lets the caller tell a store that needs a repair from one that is only behind or reopening. */
-  private ConsistencyRpc.Handler reportingDamage(ConsistencyRpc.Handler handler) {
+  private ConsistencyRpc.Handler reportingCorruption(ConsistencyRpc.Handler handler) {
     return (argument, responses) -> {
       try {
         handler.serve(argument, responses);
@@ -139,7 +139,7 @@ final class StoreComparer {
       log.atLevel(verdict == DigestComparison.Verdict.AGREES ? Level.INFO : Level.WARN)
           .log("Comparison at revision {}: {} Verdict: {}", comparison.revision(), node, verdict);
     }
-    var _ = callAll(List.copyOf(members), peer -> tell(peer, comparison));
+    var _ = callAll(List.copyOf(members), peer -> sendVerdict(peer, comparison));
   }
 
   /** Runs {@code call} for all peers at once, and waits until each has returned or failed. */
@@ -181,7 +181,7 @@ final class StoreComparer {
   }
 
   /** Returns whether the node got a verdict. */
-  private boolean tell(RaftPeer peer, DigestComparison comparison) {
+  private boolean sendVerdict(RaftPeer peer, DigestComparison comparison) {
     String id = Member.idOf(peer.getId());
     DigestComparison.Verdict verdict =
         comparison.nodes().stream()
@@ -229,7 +229,7 @@ final class StoreComparer {
     Revision revision = new Revision(number(argument));
     MvccStore open = store.sessions().store();
     try {
-      var _ = open.awaitVisible(revision, CATCH_UP); // the snapshot says what is missing
+      var _ = open.awaitVisible(revision, CATCH_UP_TIMEOUT); // the snapshot says what is missing
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
@@ -247,14 +247,14 @@ final class StoreComparer {
     }
   }
 
-  private void takeVerdict(ByteString argument) {
+  private void applyVerdict(ByteString argument) {
     DigestComparison.Verdict verdict = DigestComparison.Verdict.valueOf(text(argument));
     comparedNanos = System.nanoTime();
     isUndecided = verdict == DigestComparison.Verdict.UNDECIDED;
     if (verdict == DigestComparison.Verdict.DIFFERS) {
       store
           .quarantine()
-          .begin("The store differs from the majority at revision " + number(argument) + ".");
+          .start("The store differs from the majority at revision " + number(argument) + ".");
     }
   }
 

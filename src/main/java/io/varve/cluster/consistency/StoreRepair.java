@@ -68,7 +68,7 @@ final class StoreRepair {
 
   /** Looks for damage, and repairs the store if it needs that. Returns once it does not. */
   void runOnce() throws InterruptedException {
-    lookForDamage();
+    checkForCorruption();
     Duration pause = FIRST_PAUSE;
     while (isDue()) {
       long quarantines = quarantine.count();
@@ -86,11 +86,11 @@ final class StoreRepair {
     }
   }
 
-  private void lookForDamage() {
+  private void checkForCorruption() {
     try {
       StoreException damage = store.sessions().store().damage();
       if (damage != null) {
-        quarantine.noteDamage(damage);
+        quarantine.recordCorruption(damage);
       }
     } catch (StoreException e) {
       log.debug("The store is not open at the moment", e);
@@ -112,7 +112,7 @@ final class StoreRepair {
 
   private void attempt() throws IOException, ExecutionException, InterruptedException {
     closeIfQuarantined();
-    transfer.requireRoom();
+    transfer.requireDiskSpace();
     RaftPeer source = chooseSource();
     Path copy = quarantine.workDirectory().resolve("received");
     quarantine.setAwaitingCopy(true);
@@ -120,13 +120,13 @@ final class StoreRepair {
       log.info("Fetching a copy of the store from node {}", Member.idOf(source.getId()));
       long lowestIndex = flushedIndex();
       long index = transfer.receive(source, lowestIndex, copy);
-      quarantine.beginIfDamaged();
+      quarantine.startIfCorrupt();
       closeIfQuarantined();
       long repair = quarantine.count();
-      if (isUnderWay(repair) && flushedIndex() > lowestIndex) {
+      if (isInProgress(repair) && flushedIndex() > lowestIndex) {
         throw new IOException("The Raft log may have dropped entries that the copy lacks.");
       }
-      while (isUnderWay(repair) && committedIndex() < index) {
+      while (isInProgress(repair) && committedIndex() < index) {
         Thread.sleep(POLL);
       }
       var _ = host.supervisor().submit(() -> install(copy, repair)).get();
@@ -145,8 +145,8 @@ final class StoreRepair {
 
   private synchronized void closeIfQuarantined() {
     if (quarantine.isActive()) {
-      host.handOver().run();
-      store.replacement().closeIfQuarantined();
+      host.transferLeadership().run();
+      store.replacer().closeIfQuarantined();
     }
   }
 
@@ -173,7 +173,7 @@ final class StoreRepair {
   }
 
   /** Ratis may end a repair itself, with the copy that it sends to a node that is far behind. */
-  private boolean isUnderWay(long repair) {
+  private boolean isInProgress(long repair) {
     return quarantine.isActive() && quarantine.count() == repair;
   }
 
@@ -189,8 +189,8 @@ final class StoreRepair {
     host.node()
         .restart(
             () -> {
-              if (isUnderWay(repair)) {
-                store.replacement().replaceWith(copy);
+              if (isInProgress(repair)) {
+                store.replacer().replaceWith(copy);
                 log.info("The store is repaired, at revision {}", store.sessions().visible());
               }
               store.position().rewind();

@@ -4,17 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a group as one of its nodes sees it.
+ * The state of a cluster as one of its nodes sees it.
  *
  * @param nodeId the id of the node that reports this
  * @param state the state of that node
  * @param term the current term, which each election raises; 0 before the first one
  * @param leader the id of the node that leads, or null if none is known
  * @param lagMs how old the newest state here may be, in milliseconds; 0 on the leader
- * @param members the nodes of the group; empty if this node is in no group
+ * @param members the nodes of the cluster; empty if this node is in no cluster
  */
 public record ClusterStatus(
-    String group,
+    String clusterName,
     String nodeId,
     MemberState state,
     long term,
@@ -22,11 +22,11 @@ public record ClusterStatus(
     long lagMs,
     List<MemberStatus> members) {
   /**
-   * One node of the group.
+   * One node of the cluster.
    *
    * @param member its id and addresses
-   * @param missing the entries of the log that it has not confirmed; null if this node does not
-   *     know, since it does not lead
+   * @param missingEntries the entries of the log that it has not confirmed; null if this node does
+   *     not know, since it does not lead
    * @param silentMs how long ago it answered, in milliseconds; null if this node has no contact
    *     with it
    * @param state the state that it has last reported; null if it is unreachable or does not tell
@@ -34,7 +34,7 @@ public record ClusterStatus(
    */
   public record MemberStatus(
       Member member,
-      @Nullable Long missing,
+      @Nullable Long missingEntries,
       @Nullable Long silentMs,
       @Nullable MemberState state,
       boolean isReachable) {}

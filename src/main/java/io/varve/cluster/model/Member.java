@@ -5,17 +5,17 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * A node of a group, as the others reach it.
+ * A node of a cluster, as the others reach it.
  *
  * @param address where it listens for the other members
  * @param http where it serves the HTTP API: host and port
  */
 public record Member(String id, InetSocketAddress address, String http) {
   /** Separates the id of a node from its incarnation, which names its disk; no id contains it. */
-  private static final char OF = '~';
+  private static final char INCARNATION_SEPARATOR = '~';
 
   public static RaftPeerId peerId(String id, String incarnation) {
-    return RaftPeerId.valueOf(id + OF + incarnation);
+    return RaftPeerId.valueOf(id + INCARNATION_SEPARATOR + incarnation);
   }
 
   public static String idOf(RaftPeerId peer) {
@@ -24,7 +24,7 @@ public record Member(String id, InetSocketAddress address, String http) {
 
   /** Returns the id of the node with this Ratis id; empty for the empty one of an unknown node. */
   public static String idOf(String peer) {
-    int end = peer.indexOf(OF);
+    int end = peer.indexOf(INCARNATION_SEPARATOR);
     return end < 0 ? peer : peer.substring(0, end);
   }
 

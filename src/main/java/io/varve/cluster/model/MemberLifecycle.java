@@ -12,14 +12,14 @@ public final class MemberLifecycle {
 
   private volatile Entered current = new Entered(MemberState.STARTING, System.nanoTime());
 
-  private volatile ShutdownPhase stopPhase = ShutdownPhase.RUNNING;
+  private volatile ShutdownPhase shutdownPhase = ShutdownPhase.RUNNING;
 
-  public ShutdownPhase stopPhase() {
-    return stopPhase;
+  public ShutdownPhase shutdownPhase() {
+    return shutdownPhase;
   }
 
   public void enter(ShutdownPhase next) {
-    stopPhase = next;
+    shutdownPhase = next;
   }
 
   public MemberState state() {

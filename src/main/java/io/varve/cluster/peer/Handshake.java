@@ -19,44 +19,44 @@ import org.jspecify.annotations.Nullable;
 /**
  * The information that a node gives to others about itself.
  *
- * @param format the format of its entries in the group's log: {@link #FORMAT}
- * @param group the name of its group, as in its settings
+ * @param format the format of its entries in the cluster's log: {@link #FORMAT}
+ * @param clusterName the name of its cluster, as in its settings
  * @param nodeId its id there
  * @param incarnation distinguishes it from a node that had the same id and another disk
  * @param process a unique id of its process
- * @param isInGroup whether it is in a group, or waits to be made a member
- * @param members the Ratis ids of the members of the group as it knows them; if it is in no group,
- *     the ids of the initial members in its settings. Addresses are left out, since nodes may reach
- *     each other in different ways
+ * @param isInCluster whether it is in a cluster, or waits to be made a member
+ * @param members the Ratis ids of the members of the cluster as it knows them; if it is in no
+ *     cluster, the ids of the initial members in its settings. Addresses are left out, since nodes
+ *     may reach each other in different ways
  * @param aheadMs how far its clock is ahead of that of the asking node, beyond what the delay of
  *     the request explains; negative if it is behind
  * @param state its state; null if its version does not tell, or tells one that is unknown here
  * @param oldestRead the oldest revision that it reads, or may begin to read
  * @param storeFormat the newest version of the on-disk format that it reads
- * @param stopPhase whether it was told to stop
+ * @param shutdownPhase whether it was told to stop
  */
 public record Handshake(
     int format,
-    String group,
+    String clusterName,
     String nodeId,
     String incarnation,
     String process,
-    boolean isInGroup,
+    boolean isInCluster,
     List<String> members,
     long aheadMs,
     @Nullable MemberState state,
     long oldestRead,
     int storeFormat,
-    ShutdownPhase stopPhase) {
+    ShutdownPhase shutdownPhase) {
   /** Raised with every change that another version of Varve could not read. */
   static final int FORMAT = 1;
 
   /** The most by which clocks may differ: beyond that, nodes would disagree on what has expired. */
-  public static final long MAX_APART_MS = 10_000;
+  public static final long MAX_CLOCK_SKEW_MS = 10_000;
 
-  private static final String BETWEEN = " ";
+  private static final String SEPARATOR = " ";
 
-  /** Returns the greeting of a node that has neither a cluster nor a Raft server. */
+  /** Returns the handshake of a node that has neither a cluster nor a Raft server. */
   public static Handshake outsideOfCluster(ClusterSettings settings) {
     return of(settings, "", "", null);
   }
@@ -69,7 +69,7 @@ public record Handshake(
       @Nullable List<String> members) {
     return new Handshake(
         FORMAT,
-        settings.group(),
+        settings.clusterName(),
         settings.nodeId(),
         incarnation,
         process,
@@ -82,51 +82,51 @@ public record Handshake(
         ShutdownPhase.RUNNING);
   }
 
-  public Handshake with(MemberState now, ShutdownPhase stopPhaseNow, long oldestReadNow) {
+  public Handshake with(MemberState now, ShutdownPhase shutdownPhaseNow, long oldestReadNow) {
     return new Handshake(
         format,
-        group,
+        clusterName,
         nodeId,
         incarnation,
         process,
-        isInGroup,
+        isInCluster,
         members,
         aheadMs,
         now,
         oldestReadNow,
         storeFormat,
-        stopPhaseNow);
+        shutdownPhaseNow);
   }
 
   public RaftPeerId peerId() {
     return Member.peerId(nodeId, incarnation);
   }
 
-  /** Encodes the greeting; {@code timeMs} is the time on the clock of this node. */
+  /** Encodes the handshake; {@code timeMs} is the time on the clock of this node. */
   byte[] encode(long timeMs) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream target = new DataOutputStream(bytes)) {
       target.writeInt(format);
       target.writeLong(timeMs);
-      target.writeUTF(group);
+      target.writeUTF(clusterName);
       target.writeUTF(nodeId);
       target.writeUTF(incarnation);
       target.writeUTF(process);
-      target.writeBoolean(isInGroup);
-      target.writeUTF(String.join(BETWEEN, members));
+      target.writeBoolean(isInCluster);
+      target.writeUTF(String.join(SEPARATOR, members));
       target.writeUTF(state == null ? "" : state.name());
       target.writeLong(oldestRead);
       target.writeInt(storeFormat);
-      target.writeUTF(stopPhase.name());
+      target.writeUTF(shutdownPhase.name());
       // Later versions may add fields here: this one ignores them.
     } catch (IOException e) {
-      throw new IllegalStateException("a greeting is too long", e);
+      throw new IllegalStateException("a handshake is too long", e);
     }
     return bytes.toByteArray();
   }
 
   /**
-   * Decodes a greeting. By the clock here, it was requested at {@code askedMs} and arrived at
+   * Decodes a handshake. By the clock here, it was requested at {@code askedMs} and arrived at
    * {@code cameMs}.
    */
   static Handshake decode(byte[] bytes, long askedMs, long cameMs) throws IOException {
@@ -141,7 +141,7 @@ public record Handshake(
           source.readUTF(),
           source.readUTF(),
           source.readBoolean(),
-          List.of(source.readUTF().split(BETWEEN, -1)),
+          List.of(source.readUTF().split(SEPARATOR, -1)),
           aheadMs,
           source.available() == 0 ? null : stateOf(source.readUTF()),
           source.available() == 0 ? Long.MAX_VALUE : source.readLong(),
@@ -159,38 +159,38 @@ public record Handshake(
         .orElse(null);
   }
 
-  boolean isClockApart() {
-    return Math.abs(aheadMs) > MAX_APART_MS;
+  boolean isClockSkewed() {
+    return Math.abs(aheadMs) > MAX_CLOCK_SKEW_MS;
   }
 
   /**
-   * Returns why the node that answered for {@code asked} cannot be in a group with {@code here}, or
-   * null.
+   * Returns why the node that answered for {@code asked} cannot be in a cluster with {@code here},
+   * or null.
    */
-  public @Nullable String objection(Member asked, Handshake here) {
+  public @Nullable String incompatibility(Member asked, Handshake here) {
     String who = "Node " + asked.id();
     if (!nodeId.equals(asked.id())) {
       return ("Node %s answers in the place of node %s: varve.cluster.members and"
               + " varve.cluster.node-id must agree on all nodes")
           .formatted(nodeId, asked.id());
     }
-    if (!group.equals(here.group)) {
-      return who + " is of another group: set varve.cluster.name the same on all nodes";
+    if (!clusterName.equals(here.clusterName)) {
+      return who + " is of another cluster: set varve.cluster.name the same on all nodes";
     }
     if (format != here.format) {
       return who + " runs a version of Varve that cannot work with this one: install the same";
     }
-    if (isClockApart()) {
+    if (isClockSkewed()) {
       return "%s's clock is %s s %s the one here: set them, as with NTP"
           .formatted(who, Math.abs(aheadMs) / 1000, aheadMs < 0 ? "behind" : "ahead of");
     }
-    if (stopPhase != ShutdownPhase.RUNNING) {
+    if (shutdownPhase != ShutdownPhase.RUNNING) {
       return who + " is stopping";
     }
-    if (isInGroup && here.isInGroup && !mayShareLogWith(here)) {
+    if (isInCluster && here.isInCluster && !mayShareLogWith(here)) {
       return who + " has the data of another cluster: start it with an empty data directory";
     }
-    if (!isInGroup && !here.isInGroup && !members.equals(here.members)) {
+    if (!isInCluster && !here.isInCluster && !members.equals(here.members)) {
       return who + " has another list of members: set varve.cluster.members the same on all nodes";
     }
     return null;

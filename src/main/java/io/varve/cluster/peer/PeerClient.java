@@ -34,7 +34,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Communicates with other nodes on the port of the group, including those that are not in it yet.
+ * Communicates with other nodes on the port of the cluster, including those that are not in it yet.
  * Thread-safe.
  */
 public final class PeerClient {
@@ -45,8 +45,9 @@ public final class PeerClient {
   private static final BytesValue PADDING = BytesValue.of(ByteString.copyFrom(new byte[10_000]));
 
   private static final String SERVICE = "io.varve.Node";
-  private static final MethodDescriptor<BytesValue, BytesValue> GREET = method("Greet");
-  private static final MethodDescriptor<BytesValue, BytesValue> AWAIT_GROUP = method("AwaitGroup");
+  private static final MethodDescriptor<BytesValue, BytesValue> HANDSHAKE = method("Greet");
+  private static final MethodDescriptor<BytesValue, BytesValue> PREPARE_TO_JOIN =
+      method("AwaitGroup");
 
   /** The id of the node that greets. */
   private static final Metadata.Key<String> CALLER =
@@ -74,15 +75,17 @@ public final class PeerClient {
   /**
    * Returns the service with which this node answers others.
    *
-   * @param awaitGroup makes this node wait to become a member
-   * @param onCall receives the id that a greeting node claims, and the address of its connection
+   * @param awaitCluster makes this node wait to become a member
+   * @param onCall receives the id that a handshake node claims, and the address of its connection
    */
   public ServerServiceDefinition service(
-      Supplier<Handshake> greeting, Runnable awaitGroup, BiConsumer<String, InetAddress> onCall) {
-    var greet = answer(() -> greeting.get().encode(clock.millis()));
+      Supplier<Handshake> handshake,
+      Runnable awaitCluster,
+      BiConsumer<String, InetAddress> onCall) {
+    var greet = unaryHandler(() -> handshake.get().encode(clock.millis()));
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
-            GREET,
+            HANDSHAKE,
             (call, headers) -> {
               String caller = headers.get(CALLER);
               if (caller != null
@@ -93,20 +96,20 @@ public final class PeerClient {
               return greet.startCall(call, headers);
             })
         .addMethod(
-            AWAIT_GROUP,
-            answer(
+            PREPARE_TO_JOIN,
+            unaryHandler(
                 () -> {
-                  awaitGroup.run();
+                  awaitCluster.run();
                   return new byte[0];
                 }))
         .build();
   }
 
-  private static ServerCallHandler<BytesValue, BytesValue> answer(Supplier<byte[]> answer) {
+  private static ServerCallHandler<BytesValue, BytesValue> unaryHandler(Supplier<byte[]> response) {
     return ServerCalls.asyncUnaryCall(
         (_, asked) -> {
           try {
-            asked.onNext(BytesValue.of(ByteString.copyFrom(answer.get())));
+            asked.onNext(BytesValue.of(ByteString.copyFrom(response.get())));
             asked.onCompleted();
           } catch (RuntimeException e) {
             asked.onError(Status.INTERNAL.withDescription(e.getMessage()).asException());
@@ -114,11 +117,11 @@ public final class PeerClient {
         });
   }
 
-  /** Returns the greeting from the address of a node. Throws if there is no answer. */
-  public Handshake greet(Member node) throws IOException {
+  /** Returns the handshake from the address of a node. Throws if there is no answer. */
+  public Handshake handshake(Member node) throws IOException {
     ManagedChannel channel = channelTo(node);
     try {
-      return greet(channel, BytesValue.getDefaultInstance(), TIMEOUT);
+      return handshake(channel, BytesValue.getDefaultInstance(), TIMEOUT);
     } finally {
       channel.shutdownNow();
     }
@@ -133,7 +136,7 @@ public final class PeerClient {
                 .overrideAuthority(node.address().getHostString() + ":" + port));
     try {
       Handshake there = probe(channel);
-      return there.group().equals(settings.group()) && there.nodeId().equals(node.id());
+      return there.clusterName().equals(settings.clusterName()) && there.nodeId().equals(node.id());
     } catch (IOException _) {
       return false;
     } finally {
@@ -143,31 +146,31 @@ public final class PeerClient {
 
   /** Greets a node with a request that fills a packet. Throws if there is no answer. */
   Handshake probe(Channel channel) throws IOException {
-    return greet(channel, PADDING, PROBE_TIMEOUT);
+    return handshake(channel, PADDING, PROBE_TIMEOUT);
   }
 
-  private Handshake greet(Channel channel, BytesValue request, Duration timeout)
+  private Handshake handshake(Channel channel, BytesValue request, Duration timeout)
       throws IOException {
     long askedMs = clock.millis();
     Metadata headers = new Metadata();
     headers.put(CALLER, settings.nodeId());
     Channel named =
         ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-    byte[] answer = ask(named, GREET, request, timeout);
-    return Handshake.decode(answer, askedMs, clock.millis());
+    byte[] response = call(named, HANDSHAKE, request, timeout);
+    return Handshake.decode(response, askedMs, clock.millis());
   }
 
   /** Makes a node wait to become a member. Throws if it does not answer, or refuses. */
-  public void awaitGroup(Member node) throws IOException {
+  public void prepareToJoin(Member node) throws IOException {
     ManagedChannel channel = channelTo(node);
     try {
-      var _ = ask(channel, AWAIT_GROUP, BytesValue.getDefaultInstance(), TIMEOUT);
+      var _ = call(channel, PREPARE_TO_JOIN, BytesValue.getDefaultInstance(), TIMEOUT);
     } finally {
       channel.shutdownNow();
     }
   }
 
-  private static byte[] ask(
+  private static byte[] call(
       Channel channel,
       MethodDescriptor<BytesValue, BytesValue> method,
       BytesValue request,

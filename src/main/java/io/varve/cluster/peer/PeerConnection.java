@@ -42,7 +42,7 @@ public final class PeerConnection implements AutoCloseable {
 
   private final RaftPeerId id;
   private final Member member;
-  private final PeerClient others;
+  private final PeerClient peerClient;
   private final Runnable onReturn;
   private final Thread probing;
 
@@ -56,30 +56,30 @@ public final class PeerConnection implements AutoCloseable {
 
   /** When {@link #calls} was opened, or a call on it last succeeded. */
   @GuardedBy("this")
-  private long workedNanos;
+  private long lastSuccessNanos;
 
   @GuardedBy("this")
   private boolean isClosed;
 
-  private volatile @Nullable Handshake greeting;
+  private volatile @Nullable Handshake handshake;
   private volatile boolean isReachable = true;
 
   /** The address of the last call in the member's name, until the member is looked for there. */
   private final AtomicReference<@Nullable InetAddress> calledFrom = new AtomicReference<>();
 
   /** Begins to probe; {@code onReturn} runs when the member answers after it did not. */
-  PeerConnection(RaftPeer peer, PeerClient others, Runnable onReturn) {
+  PeerConnection(RaftPeer peer, PeerClient peerClient, Runnable onReturn) {
     this.id = peer.getId();
     this.member = Member.of(peer);
-    this.others = others;
+    this.peerClient = peerClient;
     this.onReturn = onReturn;
     this.probing = Thread.ofVirtual().name("varve-probe-" + member.id()).unstarted(this::probe);
     probing.start();
   }
 
   /** The response to the last probe; null if there was none. */
-  public @Nullable Handshake greeting() {
-    return greeting;
+  public @Nullable Handshake handshake() {
+    return handshake;
   }
 
   public Member member() {
@@ -88,11 +88,11 @@ public final class PeerConnection implements AutoCloseable {
 
   /** Whether the member has said in its last response that it was told to stop. */
   public boolean isStopping() {
-    Handshake last = greeting;
-    return last != null && last.stopPhase() != ShutdownPhase.RUNNING;
+    Handshake last = handshake;
+    return last != null && last.shutdownPhase() != ShutdownPhase.RUNNING;
   }
 
-  void noteCall(InetAddress from) {
+  void recordCaller(InetAddress from) {
     calledFrom.set(from);
   }
 
@@ -105,7 +105,7 @@ public final class PeerConnection implements AutoCloseable {
     PeerStream open = stream();
     return open == null
         ? CompletableFuture.completedFuture(PeerCall.NONE)
-        : open.send(call, term).whenComplete((_, error) -> note(error));
+        : open.send(call, term).whenComplete((_, error) -> recordResult(error));
   }
 
   private synchronized @Nullable PeerStream stream() {
@@ -113,8 +113,8 @@ public final class PeerConnection implements AutoCloseable {
       return null;
     }
     if (calls == null) {
-      calls = others.channelTo(member);
-      workedNanos = System.nanoTime();
+      calls = peerClient.channelTo(member);
+      lastSuccessNanos = System.nanoTime();
     }
     if (stream == null || !stream.isOpen()) {
       stream = new PeerStream(calls, id);
@@ -123,10 +123,10 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   /** A firewall may drop this connection alone, since it is idle without reads. */
-  private synchronized void note(@Nullable Throwable error) {
+  private synchronized void recordResult(@Nullable Throwable error) {
     if (error == null) {
-      workedNanos = System.nanoTime();
-    } else if (System.nanoTime() - workedNanos > CONNECT_TIMEOUT.toNanos()) {
+      lastSuccessNanos = System.nanoTime();
+    } else if (System.nanoTime() - lastSuccessNanos > CONNECT_TIMEOUT.toNanos()) {
       disconnect();
     }
   }
@@ -150,10 +150,10 @@ public final class PeerConnection implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
           log.debug("Node {} does not answer", member.id(), e);
         }
-        greeting = null;
+        handshake = null;
         isReachable = false;
         disconnect();
-        if (!followMove()) {
+        if (!resolveToCaller()) {
           Thread.sleep(PROBE_PAUSE);
         }
       }
@@ -163,7 +163,7 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   /** Resolves the member's name to the address of its last call, if it responds there. */
-  private boolean followMove() throws InterruptedException {
+  private boolean resolveToCaller() throws InterruptedException {
     String host = member.address().getHostString();
     InetAddress address = calledFrom.getAndSet(null);
     if (address == null) {
@@ -174,7 +174,7 @@ public final class PeerConnection implements AutoCloseable {
     if (NetUtil.isValidIpV4Address(host)
         || NetUtil.isValidIpV6Address(host)
         || resolvesTo(address)
-        || !others.isAt(member, address)) {
+        || !peerClient.isAt(member, address)) {
       return false;
     }
     PeerAddressResolver.put(host, address);
@@ -194,14 +194,14 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   private void probeUntilFailure() throws IOException, InterruptedException {
-    ManagedChannel channel = others.channelTo(member);
+    ManagedChannel channel = peerClient.channelTo(member);
     try {
       while (true) {
-        Handshake response = others.probe(channel);
+        Handshake response = peerClient.probe(channel);
         if (!response.nodeId().equals(member.id())) {
           throw new IOException("Node " + response.nodeId() + " has its address.");
         }
-        greeting = response;
+        handshake = response;
         calledFrom.set(null);
         if (!isReachable) {
           log.info("Node {} answers again", member.id());

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The other members of the cluster, each as a {@link PeerConnection}. Thread-safe. */
 public final class PeerRegistry implements AutoCloseable {
   private final RaftPeerId self;
-  private final PeerClient others;
+  private final PeerClient peerClient;
   private final Consumer<RaftPeerId> onReturn;
 
   private record Connected(String address, PeerConnection peer) {}
@@ -30,10 +30,10 @@ public final class PeerRegistry implements AutoCloseable {
   private boolean isClosed;
 
   /** {@code onReturn} is called when a member responds again after it was unreachable. */
-  public PeerRegistry(RaftPeerId self, PeerClient others, Consumer<RaftPeerId> onReturn) {
+  public PeerRegistry(RaftPeerId self, PeerClient peerClient, Consumer<RaftPeerId> onReturn) {
     this.self = self;
     this.onReturn = onReturn;
-    this.others = others;
+    this.peerClient = peerClient;
   }
 
   /** Connects to the members that are new, and disconnects from those that have gone or moved. */
@@ -54,7 +54,8 @@ public final class PeerRegistry implements AutoCloseable {
   }
 
   private Connected connect(RaftPeer member) {
-    PeerConnection peer = new PeerConnection(member, others, () -> onReturn.accept(member.getId()));
+    PeerConnection peer =
+        new PeerConnection(member, peerClient, () -> onReturn.accept(member.getId()));
     return new Connected(member.getAddress(), peer);
   }
 
@@ -81,8 +82,8 @@ public final class PeerRegistry implements AutoCloseable {
         .map(RaftPeer::getId)
         .filter(id -> !id.equals(self))
         .map(this::get)
-        .map(peer -> peer == null ? null : peer.greeting())
-        .allMatch(greeting -> greeting != null && greeting.storeFormat() >= storeFormat);
+        .map(peer -> peer == null ? null : peer.handshake())
+        .allMatch(handshake -> handshake != null && handshake.storeFormat() >= storeFormat);
   }
 
   /** The members that have responded to their last probe. */
@@ -100,8 +101,8 @@ public final class PeerRegistry implements AutoCloseable {
   }
 
   /** Notes that a call has come from {@code address}, in the name of the node {@code id}. */
-  public void noteCall(String id, InetAddress address) {
-    named(id).forEach(peer -> peer.noteCall(address));
+  public void recordCaller(String id, InetAddress address) {
+    named(id).forEach(peer -> peer.recordCaller(address));
   }
 
   private Stream<PeerConnection> named(String id) {
@@ -110,10 +111,10 @@ public final class PeerRegistry implements AutoCloseable {
         .filter(peer -> peer.member().id().equals(id));
   }
 
-  /** The latest greetings of the members that answer. */
-  public List<Handshake> greetings() {
+  /** The latest handshakes of the members that answer. */
+  public List<Handshake> handshakes() {
     return connected.values().stream()
-        .map(each -> each.peer.greeting())
+        .map(each -> each.peer.handshake())
         .filter(Objects::nonNull)
         .toList();
   }

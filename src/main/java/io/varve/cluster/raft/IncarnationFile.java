@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Distinguishes a node from one that had the same id and another disk. To the group they are two
+ * Distinguishes a node from one that had the same id and another disk. To the cluster they are two
  * nodes, so neither can vote as the other.
  */
 final class IncarnationFile {

@@ -50,7 +50,7 @@ import org.apache.ratis.thirdparty.io.grpc.util.MutableHandlerRegistry;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/** The Ratis server of this node, with at most one group. Thread-safe. */
+/** The Ratis server of this node, with at most one cluster. Thread-safe. */
 public final class LocalRaftServer implements AutoCloseable {
   /** How long a transfer of the lead may take. No node accepts writes meanwhile. */
   private static final long TRANSFER_TIMEOUT_MS = 3_000;
@@ -58,13 +58,13 @@ public final class LocalRaftServer implements AutoCloseable {
   private static final long KEEP_ALIVE_SECONDS = 30;
 
   private final ClusterSettings settings;
-  private final RaftGroupId group;
+  private final RaftGroupId groupId;
   private final Supplier<StateMachine> stateMachines;
   private final MutableHandlerRegistry services = new MutableHandlerRegistry();
   private final RaftPeerId id;
   private final String incarnation;
   private final String process = UUID.randomUUID().toString();
-  private final ClientId caller = ClientId.randomId();
+  private final ClientId clientId = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private volatile RaftServer server;
   private volatile boolean areElectionsPaused;
@@ -72,9 +72,9 @@ public final class LocalRaftServer implements AutoCloseable {
   /** Starts the node; {@code stateMachines} makes one each time. Throws {@code STORAGE_IO}. */
   public LocalRaftServer(ClusterSettings settings, Supplier<StateMachine> stateMachines) {
     this.settings = settings;
-    this.group =
+    this.groupId =
         RaftGroupId.valueOf(
-            UUID.nameUUIDFromBytes(settings.group().getBytes(StandardCharsets.UTF_8)));
+            UUID.nameUUIDFromBytes(settings.clusterName().getBytes(StandardCharsets.UTF_8)));
     this.stateMachines = stateMachines;
     this.incarnation = IncarnationFile.of(settings.directory());
     this.id = Member.peerId(settings.nodeId(), incarnation);
@@ -92,7 +92,7 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /** Returns what this node tells others about itself. */
-  public Handshake greeting() {
+  public Handshake handshake() {
     return Handshake.of(
         settings,
         incarnation,
@@ -102,9 +102,9 @@ public final class LocalRaftServer implements AutoCloseable {
             : members().stream().map(peer -> peer.getId().toString()).toList());
   }
 
-  /** Whether another node, which is in the group, does not know this one as a member of it. */
+  /** Whether another node, which is in the cluster, does not know this one as a member of it. */
   public boolean isRemovedFor(Handshake other) {
-    return other.isInGroup()
+    return other.isInCluster()
         && !other.members().contains(server.getId().toString())
         && members().size() > 1;
   }
@@ -115,7 +115,7 @@ public final class LocalRaftServer implements AutoCloseable {
         .anyMatch(other -> other.state() == MemberState.LEADER && isRemovedFor(other));
   }
 
-  /** Starts a server, with the group in its directory if there is one. */
+  /** Starts a server, with the cluster in its directory if there is one. */
   private RaftServer start() {
     return call(
         "start the node",
@@ -174,7 +174,7 @@ public final class LocalRaftServer implements AutoCloseable {
    * Whether Ratis has given up on this node: after a failure of its disk, or of the store, or
    * because the process was suspended for long.
    */
-  public boolean hasEnded() {
+  public boolean isStopped() {
     if (server.getLifeCycleState().isClosingOrClosed()) {
       return true;
     }
@@ -183,13 +183,13 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /** Whether Ratis is still shutting down on this node: its directory is locked until then. */
-  public boolean isEnding() {
+  public boolean isStopping() {
     RaftServer.Division division = division();
     return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING;
   }
 
   /**
-   * Restarts the server after {@link #hasEnded}. Entries come again from the position that the
+   * Restarts the server after {@link #isStopped}. Entries come again from the position that the
    * store noted.
    *
    * @param whileStopped runs when the old server has ended, before the new one starts
@@ -206,7 +206,7 @@ public final class LocalRaftServer implements AutoCloseable {
   /** Keeps this node from starting elections, also after a restart. It still votes. */
   public void pauseElections() {
     areElectionsPaused = true;
-    manage(LeaderElectionManagementRequest.newPause(caller, id, group, next()));
+    manage(LeaderElectionManagementRequest.newPause(clientId, id, groupId, nextCallId()));
   }
 
   /** A candidate that was paused would never start its election, so its server is restarted. */
@@ -215,7 +215,7 @@ public final class LocalRaftServer implements AutoCloseable {
       return;
     }
     areElectionsPaused = false;
-    manage(LeaderElectionManagementRequest.newResume(caller, id, group, next()));
+    manage(LeaderElectionManagementRequest.newResume(clientId, id, groupId, nextCallId()));
     RaftServer.Division division = division();
     if (division != null && division.getInfo().isCandidate()) {
       division.close();
@@ -230,12 +230,12 @@ public final class LocalRaftServer implements AutoCloseable {
     }
   }
 
-  /** The group here; null if this node has none. */
+  /** The cluster here; null if this node has none. */
   public RaftServer.@Nullable Division division() {
     try {
       for (RaftGroupId each : server.getGroupIds()) {
-        if (each.equals(group)) {
-          return server.getDivision(group);
+        if (each.equals(groupId)) {
+          return server.getDivision(groupId);
         }
       }
       return null;
@@ -244,7 +244,7 @@ public final class LocalRaftServer implements AutoCloseable {
     }
   }
 
-  /** The members as this node knows them; empty if it has no group. */
+  /** The members as this node knows them; empty if it has no cluster. */
   public Collection<RaftPeer> members() {
     RaftServer.Division division = division();
     return division == null ? List.of() : division.getRaftConf().getCurrentPeers();
@@ -255,7 +255,7 @@ public final class LocalRaftServer implements AutoCloseable {
     return members().stream().anyMatch(member -> member.getId().equals(id()));
   }
 
-  /** The current term; {@link PeerCall#NONE} if this node has no group. */
+  /** The current term; {@link PeerCall#NONE} if this node has no cluster. */
   public long term() {
     RaftServer.Division division = division();
     return division == null ? PeerCall.NONE : division.getInfo().getCurrentTerm();
@@ -295,7 +295,7 @@ public final class LocalRaftServer implements AutoCloseable {
                 RaftRpcRequestProto.newBuilder()
                     .setRequestorId(leader.toByteString())
                     .setReplyId(id.toByteString())
-                    .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString())))
+                    .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(groupId.toByteString())))
             .setLeaderLastEntry(TermIndex.valueOf(term, 0).toProto())
             .build();
     boolean isStarted =
@@ -333,8 +333,8 @@ public final class LocalRaftServer implements AutoCloseable {
             });
   }
 
-  /** Whether this node runs in a group without members. */
-  public boolean knowsNobody() {
+  /** Whether this node runs in a cluster without members. */
+  public boolean hasEmptyConfiguration() {
     RaftServer.Division division = division();
     return division != null
         && division.getInfo().getCurrentRole() != null // it is null while it starts
@@ -347,9 +347,9 @@ public final class LocalRaftServer implements AutoCloseable {
   public CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type, Message message) {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
-            .setClientId(caller)
+            .setClientId(clientId)
             .setServerId(server.getId())
-            .setGroupId(group)
+            .setGroupId(groupId)
             .setCallId(calls.incrementAndGet())
             .setType(type)
             .setMessage(message)
@@ -358,67 +358,68 @@ public final class LocalRaftServer implements AutoCloseable {
       // Not through the server: it hands requests to threads, which may change their order.
       return division() instanceof RaftClientAsynchronousProtocol asked
           ? asked.submitClientRequestAsync(request)
-          : CompletableFuture.failedFuture(new IOException("This node is in no group."));
+          : CompletableFuture.failedFuture(new IOException("This node is in no cluster."));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
   /**
-   * Begins a group with this node alone. It takes the lead back from any other member until {@link
-   * #endPriority}, since only this node completes the group.
+   * Begins a cluster with this node alone. It takes the lead back from any other member until
+   * {@link #resetPriorities}, since only this node completes the cluster.
    */
-  public void found() {
+  public void bootstrap() {
     RaftPeer self = settings.self().toPeer(incarnation);
-    join(RaftGroup.valueOf(group, RaftPeer.newBuilder(self).setPriority(1).build()));
+    addRaftGroup(RaftGroup.valueOf(groupId, RaftPeer.newBuilder(self).setPriority(1).build()));
   }
 
   /** Makes all members equal in elections; this node must lead. */
-  public void endPriority() {
-    change(
+  public void resetPriorities() {
+    setMembers(
         members().stream()
             .map(member -> RaftPeer.newBuilder(member).setPriority(0).build())
             .toList());
   }
 
-  /** Forgets the group that this node is in, with its log. */
-  public void forget() {
-    done(
+  /** Forgets the cluster that this node is in, with its log. */
+  public void removeRaftGroup() {
+    requireSuccess(
         "forget its log",
         () ->
             server.groupManagement(
                 GroupManagementRequest.newRemove(
-                    caller, server.getId(), next(), group, true, false)));
+                    clientId, server.getId(), nextCallId(), groupId, true, false)));
   }
 
-  /** Waits to be made a member of the group. */
-  public void awaitGroup() {
+  /** Waits to be made a member of the cluster. */
+  public void prepareToJoin() {
     if (division() == null) {
-      join(RaftGroup.valueOf(group));
+      addRaftGroup(RaftGroup.valueOf(groupId));
     }
   }
 
-  private void join(RaftGroup members) {
-    done(
+  private void addRaftGroup(RaftGroup members) {
+    requireSuccess(
         "begin here",
         () ->
             server.groupManagement(
-                GroupManagementRequest.newAdd(caller, server.getId(), next(), members)));
+                GroupManagementRequest.newAdd(clientId, server.getId(), nextCallId(), members)));
   }
 
   /** Changes the members; this node must lead. Returns once most of the new ones have agreed. */
-  public void change(List<RaftPeer> members) {
+  public void setMembers(List<RaftPeer> members) {
     SetConfigurationRequest.Arguments changed =
         SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(members).build();
     reconfigure(
         "change the members",
         () ->
             server.setConfiguration(
-                new SetConfigurationRequest(caller, server.getId(), group, next(), changed)));
+                new SetConfigurationRequest(
+                    clientId, server.getId(), groupId, nextCallId(), changed)));
   }
 
   /** Transfers the lead to another member, or to any if {@code to} is null; this node must lead. */
-  public void transfer(@Nullable String to) {
+  public void transferLeadership(@Nullable String to) {
     RaftPeerId next =
         members().stream()
             .map(RaftPeer::getId)
@@ -430,28 +431,31 @@ public final class LocalRaftServer implements AutoCloseable {
         () ->
             server.transferLeadership(
                 new TransferLeadershipRequest(
-                    caller, server.getId(), group, next(), next, TRANSFER_TIMEOUT_MS)));
+                    clientId, server.getId(), groupId, nextCallId(), next, TRANSFER_TIMEOUT_MS)));
   }
 
-  private long next() {
+  private long nextCallId() {
     return calls.incrementAndGet();
   }
 
   /** Ratis also reports a failure when it stops waiting, and the change may still take effect. */
   private static void reconfigure(String operation, Call<RaftClientReply> call) {
     try {
-      done(operation, call);
+      requireSuccess(operation, call);
     } catch (StoreException e) {
       throw e.withUnknownOutcome();
     }
   }
 
-  private static void done(String operation, Call<RaftClientReply> call) {
+  private static void requireSuccess(String operation, Call<RaftClientReply> call) {
     RaftClientReply reply = call(operation, call);
     if (!reply.isSuccess()) {
       Exception why = reply.getException();
       throw StoreErrors.unavailable(
-          "The group did not " + operation + ": " + (why == null ? "no reason" : why.getMessage()));
+          "The cluster did not "
+              + operation
+              + ": "
+              + (why == null ? "no reason" : why.getMessage()));
     }
   }
 
@@ -469,7 +473,7 @@ public final class LocalRaftServer implements AutoCloseable {
           if (ended != null) {
             long flushedIndex = ended.getRaftLog().getFlushIndex();
             for (LogSegmentPath each : LogSegmentPath.getLogSegmentPaths(ended.getRaftStorage())) {
-              TornWriteRepair.mend(each, flushedIndex);
+              TornWriteRepair.repair(each, flushedIndex);
             }
           }
           return true;

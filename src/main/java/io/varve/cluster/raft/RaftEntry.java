@@ -25,7 +25,7 @@ public record RaftEntry(long term, List<LogRecord> records) {
 
   private static final byte KIND_RECORDS = 1;
 
-  /** An empty entry. If the group accepts it, this node has led until then. */
+  /** An empty entry. If the cluster accepts it, this node has led until then. */
   public static final Message BARRIER = Message.valueOf(ByteString.copyFrom(new byte[] {0}));
 
   public static boolean isBarrier(ByteString entry) {
@@ -44,7 +44,7 @@ public record RaftEntry(long term, List<LogRecord> records) {
     ByteBuffer entry = bytes.duplicate();
     if (entry.remaining() < HEAD_BYTES || entry.get() != KIND_RECORDS) {
       throw StoreErrors.corrupted(
-          "an entry of the group's log is of a kind that this version of Varve does not know.",
+          "an entry of the cluster's log is of a kind that this version of Varve does not know.",
           null);
     }
     long term = entry.getLong();

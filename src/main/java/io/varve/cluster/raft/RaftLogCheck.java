@@ -21,12 +21,12 @@ public final class RaftLogCheck {
    * Returns the segments below {@code directory} for which the node would refuse to start. Throws
    * {@code STORAGE_IO}.
    */
-  public static List<Path> damagedSegments(Path directory) {
+  public static List<Path> corruptSegments(Path directory) {
     List<Path> damaged = new ArrayList<>();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted().toList()) {
         LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
-        if (segment != null && TornWriteRepair.isDamaged(segment)) {
+        if (segment != null && TornWriteRepair.isCorrupt(segment)) {
           damaged.add(file);
         }
       }

@@ -13,15 +13,15 @@ import org.apache.ratis.util.TimeDuration;
 /** The configuration of Ratis. */
 public final class RaftOptions {
   /*
-   * An entry holds one group of commits, or one large commit: a value of 8 MiB, a transaction of
-   * 16 MB and what its outcome takes. Each limit on the way must be above the one before it.
+   * An entry holds one batch of commits, or one large commit: a value of 8 MiB, a transaction of
+   * 16 MB and its idempotency record. Each limit on the way must be above the one before it.
    */
   public static final SizeInBytes ENTRY_BYTES = SizeInBytes.valueOf("32MB");
   private static final SizeInBytes BUFFER_BYTES = SizeInBytes.valueOf("40MB");
   private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf("48MB");
 
   /** Entries after which the log is trimmed below what the store has flushed. */
-  private static final long TRIM_AFTER = 1_000;
+  private static final long TRIM_AFTER_ENTRIES = 1_000;
 
   private RaftOptions() {}
 
@@ -40,13 +40,13 @@ public final class RaftOptions {
   private static void setTimes(RaftProperties options, Duration electionTimeout) {
     RaftServerConfigKeys.Rpc.setTimeoutMin(options, time(electionTimeout));
     RaftServerConfigKeys.Rpc.setTimeoutMax(options, time(electionTimeout.multipliedBy(2)));
-    // A leader steps down without answers from most members: they have another one by then.
+    // A leader steps down without responses from most members: they have another one by then.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         options, time(electionTimeout.multipliedBy(2)));
     // After this time an entry that is still on its way is sent again, and heartbeats wait behind
     // it.
     RaftServerConfigKeys.Rpc.setRequestTimeout(options, time(electionTimeout.plusSeconds(20)));
-    // A node that is being added has only just started, and is slow to answer at first.
+    // A node that is being added has only just started, and is slow to respond at first.
     RaftServerConfigKeys.setStagingTimeout(
         options, time(electionTimeout.multipliedBy(2).plusSeconds(10)));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
@@ -66,9 +66,9 @@ public final class RaftOptions {
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         options, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(options, true);
-    RaftServerConfigKeys.Log.setPurgeGap(options, (int) TRIM_AFTER);
+    RaftServerConfigKeys.Log.setPurgeGap(options, (int) TRIM_AFTER_ENTRIES);
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(options, true);
-    RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(options, TRIM_AFTER);
+    RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(options, TRIM_AFTER_ENTRIES);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(options, false);
   }
 

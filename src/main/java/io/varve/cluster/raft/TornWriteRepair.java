@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of the group's log, with an entry that was being written when the power or the disk
+ * The end of the cluster's log, with an entry that was being written when the power or the disk
  * failed. Such an entry was never confirmed, but Ratis refuses the whole log because of it.
  *
  * <p>After a power failure, some sectors of a write are on disk and others are zeros. This
@@ -56,34 +56,34 @@ public final class TornWriteRepair {
    * @param flushedIndex the last entry that had reached the disk, or {@link #UNKNOWN}
    * @throws StartRefusedException if an entry is damaged that may have been confirmed
    */
-  public static void mend(LogSegmentPath segment, long flushedIndex) throws IOException {
+  public static void repair(LogSegmentPath segment, long flushedIndex) throws IOException {
     TornWriteRepair tail = new TornWriteRepair(segment.getPath());
     try {
       read(segment, tail::add);
     } catch (IOException | IllegalStateException e) {
-      if (!tail.isUnconfirmed(flushedIndex)) {
+      if (!tail.isUnacknowledged(flushedIndex)) {
         throw new StartRefusedException(
             "Segment %s of the Raft log is damaged on this node after entry %s. %s"
                 .formatted(tail.file.getFileName(), tail.lastIndex, RaftLogCheck.REMEDY));
       }
-      log.warn("The last write to the log of the group was cut short, and is left out", e);
-      tail.cut();
+      log.warn("The last write to the log of the cluster was cut short, and is left out", e);
+      tail.truncate();
     }
   }
 
   /** Whether a start would refuse the file. Changes nothing. */
-  static boolean isDamaged(LogSegmentPath segment) throws IOException {
+  static boolean isCorrupt(LogSegmentPath segment) throws IOException {
     TornWriteRepair tail = new TornWriteRepair(segment.getPath());
     try {
       read(segment, tail::add);
       return false;
     } catch (IOException | IllegalStateException _) {
-      return !tail.isUnconfirmed(UNKNOWN);
+      return !tail.isUnacknowledged(UNKNOWN);
     }
   }
 
   /** Whether the first entry that cannot be read was never confirmed. */
-  private boolean isUnconfirmed(long flushedIndex) throws IOException {
+  private boolean isUnacknowledged(long flushedIndex) throws IOException {
     // Zeros tell a torn write from damage only where nothing better is known.
     return isOpen() && (flushedIndex == UNKNOWN ? isTorn() : lastIndex >= flushedIndex);
   }
@@ -141,7 +141,7 @@ public final class TornWriteRepair {
     return false;
   }
 
-  private void cut() throws IOException {
+  private void truncate() throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.truncate(end);
       channel.force(true);

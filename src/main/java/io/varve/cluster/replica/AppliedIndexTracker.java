@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** How far a store has applied the log of its group, and how far it has flushed. Thread-safe. */
+/** How far a store has applied the log of its cluster, and how far it has flushed. Thread-safe. */
 public final class AppliedIndexTracker {
   /** The lock of the {@link ReplicatedStore}, so that nothing is noted while it is opened again. */
   private final ReentrantLock applying;
@@ -25,7 +25,7 @@ public final class AppliedIndexTracker {
   private AppliedIndex next = AppliedIndex.START;
 
   /** The last position that is known to be flushed, and was noted. */
-  private volatile AppliedIndex noted = AppliedIndex.START;
+  private volatile AppliedIndex persisted = AppliedIndex.START;
 
   /** Not {@link #applying}, which is held for as long as a disk hangs. */
   private final ReentrantLock waiting = new ReentrantLock();
@@ -60,10 +60,10 @@ public final class AppliedIndexTracker {
     }
   }
 
-  private void moveTo(AppliedIndex place) {
+  private void moveTo(AppliedIndex position) {
     waiting.lock();
     try {
-      applied = place;
+      applied = position;
       moved.signalAll();
     } finally {
       waiting.unlock();
@@ -72,11 +72,11 @@ public final class AppliedIndexTracker {
 
   /** The last entry whose effects are in SST files, or one before it. */
   public AppliedIndex flushed() {
-    return noted;
+    return persisted;
   }
 
-  /** Whether the store has data that did not come from a group. */
-  public boolean isOfNoGroup() {
+  /** Whether the store has data that did not come from a cluster. */
+  public boolean hasStandaloneData() {
     if (quarantine.isClosed()) {
       return false;
     }
@@ -86,80 +86,80 @@ public final class AppliedIndexTracker {
 
   /** Returns to the position that the store has noted, from which entries will come again. */
   public void rewind() {
-    beginAt(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
+    resetTo(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
   }
 
   /** Moves to the position of a copy that has just replaced the store. */
   void rewindToCopy() {
-    beginAt(AppliedIndex.of(replica()));
+    resetTo(AppliedIndex.of(replica()));
   }
 
-  /** Forgets where the store was in the log of another group, to begin a new one with it. */
-  public void beginGroup() {
+  /** Forgets where the store was in the log of another cluster, to begin a new one with it. */
+  public void resetForBootstrap() {
     replica().storePosition(AppliedIndex.START.toRow());
-    beginAt(AppliedIndex.START);
+    resetTo(AppliedIndex.START);
   }
 
-  private void beginAt(AppliedIndex place) {
+  private void resetTo(AppliedIndex position) {
     applying.lock();
     try {
-      quarantine.notePosition(place);
-      noted = place;
-      moveTo(place);
-      next = place;
+      quarantine.persistPosition(position);
+      persisted = position;
+      moveTo(position);
+      next = position;
     } finally {
       applying.unlock();
     }
   }
 
   /** Moves past an entry that changes nothing in the store. */
-  void pass(TermIndex place) {
-    advance(place, 0);
+  void skip(TermIndex position) {
+    advance(position, 0);
   }
 
   /** Moves past an entry whose newest record has this revision. */
-  void advance(TermIndex place, long revision) {
+  void advance(TermIndex position, long revision) {
     applying.lock();
     try {
-      moveTo(new AppliedIndex(place, Math.max(revision, applied.revision())));
+      moveTo(new AppliedIndex(position, Math.max(revision, applied.revision())));
     } finally {
       applying.unlock();
     }
   }
 
   /** Flushes and notes what is applied by now, so that a new member can get a copy. */
-  public AppliedIndex noteApplied() {
-    AppliedIndex place = applied;
+  public AppliedIndex flushAndPersist() {
+    AppliedIndex position = applied;
     var _ = sessions.get().store().flush();
-    note(place);
-    return place;
+    persist(position);
+    return position;
   }
 
   /**
-   * Notes how far the store has flushed the decisions of the group, and returns that position.
+   * Notes how far the store has flushed the decisions of the cluster, and returns that position.
    * Entries up to it are no longer needed. Called by the thread that applies them.
    */
-  AppliedIndex noteFlushed() {
+  AppliedIndex persistFlushed() {
     applying.lock();
     try {
       if (!quarantine.isClosed() && next.revision() <= replica().flushed().value()) {
-        note(next);
+        persist(next);
         next = applied;
       }
-      return noted;
+      return persisted;
     } finally {
       applying.unlock();
     }
   }
 
   /** Notes a position up to which everything is flushed. */
-  private void note(AppliedIndex place) {
+  private void persist(AppliedIndex position) {
     applying.lock();
     try {
-      if (place.entry().compareTo(noted.entry()) > 0) {
-        replica().storePosition(place.toRow());
-        quarantine.notePosition(place);
-        noted = place;
+      if (position.entry().compareTo(persisted.entry()) > 0) {
+        replica().storePosition(position.toRow());
+        quarantine.persistPosition(position);
+        persisted = position;
       }
     } finally {
       applying.unlock();

@@ -9,7 +9,9 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** Records that a leader proposes to the group, with the callers that wait for them. Immutable. */
+/**
+ * Records that a leader proposes to the cluster, with the callers that wait for them. Immutable.
+ */
 public final class Proposal implements Message {
   private final RaftCommitLog log;
   private final RaftEntry entry;
@@ -18,7 +20,7 @@ public final class Proposal implements Message {
 
   Proposal(RaftCommitLog log, long term, List<RaftCommitLog.Appended> waiting) {
     List<LogRecord> records = new ArrayList<>();
-    waiting.forEach(each -> records.addAll(each.group()));
+    waiting.forEach(each -> records.addAll(each.batch()));
     this.log = log;
     this.entry = new RaftEntry(term, records);
     this.waiting = waiting;
@@ -39,9 +41,9 @@ public final class Proposal implements Message {
     return entry;
   }
 
-  /** Notifies the waiting callers, in order, that the group has what they appended. */
+  /** Notifies the waiting callers, in order, that the cluster has what they appended. */
   void done() {
-    waiting.forEach(each -> each.done().done(each.group().getLast().revision()));
+    waiting.forEach(each -> each.done().done(each.batch().getLast().revision()));
   }
 
   void failed(Throwable cause) {

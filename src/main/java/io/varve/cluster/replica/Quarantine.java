@@ -58,7 +58,7 @@ public final class Quarantine {
 
   private volatile boolean isClosed;
   private volatile boolean isAwaitingCopy;
-  private volatile @Nullable StoreException damage;
+  private volatile @Nullable StoreException corruption;
   private volatile Runnable listener = () -> {};
 
   Quarantine(Path dataDirectory, ClusterSettings settings) {
@@ -101,11 +101,11 @@ public final class Quarantine {
 
   /** Whether the store is in quarantine, or is damaged and still served. */
   public boolean needsRepair() {
-    return isActive || damage != null;
+    return isActive || corruption != null;
   }
 
   /** Whether the Raft log must keep its entries, for a copy that will replace the store. */
-  boolean keepsLog() {
+  boolean retainsRaftLog() {
     return isClosed || isAwaitingCopy;
   }
 
@@ -136,7 +136,7 @@ public final class Quarantine {
    *
    * @param reason a sentence that says what is wrong with the store
    */
-  public synchronized void begin(String reason) {
+  public synchronized void start(String reason) {
     if (!isActive) {
       log.error("{} This node stops serving, and takes a copy from another node", reason);
       count.incrementAndGet();
@@ -147,20 +147,20 @@ public final class Quarantine {
   }
 
   /** Notes a {@code STORAGE_CORRUPTED} of the open store, until the store is replaced. */
-  public synchronized void noteDamage(StoreException found) {
+  public synchronized void recordCorruption(StoreException found) {
     if (!needsRepair()) {
       log.error(
           "{} This node serves what it can read, until another node has an intact copy",
           describe(found));
-      damage = found;
+      corruption = found;
     }
   }
 
-  /** Begins a quarantine for the damage that was noted, if any, as {@link #begin} does. */
-  public synchronized void beginIfDamaged() {
-    StoreException noted = damage;
+  /** Begins a quarantine for the damage that was noted, if any, as {@link #start} does. */
+  public synchronized void startIfCorrupt() {
+    StoreException noted = corruption;
     if (noted != null) {
-      begin(describe(noted));
+      start(describe(noted));
     }
   }
 
@@ -184,7 +184,7 @@ public final class Quarantine {
 
   /** Ends the quarantine, if there is one, and forgets the damage: the store was replaced. */
   synchronized void end() {
-    damage = null;
+    corruption = null;
     if (isActive) {
       DurableFiles.deleteTree(placeholder());
       DurableFiles.delete(marker);
@@ -201,7 +201,7 @@ public final class Quarantine {
         || position().equals(AppliedIndex.START)) {
       throw failure;
     }
-    begin(describe(failure));
+    start(describe(failure));
     markClosed();
     failedOpenings.incrementAndGet();
     return placeholder();
@@ -225,7 +225,7 @@ public final class Quarantine {
   }
 
   /** Notes the position of the store on stable storage. One thread at a time. */
-  void notePosition(AppliedIndex position) {
+  void persistPosition(AppliedIndex position) {
     if (!position.equals(position())) {
       DurableFiles.write(positionFile, encode(position));
     }

@@ -26,41 +26,40 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a store in a group. A record is done when most members have it on stable storage.
- * Decided records are kept in a log on the local disk, and are read from there.
+ * The log of a store in a cluster. A record is done when most members have it on stable storage.
+ * Committed records are stored in a log on the local disk, and are read from there.
  */
 public final class RaftCommitLog implements CommitLog {
   /*
-   * Records queue up while a group of them is under way, and are proposed together once that is
-   * decided. Several groups at a time would be smaller, each with a sync on every member: with 32
+   * Records queue up while a batch of them is in flight, and are proposed together once that is committed. Several batches at a time would be smaller, each with a sync on every member: with 32
    * writers, two at a time made a fifth fewer commits, and four a third fewer. Any failure ends the
    * log, since it is unknown which records the others have. The store is then opened again, as a
    * follower.
    */
 
-  /** The most bytes of a group, unless it is a single append that is larger. */
-  static final int GROUP_BYTES = 1 << 20;
+  /** The most bytes of a batch, unless it is a single append that is larger. */
+  static final int MAX_BATCH_BYTES = 1 << 20;
 
-  /** More than the fields of an entry take in addition to the records. */
+  /** An upper bound on the overhead of a Raft entry, beyond its records. */
   private static final int ENTRY_HEAD_BYTES = 1024;
 
   /** How long a follower waits for the next file of its log. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration SEGMENT_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final long LOOK_EVERY_NANOS = 500_000;
+  private static final long POLL_INTERVAL_NANOS = 500_000;
 
-  private final CommitLog own;
+  private final CommitLog local;
   private final Executor proposing;
 
   @GuardedBy("this")
   private final Deque<Appended> waiting = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private @Nullable Proposal underWay;
+  private @Nullable Proposal inFlight;
 
-  /** Proposals that the group has, and whose callers are being told. */
+  /** Committed proposals whose callers are being notified. */
   @GuardedBy("this")
-  private final Deque<Proposal> settling = new ArrayDeque<>();
+  private final Deque<Proposal> completing = new ArrayDeque<>();
 
   @GuardedBy("this")
   private @Nullable Throwable failure;
@@ -75,31 +74,31 @@ public final class RaftCommitLog implements CommitLog {
   private volatile @Nullable Leadership leadership;
 
   /**
-   * Records that wait for the group.
+   * A batch of records that waits to be committed by the cluster.
    *
-   * @param group the records, which are proposed together
+   * @param batch the records, which are proposed together
    * @param bytes their size
    * @param done is notified of the result
    */
-  record Appended(List<? extends LogRecord> group, int bytes, AppendCallback done) {}
+  record Appended(List<? extends LogRecord> batch, int bytes, AppendCallback done) {}
 
   /**
    * The right to propose.
    *
    * @param term the term for which it is valid
-   * @param proposer brings a proposal to the group, and returns at once; the log is told of the
-   *     result by {@link RaftCommitLog#decided} or {@link RaftCommitLog#fail}
+   * @param proposer brings a proposal to the cluster, and returns at once; the log is told of the
+   *     result by {@link RaftCommitLog#committed} or {@link RaftCommitLog#fail}
    */
   public record Leadership(long term, Consumer<Proposal> proposer) {}
 
   /**
    * A log that cannot be appended to yet.
    *
-   * @param own the local log, which has the decided records; closed with this one
+   * @param local the local log, which has the committed records; closed with this one
    * @param proposing encodes proposals, one at a time
    */
-  public RaftCommitLog(CommitLog own, Executor proposing) {
-    this.own = own;
+  public RaftCommitLog(CommitLog local, Executor proposing) {
+    this.local = local;
     this.proposing = proposing;
   }
 
@@ -109,11 +108,11 @@ public final class RaftCommitLog implements CommitLog {
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, AppendCallback done) {
-    int size = RecordListCodec.size(group);
+  public void append(List<? extends LogRecord> batch, AppendCallback done) {
+    int size = RecordListCodec.size(batch);
     boolean begins;
     synchronized (this) {
-      waiting.add(new Appended(group, size, done));
+      waiting.add(new Appended(batch, size, done));
       bytes += size;
       begins = mayPropose();
     }
@@ -126,7 +125,7 @@ public final class RaftCommitLog implements CommitLog {
 
   @GuardedBy("this")
   private boolean mayPropose() {
-    return underWay == null && !waiting.isEmpty() && failure == null;
+    return inFlight == null && !waiting.isEmpty() && failure == null;
   }
 
   private void propose() {
@@ -139,14 +138,15 @@ public final class RaftCommitLog implements CommitLog {
   private Leadership leading() {
     Leadership right = leadership;
     if (right == null) {
-      throw new IllegalStateException("The log is appended to by a store that does not lead.");
+      throw new IllegalStateException(
+          "Cannot append to the Raft log: this store is not the leader.");
     }
     return right;
   }
 
   /**
-   * Takes the waiting records, up to the size of a group; null if there are none, or a group is
-   * under way.
+   * Takes the waiting records, up to the size of a batch; null if there are none, or a batch is in
+   * flight.
    */
   private synchronized @Nullable Proposal take() {
     if (!mayPropose()) {
@@ -154,47 +154,47 @@ public final class RaftCommitLog implements CommitLog {
     }
     List<Appended> taken = new ArrayList<>();
     int size = 0;
-    while (!waiting.isEmpty() && (size == 0 || size + waiting.getFirst().bytes <= GROUP_BYTES)) {
+    while (!waiting.isEmpty()
+        && (size == 0 || size + waiting.getFirst().bytes <= MAX_BATCH_BYTES)) {
       size += waiting.getFirst().bytes;
       taken.add(waiting.removeFirst());
     }
     Proposal proposal = new Proposal(this, leading().term, taken);
-    underWay = proposal;
+    inFlight = proposal;
     return proposal;
   }
 
   /**
-   * Notes that the group has accepted a proposal. Called in the order of its decisions, by one
-   * thread at a time. Returns false if the log has failed: the store must get the records in
-   * another way.
+   * Handles a proposal that the cluster has committed. Called in commit order, by one thread at a
+   * time. Returns false if the log has failed: the store must get the records in another way.
    */
-  boolean decided(Proposal proposal) {
+  boolean committed(Proposal proposal) {
     boolean begins;
     synchronized (this) {
       if (failure != null) {
         return false; // the waiting callers are told that the outcome is unknown
       }
-      Invariant.check(underWay == proposal, "proposals are decided in order");
-      underWay = null;
-      settling.add(proposal);
+      Invariant.check(inFlight == proposal, "proposals are decided in order");
+      inFlight = null;
+      completing.add(proposal);
       begins = mayPropose();
     }
     if (begins) {
       proposing.execute(this::propose);
     }
-    own.append(
+    local.append(
         proposal.entry().records(),
         new AppendCallback() {
           @Override
           public void done(long durableHere) {
             proposal.done();
-            settled(proposal);
+            completed(proposal);
           }
 
           @Override
           public void failed(Throwable cause) {
             proposal.failed(cause);
-            settled(proposal);
+            completed(proposal);
             fail(cause);
           }
         });
@@ -203,31 +203,31 @@ public final class RaftCommitLog implements CommitLog {
 
   /** The oldest proposal whose callers still wait; null if there is none. */
   synchronized @Nullable Proposal oldestProposal() {
-    return settling.isEmpty() ? underWay : settling.getFirst();
+    return completing.isEmpty() ? inFlight : completing.getFirst();
   }
 
-  private void settled(Proposal proposal) {
+  private void completed(Proposal proposal) {
     synchronized (this) {
-      settling.remove(proposal);
+      completing.remove(proposal);
       bytes = Math.max(0, bytes - proposal.recordBytes());
     }
     failRest();
   }
 
   /**
-   * Writes the records of another member to the local log, once there is room. Throws {@code
+   * Writes the records of another member to the local log, once it has capacity. Throws {@code
    * WRITE_STALL} if there is none in time, and {@code STORAGE_IO} if the disk fails.
    */
   void take(List<LogRecord> records) {
     int size = RecordListCodec.size(records);
     long begun = System.nanoTime();
-    while (!own.hasRoom(size)) {
-      if (System.nanoTime() - begun > PATIENCE.toNanos()) {
-        throw LimitErrors.logStall(PATIENCE.toMillis());
+    while (!local.hasRoom(size)) {
+      if (System.nanoTime() - begun > SEGMENT_TIMEOUT.toNanos()) {
+        throw LimitErrors.logStall(SEGMENT_TIMEOUT.toMillis());
       }
-      LockSupport.parkNanos(LOOK_EVERY_NANOS);
+      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }
-    var _ = own.write(records);
+    var _ = local.write(records);
   }
 
   /** Ends the log. The waiting callers are told that the outcome is unknown. */
@@ -255,15 +255,15 @@ public final class RaftCommitLog implements CommitLog {
   }
 
   private synchronized List<AppendCallback> takeFailed() {
-    if (failure == null || !settling.isEmpty() || isFailing) {
+    if (failure == null || !completing.isEmpty() || isFailing) {
       return List.of();
     }
     List<AppendCallback> taken = new ArrayList<>();
-    if (underWay != null) {
-      taken.addAll(underWay.waiting());
+    if (inFlight != null) {
+      taken.addAll(inFlight.waiting());
     }
     waiting.forEach(appended -> taken.add(appended.done));
-    underWay = null;
+    inFlight = null;
     waiting.clear();
     bytes = 0;
     isFailing = !taken.isEmpty();
@@ -272,55 +272,55 @@ public final class RaftCommitLog implements CommitLog {
 
   @Override
   public LogBounds bounds() {
-    return own.bounds();
+    return local.bounds();
   }
 
   @Override
   public long sync(long upTo) {
-    return own.sync(upTo);
+    return local.sync(upTo);
   }
 
   @Override
   public LogCursor readAfter(long revision) {
-    return own.readAfter(revision);
+    return local.readAfter(revision);
   }
 
   @Override
   public @Nullable Commit get(long revision) {
-    return own.get(revision);
+    return local.get(revision);
   }
 
   @Override
   public long trimBelow(long revision, LogRetention keep) {
-    return own.trimBelow(revision, keep);
+    return local.trimBelow(revision, keep);
   }
 
   @Override
   public long trimmableBytes(long revision) {
-    return own.trimmableBytes(revision);
+    return local.trimmableBytes(revision);
   }
 
   @Override
   public List<String> segments() {
-    return own.segments();
+    return local.segments();
   }
 
   @Override
   public SegmentReport verify(String segment) {
-    return own.verify(segment);
+    return local.verify(segment);
   }
 
   @Override
   public long bytes() {
-    return own.bytes();
+    return local.bytes();
   }
 
   @Override
   public boolean hasRoom(long more) {
-    return own.hasRoom(bytes + more);
+    return local.hasRoom(bytes + more);
   }
 
-  /** An entry of the group's log holds a whole record, and some fields of Ratis. */
+  /** An entry of the cluster's log holds a whole record, and some fields of Ratis. */
   @Override
   public long maxRecordBytes() {
     return RaftOptions.ENTRY_BYTES.getSize() - ENTRY_HEAD_BYTES;
@@ -329,6 +329,6 @@ public final class RaftCommitLog implements CommitLog {
   @Override
   public void close() {
     fail(StoreErrors.unavailable("The store is closed."));
-    own.close();
+    local.close();
   }
 }

@@ -39,10 +39,10 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   private final OnLeading onLeading;
 
-  /** Called when the log of the group cannot be written here: Ratis itself goes on regardless. */
+  /** Called when the log of the cluster cannot be written here: Ratis itself goes on regardless. */
   private final Runnable onLogFailure;
 
-  /** Whether the group begins on this node, whose store then becomes that of the group. */
+  /** Whether the cluster begins on this node, whose store then becomes that of the cluster. */
   private final BooleanSupplier isFirst;
 
   /** Called once all entries before a term of this node are applied. The term may be over. */
@@ -71,28 +71,28 @@ public final class RaftStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Refuses to replace a store that has data of its own and was never in a group. Also refuses a
-   * log of the group that is damaged, or whose beginning was in a store that is gone.
+   * Refuses to replace a store that has data of its own and was never in a cluster. Also refuses a
+   * log of the cluster that is damaged, or whose beginning was in a store that is gone.
    */
   @Override
-  public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+  public void initialize(RaftServer server, RaftGroupId cluster, RaftStorage storage)
       throws IOException {
-    super.initialize(server, group, storage);
-    if (store.position().isOfNoGroup() && !isFirst.getAsBoolean()) {
+    super.initialize(server, cluster, storage);
+    if (store.position().hasStandaloneData() && !isFirst.getAsBoolean()) {
       throw new StartRefusedException(
-          "This node has a store of its own, which a copy of the group's would replace. Start it"
-              + " with an empty data directory, or begin a group with it.");
+          "This node has a store of its own, which a copy of the cluster's would replace. Start it"
+              + " with an empty data directory, or begin a cluster with it.");
     }
     List<LogSegmentPath> segments = LogSegmentPath.getLogSegmentPaths(storage);
     if (store.position().flushed().equals(AppliedIndex.START)
         && !isFirst.getAsBoolean()
         && !segments.isEmpty()) {
       throw new StartRefusedException(
-          "The store of this node is gone, and its log of the group is not enough without it."
-              + " Remove that too (varve.cluster.dir), and add the node to the group again.");
+          "The store of this node is gone, and its log of the cluster is not enough without it."
+              + " Remove that too (varve.cluster.dir), and add the node to the cluster again.");
     }
     for (LogSegmentPath segment : segments) {
-      TornWriteRepair.mend(segment, TornWriteRepair.UNKNOWN);
+      TornWriteRepair.repair(segment, TornWriteRepair.UNKNOWN);
     }
   }
 
@@ -103,12 +103,12 @@ public final class RaftStateMachine extends BaseStateMachine {
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
     AppliedIndex flushed = store.position().flushed();
-    return flushed.entry().getIndex() < 0 ? null : store.copies().at(flushed);
+    return flushed.entry().getIndex() < 0 ? null : store.snapshots().at(flushed);
   }
 
   @Override
   public StateMachineStorage getStateMachineStorage() {
-    return store.copies();
+    return store.snapshots();
   }
 
   @Override
@@ -126,7 +126,7 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   @Override
   public void reinitialize() {
-    store.takeCopy();
+    store.installSnapshot();
     setLastAppliedTermIndex(store.position().flushed().entry());
     isPaused = false;
   }
@@ -137,11 +137,11 @@ public final class RaftStateMachine extends BaseStateMachine {
    */
   @Override
   public long takeSnapshot() {
-    if (store.quarantine().keepsLog() || store.copies().isSending()) {
+    if (store.quarantine().retainsRaftLog() || store.snapshots().isSending()) {
       return RaftLog.INVALID_LOG_INDEX;
     }
     try {
-      return store.position().noteFlushed().entry().getIndex();
+      return store.position().persistFlushed().entry().getIndex();
     } catch (StoreException e) {
       log.debug("The store is not open at the moment", e);
       return store.position().flushed().entry().getIndex();
@@ -160,30 +160,30 @@ public final class RaftStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
-    TermIndex place = TermIndex.valueOf(entry);
-    Proposal own =
+    TermIndex position = TermIndex.valueOf(entry);
+    Proposal local =
         transaction.getStateMachineContext() instanceof Proposal proposal ? proposal : null;
     try {
-      leases.await(place.getTerm(), place.getIndex());
-      if (own == null && RaftEntry.isBarrier(entry.getStateMachineLogEntry().getLogData())) {
-        store.position().pass(place);
+      leases.await(position.getTerm(), position.getIndex());
+      if (local == null && RaftEntry.isBarrier(entry.getStateMachineLogEntry().getLogData())) {
+        store.position().skip(position);
       } else {
-        store.apply(place, own == null ? decode(entry) : own.entry(), own);
+        store.apply(position, local == null ? decode(entry) : local.entry(), local);
       }
     } catch (RuntimeException e) {
-      if (!store.isEnded()) { // Ratis waits forever if this fails while it stops
+      if (!store.isStopped()) { // Ratis waits forever if this fails while it stops
         throw e;
       }
     }
-    updateLastAppliedTermIndex(place);
+    updateLastAppliedTermIndex(position);
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
 
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
-    TermIndex place = TermIndex.valueOf(term, index);
-    store.position().pass(place);
-    updateLastAppliedTermIndex(place);
+    TermIndex position = TermIndex.valueOf(term, index);
+    store.position().skip(position);
+    updateLastAppliedTermIndex(position);
   }
 
   @Override
@@ -198,7 +198,9 @@ public final class RaftStateMachine extends BaseStateMachine {
     onLeading.lead(term, () -> isElectedIn(term));
   }
 
-  /** The group of this state machine. A node forgets its group only while that has no entries. */
+  /**
+   * The cluster of this state machine. A node forgets its cluster only while that has no entries.
+   */
   private RaftServer.Division division() {
     try {
       return getServer().join().getDivision(getGroupId());
@@ -213,13 +215,13 @@ public final class RaftStateMachine extends BaseStateMachine {
       DivisionInfo node = getServer().join().getDivision(getGroupId()).getInfo();
       return node.isLeader() && node.getCurrentTerm() == term;
     } catch (IOException _) {
-      return false; // the node has left its group
+      return false; // the node has left its cluster
     }
   }
 
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
-    log.error("The log of the group cannot be written: {}", cause.getMessage());
+    log.error("The log of the cluster cannot be written: {}", cause.getMessage());
     onLogFailure.run();
   }
 

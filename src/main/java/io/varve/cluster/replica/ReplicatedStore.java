@@ -31,30 +31,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the decisions of the group to the store, and lets it lead or follow. Thread-safe. */
+/** Applies the decisions of the cluster to the store, and lets it lead or follow. Thread-safe. */
 public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /*
-   * One thread brings the entries of the group, in their order. While the store leads, each is a
+   * One thread brings the entries of the cluster, in their order. While the store leads, each is a
    * proposal of its own log, which notifies the waiting callers. While it follows, each is appended
    * to its log and applied.
    *
-   * Commits that a leader has ordered, but the group has not decided, are in its memtable and may
+   * Commits that a leader has ordered, but the cluster has not decided, are in its memtable and may
    * never take effect. So when it stops leading, the store is opened again from its own log.
    * Entries wait meanwhile.
    */
   private static final Logger log = LoggerFactory.getLogger(ReplicatedStore.class);
 
   private static final String NOT_LEADING =
-      "This node does not lead its group any more. Try again.";
+      "This node does not lead its cluster any more. Try again.";
 
   private static final long RETRY_MS = 100;
 
-  private static final Duration RAISE_EVERY = Duration.ofSeconds(10);
+  private static final Duration SAFE_POINT_INTERVAL = Duration.ofSeconds(10);
 
-  private final StoreReplacer replacement;
-  private final SnapshotTransfer copies;
+  private final StoreReplacer replacer;
+  private final SnapshotTransfer snapshots;
   private final ExecutorService proposing = thread("varve-propose");
-  private final ExecutorService changes = thread("varve-cluster");
+  private final ExecutorService roleChanges = thread("varve-cluster");
 
   /** Held while an entry is applied, and while the role changes. */
   private final ReentrantLock applying = new ReentrantLock();
@@ -76,7 +76,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private volatile @Nullable RaftCommitLog leading;
 
   /** The store while it leads. */
-  private volatile @Nullable Replica led;
+  private volatile @Nullable Replica leadingReplica;
 
   /** Used by one thread. */
   private long safePointRaisedNanos = System.nanoTime();
@@ -92,23 +92,23 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    * @param dataDirectory the data directory, with the engine's files in {@code db}
    */
   public ReplicatedStore(Path dataDirectory, ClusterSettings settings) {
-    this.replacement = new StoreReplacer(this, dataDirectory);
+    this.replacer = new StoreReplacer(this, dataDirectory);
     this.quarantine = new Quarantine(dataDirectory, settings);
     this.position = new AppliedIndexTracker(applying, this::sessions, quarantine);
-    this.copies = new SnapshotTransfer(dataDirectory, this::copyTo);
+    this.snapshots = new SnapshotTransfer(dataDirectory, this::copyTo);
   }
 
   /** Copies for other members, and from them. */
-  SnapshotTransfer copies() {
-    return copies;
+  SnapshotTransfer snapshots() {
+    return snapshots;
   }
 
   public AppliedIndexTracker position() {
     return position;
   }
 
-  public StoreReplacer replacement() {
-    return replacement;
+  public StoreReplacer replacer() {
+    return replacer;
   }
 
   public Quarantine quarantine() {
@@ -122,7 +122,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Copies the store with everything applied so far; returns the position of the copy. */
   public AppliedIndex copyTo(Path target) {
     quarantine.requireTrusted();
-    AppliedIndex place = position.noteApplied();
+    AppliedIndex place = position.flushAndPersist();
     MvccStore store = sessions().store();
     var _ = store.checkpoint(target);
     store.verifyManifest(); // the receiver could take damage there for a torn write
@@ -133,9 +133,9 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    * Replaces the store with the copy that came from another member, and verifies it. Ratis has
    * dropped the log of the old store by now, so a damaged copy is kept until it is repaired.
    */
-  void takeCopy() {
+  void installSnapshot() {
     log.info("This node was too far behind, and goes on with a copy of the store from its leader");
-    replacement.replace(copies::take);
+    replacer.replace(snapshots::install);
     try {
       sessions().store().verifyFiles();
     } catch (StoreException e) {
@@ -171,21 +171,21 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Takes over a copy from another member that had arrived when the process was killed. */
   @Override
   public void prepare() {
-    copies.finish();
+    snapshots.recover();
     quarantine.prepare();
   }
 
   @Override
-  public CommitLog over(CommitLog own) {
-    RaftCommitLog opened = new RaftCommitLog(own, proposing);
+  public CommitLog over(CommitLog local) {
+    RaftCommitLog opened = new RaftCommitLog(local, proposing);
     current = opened;
     return opened;
   }
 
-  /** To be called once, when the store is open and before the node joins its group. */
+  /** To be called once, when the store is open and before the node joins its cluster. */
   public void start(StoreManager store) {
     sessions = store;
-    replacement.closeIfQuarantined();
+    replacer.closeIfQuarantined();
     position.rewind();
   }
 
@@ -235,9 +235,9 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /**
    * Applies an entry. Called for one after the other; waits while the store is opened again.
    *
-   * @param own the proposal where it was made by this process, else null
+   * @param local the proposal where it was made by this process, else null
    */
-  void apply(TermIndex place, RaftEntry entry, @Nullable Proposal own) {
+  void apply(TermIndex place, RaftEntry entry, @Nullable Proposal local) {
     applying.lock();
     try {
       awaitRole();
@@ -246,12 +246,12 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
       }
       if (entry.term() != place.getTerm()) {
         log.info("An entry of a leader of term {} came too late, and is void", entry.term());
-        position.pass(place);
+        position.skip(place);
         return;
       }
       RaftCommitLog leader = leading;
-      if (own == null || own.log() != leader || !leader.decided(own)) {
-        ceaseToLead(); // whatever it has ordered since is not what the group has
+      if (local == null || local.log() != leader || !leader.committed(local)) {
+        endLeadership(); // whatever it has ordered since is not what the cluster has
         follow(entry.records());
       }
       position.advance(place, entry.records().getLast().revision());
@@ -268,7 +268,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /**
-   * Applies the records, and tries again until the store has them: the group cannot take them back.
+   * Applies the records, and tries again until the store has them: the cluster cannot take them
+   * back.
    */
   private void follow(List<LogRecord> records) {
     while (!closed && !quarantine.isClosed()) {
@@ -285,11 +286,11 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
   }
 
-  /** Applies the records that the store lacks, which its own log {@code own} gets first. */
-  public static void apply(List<LogRecord> records, Replica replica, RaftCommitLog own) {
+  /** Applies the records that the store lacks, which its own log {@code local} gets first. */
+  public static void apply(List<LogRecord> records, Replica replica, RaftCommitLog local) {
     List<LogRecord> missing = above(replica.applied().value(), records);
     if (!missing.isEmpty()) {
-      own.take(missing);
+      local.take(missing);
       replica.apply(missing);
     }
   }
@@ -301,7 +302,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
     if (from < records.size() && records.get(from).previous() != revision) {
       throw StoreErrors.corrupted(
-          "the group's log goes on after revision %s, and the store ends at %s."
+          "the cluster's log goes on after revision %s, and the store ends at %s."
               .formatted(records.get(from).previous(), revision),
           null);
     }
@@ -318,7 +319,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   private void pause() {
     try {
-      var _ = changes.awaitTermination(RETRY_MS, TimeUnit.MILLISECONDS);
+      var _ = roleChanges.awaitTermination(RETRY_MS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -342,12 +343,12 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
         return;
       }
       quarantine.requireTrusted();
-      ceaseToLead(); // leading twice would reset the revisions beneath ordered commits
+      endLeadership(); // leading twice would reset the revisions beneath ordered commits
       Replica replica = sessions().store().replica();
       long decided = position.applied().revision();
       if (replica.applied().value() < decided) {
         throw StoreErrors.corrupted(
-            "the store ends at revision %s, and the group has decided on %s."
+            "the store ends at revision %s, and the cluster has decided on %s."
                 .formatted(replica.applied(), decided),
             null);
       }
@@ -358,9 +359,9 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
         throw StoreErrors.unavailable(sessions().stateReason());
       }
       leading = writing;
-      led = replica;
+      leadingReplica = replica;
       log.info(
-          "This node leads its group in term {}, from revision {} on",
+          "This node leads its cluster in term {}, from revision {} on",
           right.term(),
           replica.applied());
       Thread.ofVirtual().name("varve-settle").start(() -> settle(replica));
@@ -370,7 +371,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /**
-   * Settles the state of a new leader. Waits for the group, which may have another leader by then.
+   * Settles the state of a new leader. Waits for the cluster, which may have another leader by
+   * then.
    */
   private void settle(Replica replica) {
     try {
@@ -381,11 +383,11 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
   }
 
-  /** Lets the group drop versions below {@code atMost} now and then, while this store leads. */
+  /** Lets the cluster drop versions below {@code atMost} now and then, while this store leads. */
   public void raiseSafePoint(long atMost) {
     long now = System.nanoTime();
-    Replica replica = led;
-    if (replica != null && now - safePointRaisedNanos > RAISE_EVERY.toNanos()) {
+    Replica replica = leadingReplica;
+    if (replica != null && now - safePointRaisedNanos > SAFE_POINT_INTERVAL.toNanos()) {
       safePointRaisedNanos = now;
       replica.raiseSafePoint(atMost);
     }
@@ -395,30 +397,32 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   void stepDown() {
     if (!closed) {
       stepDowns.incrementAndGet();
-      changes.execute(this::follow);
+      roleChanges.execute(this::follow);
     }
   }
 
-  /** Ends the lead if this log has it: the group may have missed a proposal, so it cannot go on. */
-  public void lost(RaftCommitLog proposing) {
+  /**
+   * Ends the lead if this log has it: the cluster may have missed a proposal, so it cannot go on.
+   */
+  public void proposalFailed(RaftCommitLog proposing) {
     if (proposing == leading) {
       stepDown();
     }
   }
 
   /** Applies nothing from now on, since the store is about to be closed. */
-  public void end() {
+  public void stopApplying() {
     closed = true;
   }
 
-  boolean isEnded() {
+  boolean isStopped() {
     return closed;
   }
 
   private void follow() {
     applying.lock();
     try {
-      ceaseToLead();
+      endLeadership();
     } finally {
       stepDowns.decrementAndGet();
       roleChanged.signalAll();
@@ -428,14 +432,14 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   /** Opens the store again as a follower if it leads. */
   @GuardedBy("applying")
-  private void ceaseToLead() {
+  private void endLeadership() {
     RaftCommitLog ended = leading;
     leading = null;
-    led = null;
+    leadingReplica = null;
     if (ended != null) {
-      log.info("This node does not lead its group any more");
+      log.info("This node does not lead its cluster any more");
       if (ended == current) { // else it was opened again already, after an error
-        sessions().renew(NOT_LEADING);
+        sessions().forceReopen(NOT_LEADING);
       }
     }
   }
@@ -444,7 +448,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    changes.shutdown();
+    roleChanges.shutdown();
     proposing.shutdown();
     RaftCommitLog open = current;
     if (open != null) {

@@ -22,7 +22,7 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of the store: sent to members that lack more than the log of the group has, and received
+ * Copies of the store: sent to members that lack more than the log of the cluster has, and received
  * from others. Thread-safe.
  */
 final class SnapshotTransfer implements StateMachineStorage {
@@ -43,34 +43,34 @@ final class SnapshotTransfer implements StateMachineStorage {
   private static final String OWN = "own";
 
   /** The sums that Ratis leaves beside each file. */
-  private static final String SUM = ".md5";
+  private static final String CHECKSUM_SUFFIX = ".md5";
 
   /** A copy that was not read for this long is no longer needed. */
-  private static final Duration UNUSED = Duration.ofMinutes(1);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   private final Path dataDirectory;
   private final Path directory;
-  private final Function<Path, AppliedIndex> maker;
+  private final Function<Path, AppliedIndex> creator;
 
   /** Held while a copy is made or deleted. */
   private final ReentrantLock changing = new ReentrantLock();
 
   @GuardedBy("changing")
-  private @Nullable Copy made;
+  private @Nullable Snapshot outgoing;
 
   /** A copy with its files; {@code usedNanos} is when they were last asked for. */
-  private static final class Copy {
-    private final AppliedIndex place;
+  private static final class Snapshot {
+    private final AppliedIndex position;
     private final List<FileInfo> files;
     private volatile long usedNanos = System.nanoTime();
 
-    Copy(AppliedIndex place, List<FileInfo> files) {
-      this.place = place;
+    Snapshot(AppliedIndex position, List<FileInfo> files) {
+      this.position = position;
       this.files = files;
     }
 
     boolean isUsed() {
-      return System.nanoTime() - usedNanos < UNUSED.toNanos();
+      return System.nanoTime() - usedNanos < IDLE_TIMEOUT.toNanos();
     }
   }
 
@@ -78,32 +78,32 @@ final class SnapshotTransfer implements StateMachineStorage {
    * Creates the copies of a store.
    *
    * @param maker copies the engine's files to a directory, and returns their position in the log of
-   *     the group
+   *     the cluster
    */
   SnapshotTransfer(Path dataDirectory, Function<Path, AppliedIndex> maker) {
     // Ratis 3.3.0 sends files under a relative path in a way that the receiver refuses.
     this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
     this.directory = this.dataDirectory.resolve(DIRECTORY);
-    this.maker = maker;
+    this.creator = maker;
   }
 
   /**
    * Takes over a copy that has arrived, if that has not happened yet, and deletes all other
    * remains. Must be called before the store is opened.
    */
-  void finish() {
+  void recover() {
     if (Files.exists(directory.resolve(SENT)) && !Files.exists(directory.resolve(OWN))) {
-      take();
+      install();
     }
     DurableFiles.deleteTree(directory);
     DurableFiles.deleteTree(dataDirectory.resolve(ARRIVING));
   }
 
   /** Replaces the store with the copy that has arrived, from the next time it is opened. */
-  void take() {
+  void install() {
     Path database = directory.resolve(SENT);
     try (Stream<Path> files = Files.list(database)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(SUM)).toList()) {
+      for (Path file : files.filter(each -> each.toString().endsWith(CHECKSUM_SUFFIX)).toList()) {
         Files.delete(file);
       }
     } catch (IOException e) {
@@ -115,17 +115,17 @@ final class SnapshotTransfer implements StateMachineStorage {
   /** The copy as Ratis sees it: made when its files are first asked for. */
   SnapshotInfo at(AppliedIndex flushed) {
     return new SnapshotInfo() {
-      private @Nullable Copy copy;
+      private @Nullable Snapshot copy;
 
       @Override
       public TermIndex getTermIndex() {
-        return copy == null ? flushed.entry() : copy.place.entry();
+        return copy == null ? flushed.entry() : copy.position.entry();
       }
 
       @Override
       public List<FileInfo> getFiles() {
         if (copy == null) {
-          copy = make();
+          copy = getOrCreate();
         }
         copy.usedNanos = System.nanoTime();
         return copy.files;
@@ -134,18 +134,18 @@ final class SnapshotTransfer implements StateMachineStorage {
   }
 
   /** Returns a copy that is already being sent to another member, or makes one. */
-  private Copy make() {
+  private Snapshot getOrCreate() {
     changing.lock();
     try {
-      if (made == null || !made.isUsed()) {
+      if (outgoing == null || !outgoing.isUsed()) {
         DurableFiles.deleteTree(directory);
         Files.createDirectories(directory);
         Files.createFile(directory.resolve(OWN));
         Path files = directory.resolve(SENT);
-        AppliedIndex place = maker.apply(files);
-        made = new Copy(place, list(files));
+        AppliedIndex position = creator.apply(files);
+        outgoing = new Snapshot(position, list(files));
       }
-      return made;
+      return outgoing;
     } catch (IOException e) {
       throw StoreErrors.io("copy the store", String.valueOf(e.getMessage()), e);
     } finally {
@@ -160,19 +160,19 @@ final class SnapshotTransfer implements StateMachineStorage {
   }
 
   /**
-   * Whether a copy is being sent: the log of the group must keep what came after it. Deletes a copy
-   * that is no longer needed. Never waits for a copy that is being made: that one waits for commits
-   * which the caller has to apply.
+   * Whether a copy is being sent: the log of the cluster must keep what came after it. Deletes a
+   * copy that is no longer needed. Never waits for a copy that is being made: that one waits for
+   * commits which the caller has to apply.
    */
   boolean isSending() {
     if (!changing.tryLock()) {
       return true;
     }
     try {
-      if (made == null || made.isUsed()) {
-        return made != null;
+      if (outgoing == null || outgoing.isUsed()) {
+        return outgoing != null;
       }
-      made = null;
+      outgoing = null;
       DurableFiles.deleteTree(directory);
       return false;
     } finally {
@@ -184,8 +184,8 @@ final class SnapshotTransfer implements StateMachineStorage {
   void withdraw() {
     changing.lock();
     try {
-      if (made != null) {
-        made = null;
+      if (outgoing != null) {
+        outgoing = null;
         DurableFiles.deleteTree(directory);
       }
     } finally {

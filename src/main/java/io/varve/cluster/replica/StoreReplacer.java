@@ -34,9 +34,9 @@ public final class StoreReplacer {
    * Replaces the store with a copy, which ends its quarantine. No entry may be applied meanwhile.
    * If the copy does not open, a store in quarantine stays closed.
    *
-   * @param putInPlace schedules the copy to be opened next
+   * @param putInPosition schedules the copy to be opened next
    */
-  void replace(Runnable putInPlace) {
+  void replace(Runnable putInPosition) {
     replacing.lock();
     try {
       long failedOpenings = store.quarantine().failedOpenings();
@@ -44,7 +44,7 @@ public final class StoreReplacer {
           .sessions()
           .whileClosed(
               _ -> {
-                putInPlace.run();
+                putInPosition.run();
                 return true;
               });
       if (store.quarantine().failedOpenings() != failedOpenings) {
@@ -69,7 +69,7 @@ public final class StoreReplacer {
         store.quarantine().markClosed();
         store.sessions().suspend(Quarantine.REFUSAL);
         store.stepDown();
-        store.copies().withdraw();
+        store.snapshots().withdraw();
       }
     } finally {
       replacing.unlock();

@@ -54,7 +54,7 @@ public final class CheckpointReader {
   }
 
   /** The highest revision that the store in {@code database} may have given out. */
-  long handedOut(Path database) {
+  long lastAssigned(Path database) {
     return reading(database, RestorePreparer::lastAssigned);
   }
 

@@ -69,7 +69,7 @@ final class CheckpointRestorer {
       disk.deleteTree(staging);
       copy(checkpoint, staging);
       RestoredCheckpoint restored =
-          swap.whileClosed(handedOut -> install(manifest, staging, mark, handedOut));
+          swap.whileClosed(lastAssigned -> install(manifest, staging, mark, lastAssigned));
       log.info(
           "Restored checkpoint {}: store {} at revision {}",
           restored.id(),
@@ -110,10 +110,10 @@ final class CheckpointRestorer {
   }
 
   private RestoredCheckpoint install(
-      CheckpointManifest manifest, Path staging, @Nullable String mark, long handedOut) {
+      CheckpointManifest manifest, Path staging, @Nullable String mark, long lastAssigned) {
     StoreId newId = newIds.get();
     Revision revision = new Revision(manifest.revision());
-    long above = Math.max(handedOut, manifest.ceiling());
+    long above = Math.max(lastAssigned, manifest.ceiling());
     Revision ceiling;
     disk.announce("prepare", staging);
     try (StorageService copy = engine.open(staging)) {
@@ -166,24 +166,24 @@ final class CheckpointRestorer {
    * Returns a revision above all that the store in the data directory, broken or not, may have
    * given out.
    */
-  long handedOutBefore(CheckpointManifest manifest) {
+  long revisionCeilingBefore(CheckpointManifest manifest) {
     long known =
         LongStream.of(
                 RestorePreparer.lastSynced(dataDirectory),
                 manifest.ceiling(),
-                handedOutByOldStore())
+                lastAssignedByOldStore())
             .max()
             .getAsLong();
     return Math.min(known + UNKNOWN_REVISIONS, Revision.MAX_VALUE);
   }
 
-  private long handedOutByOldStore() {
+  private long lastAssignedByOldStore() {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     if (!FileOperations.exists(database)) {
       return 0;
     }
     try {
-      return content.handedOut(database);
+      return content.lastAssigned(database);
     } catch (StoreException e) {
       log.warn("The store that is replaced cannot be read: {}", e.detail());
       return 0;

@@ -60,10 +60,10 @@ public final class CheckpointService {
   private final ReentrantLock running = new ReentrantLock();
 
   /** The checkpoints whose last verification has failed. */
-  private final Set<CheckpointId> damaged = ConcurrentHashMap.newKeySet();
+  private final Set<CheckpointId> corrupt = ConcurrentHashMap.newKeySet();
 
   /** The last checkpoint that was verified as sound. Written under {@link #running}. */
-  private @Nullable CheckpointId lastSound;
+  private @Nullable CheckpointId lastValid;
 
   private final AtomicLong verifyFailures = new AtomicLong();
 
@@ -126,8 +126,9 @@ public final class CheckpointService {
     disk.createDirectories(building);
     Path database = building.resolve(CheckpointVerifier.DATABASE);
     disk.announce("checkpoint", database);
-    CheckpointDescriptor made = store.get().checkpoint(database);
-    StateDigest digest = LowPriorityRunner.call(() -> verifyAndDigest(database, made.revision()));
+    CheckpointDescriptor created = store.get().checkpoint(database);
+    StateDigest digest =
+        LowPriorityRunner.call(() -> verifyAndDigest(database, created.revision()));
     SortedMap<String, String> sums = new TreeMap<>();
     long bytes = 0;
     for (var file : ChecksumFile.files(building).entrySet()) {
@@ -136,13 +137,14 @@ public final class CheckpointService {
     }
     CheckpointManifest manifest =
         new CheckpointManifest(
-            freeId(new CheckpointId(CheckpointId.stampOf(createdAt), made.revision().value(), 1)),
-            made.storeId().text(),
-            made.revision().value(),
-            made.ceiling().value(),
+            freeId(
+                new CheckpointId(CheckpointId.stampOf(createdAt), created.revision().value(), 1)),
+            created.storeId().text(),
+            created.revision().value(),
+            created.ceiling().value(),
             createdAt,
             origin,
-            made.formatVersion(),
+            created.formatVersion(),
             engine.version(),
             settings.varveVersion(),
             bytes,
@@ -223,16 +225,16 @@ public final class CheckpointService {
   private CheckpointVerification verify(CheckpointId id) {
     CheckpointVerification found = LowPriorityRunner.call(() -> verifier.verify(id, pathOf(id)));
     if (found.ok()) {
-      lastSound = id;
-      damaged.remove(id);
+      lastValid = id;
+      corrupt.remove(id);
     } else {
-      noteDamage(id, String.join(" ", found.problems()));
+      recordCorruption(id, String.join(" ", found.problems()));
     }
     return found;
   }
 
-  private void noteDamage(CheckpointId id, String problems) {
-    damaged.add(id);
+  private void recordCorruption(CheckpointId id, String problems) {
+    corrupt.add(id);
     verifyFailures.incrementAndGet();
     log.warn("Checkpoint {} is damaged: {}", id.text(), problems);
   }
@@ -244,7 +246,7 @@ public final class CheckpointService {
   public List<ScrubTask> scrubTasks() {
     CheckpointScrub scrub = new CheckpointScrub();
     return ids().stream()
-        .flatMap(id -> scrub.tasks(pathOf(id), problem -> noteDamage(id, problem)).stream())
+        .flatMap(id -> scrub.tasks(pathOf(id), problem -> recordCorruption(id, problem)).stream())
         .toList();
   }
 
@@ -263,12 +265,12 @@ public final class CheckpointService {
   }
 
   private void delete(CheckpointId id) {
-    Path doomed = settings.directory().resolve(id.text() + UNFINISHED);
-    disk.deleteTree(doomed);
-    disk.rename(pathOf(id), doomed);
+    Path obsolete = settings.directory().resolve(id.text() + UNFINISHED);
+    disk.deleteTree(obsolete);
+    disk.rename(pathOf(id), obsolete);
     disk.sync(settings.directory());
-    disk.deleteTree(doomed);
-    damaged.remove(id);
+    disk.deleteTree(obsolete);
+    corrupt.remove(id);
     log.info("Deleted checkpoint {}", id.text());
   }
 
@@ -281,25 +283,25 @@ public final class CheckpointService {
     return exclusively(
         () -> {
           List<CheckpointId> scheduled = byRevision().stream().filter(this::isScheduled).toList();
-          List<CheckpointId> doomed = new ArrayList<>(scheduled.stream().skip(keep).toList());
-          if (doomed.isEmpty()) {
+          List<CheckpointId> obsolete = new ArrayList<>(scheduled.stream().skip(keep).toList());
+          if (obsolete.isEmpty()) {
             return 0;
           }
           // Read now: damage to a file of the store also reaches every checkpoint that links to it.
           Predicate<Path> unchanged = CheckpointVerifier.unchanged();
           Predicate<CheckpointId> isIntact =
               id -> !hasOtherFormat(id) && LowPriorityRunner.call(() -> unchanged.test(pathOf(id)));
-          CheckpointId newestSound = newestSound(isIntact);
-          if (newestSound == null) {
+          CheckpointId newestValid = newestValid(isIntact);
+          if (newestValid == null) {
             return 0;
           }
-          doomed.remove(newestSound);
+          obsolete.remove(newestValid);
           scheduled.stream()
-              .filter(id -> !damaged.contains(id) && isIntact.test(id))
+              .filter(id -> !corrupt.contains(id) && isIntact.test(id))
               .limit(keep)
-              .forEach(doomed::remove);
-          doomed.reversed().forEach(this::delete);
-          return doomed.size();
+              .forEach(obsolete::remove);
+          obsolete.reversed().forEach(this::delete);
+          return obsolete.size();
         });
   }
 
@@ -323,10 +325,10 @@ public final class CheckpointService {
     return manifest != null && !StoreFormat.isKnown(manifest.formatVersion());
   }
 
-  private @Nullable CheckpointId newestSound(Predicate<CheckpointId> isIntact) {
+  private @Nullable CheckpointId newestValid(Predicate<CheckpointId> isIntact) {
     for (CheckpointId id : byRevision()) {
-      boolean wasSound = id.equals(lastSound) && !damaged.contains(id);
-      if ((wasSound && isIntact.test(id)) || (!hasOtherFormat(id) && verify(id).ok())) {
+      boolean wasValid = id.equals(lastValid) && !corrupt.contains(id);
+      if ((wasValid && isIntact.test(id)) || (!hasOtherFormat(id) && verify(id).ok())) {
         return id;
       }
     }
@@ -348,7 +350,7 @@ public final class CheckpointService {
           CheckpointId found = require(id);
           precondition.run();
           return restorer.restore(
-              requireSound(found), pathOf(found), restorer.mark(), lockedWhileClosed(swap));
+              requireValid(found), pathOf(found), restorer.mark(), lockedWhileClosed(swap));
         });
   }
 
@@ -360,14 +362,14 @@ public final class CheckpointService {
     Path database = settings.dataDirectory().resolve(DataDirectoryRestore.DATABASE);
     return work ->
         swap.whileClosed(
-            handedOut -> {
+            lastAssigned -> {
               try (CheckpointEngine.Lock _ = engine.lock(database)) {
-                return work.apply(handedOut);
+                return work.apply(lastAssigned);
               }
             });
   }
 
-  private CheckpointManifest requireSound(CheckpointId id) {
+  private CheckpointManifest requireValid(CheckpointId id) {
     CheckpointVerification found = verify(id);
     CheckpointManifest manifest = ManifestFile.read(pathOf(id));
     if (!found.ok() || manifest == null) {
@@ -418,14 +420,14 @@ public final class CheckpointService {
       return null;
     }
     CheckpointId found = require(id);
-    CheckpointManifest manifest = requireSound(found);
-    long handedOut = restorer.handedOutBefore(manifest);
+    CheckpointManifest manifest = requireValid(found);
+    long lastAssigned = restorer.revisionCeilingBefore(manifest);
     String mark = restorer.mark();
     return restorer.restore(
         manifest,
         pathOf(found),
         mark == null ? id : mark + '\n' + id,
-        work -> work.apply(handedOut)); // the store is not open
+        work -> work.apply(lastAssigned)); // the store is not open
   }
 
   /**
@@ -446,14 +448,14 @@ public final class CheckpointService {
       return mark != null;
     }
     // A setting that was left in place would otherwise replace a sound store.
-    if (mark.isEmpty() || mark.lines().anyMatch(line -> mayBeDamaged(line, id))) {
+    if (mark.isEmpty() || mark.lines().anyMatch(line -> mayBeCorrupt(line, id))) {
       throw StoreErrors.restoredUnknown(restorer.markFile().toString(), id);
     }
     return false;
   }
 
   /** Whether a line of the file RESTORED is no id, or is {@code id} cut short or with one error. */
-  private boolean mayBeDamaged(String line, String id) {
+  private boolean mayBeCorrupt(String line, String id) {
     CheckpointId other = CheckpointId.parse(line);
     if (other == null || FileOperations.isDirectory(pathOf(other))) {
       return other == null;

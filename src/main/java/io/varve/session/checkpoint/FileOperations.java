@@ -35,22 +35,22 @@ final class FileOperations {
   private static final int BUFFER_BYTES = 256 * 1024;
 
   /** Is notified before every step, and may stop the work there by throwing. */
-  interface Watch {
+  interface StepListener {
     void before(String what, Path path);
   }
 
   /** The file system without a watch. */
   static final FileOperations REAL = new FileOperations((_, _) -> {});
 
-  private final Watch watch;
+  private final StepListener listener;
 
-  FileOperations(Watch watch) {
-    this.watch = watch;
+  FileOperations(StepListener watch) {
+    this.listener = watch;
   }
 
   /** Announces a step that is not performed by this class. */
   void announce(String what, Path path) {
-    watch.before(what, path);
+    listener.before(what, path);
   }
 
   /** Creates a directory and its parents unless they exist. */
@@ -253,7 +253,7 @@ final class FileOperations {
   }
 
   private void run(String what, Path path, Step step) {
-    watch.before(what, path);
+    listener.before(what, path);
     try {
       step.run();
     } catch (IOException e) {

@@ -129,7 +129,7 @@ final class ClusterController {
   @PostMapping(path = "/v1/admin/cluster/transfer", consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void transferLeadership(@RequestBody NextLeader next) {
-    member().transfer(next.to());
+    member().transferLeadershipTo(next.to());
   }
 
   @Schema(name = "Cluster", description = "A group of nodes that hold the same store.")
@@ -155,7 +155,7 @@ final class ClusterController {
       @Schema(description = "The nodes of the group.") List<MemberJson> members) {
     static ClusterJson of(ClusterStatus status) {
       return new ClusterJson(
-          status.group(),
+          status.clusterName(),
           status.nodeId(),
           status.state(),
           status.term(),
@@ -201,7 +201,7 @@ final class ClusterController {
           member.id(),
           member.address().getHostString() + ":" + member.address().getPort(),
           member.http(),
-          status.missing(),
+          status.missingEntries(),
           status.silentMs() == null ? null : Duration.ofMillis(status.silentMs()),
           status.state(),
           status.isReachable());

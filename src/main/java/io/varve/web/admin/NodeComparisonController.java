@@ -53,7 +53,7 @@ final class NodeComparisonController {
       throw StoreErrors.of(
           ErrorCode.NOT_FOUND, "This store is in no cluster: varve.cluster.enabled is not set.");
     }
-    return ComparisonJson.of(pools.job(node::compare));
+    return ComparisonJson.of(pools.job(node::compareStores));
   }
 
   @Schema(name = "NodeComparison", description = "The digests of all nodes at one revision.")

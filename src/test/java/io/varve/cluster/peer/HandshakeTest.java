@@ -16,14 +16,14 @@ final class HandshakeTest {
   private static final Member ASKED =
       new Member("n2", InetSocketAddress.createUnresolved("10.0.0.2", 9600), "10.0.0.2:8080");
 
-  private static Handshake greeting(int format, String group, String id, boolean isInGroup) {
+  private static Handshake handshake(int format, String cluster, String id, boolean isInCluster) {
     return new Handshake(
         format,
-        group,
+        cluster,
         id,
         "a1",
         "process",
-        isInGroup,
+        isInCluster,
         List.of("n1=a", "n2=b"),
         0,
         MemberState.FOLLOWER,
@@ -32,37 +32,37 @@ final class HandshakeTest {
         ShutdownPhase.RUNNING);
   }
 
-  private static final Handshake HERE = greeting(1, "varve", "n1", false);
+  private static final Handshake HERE = handshake(1, "varve", "n1", false);
 
   private static @Nullable String objection(Handshake other) {
-    return other.objection(ASKED, HERE);
+    return other.incompatibility(ASKED, HERE);
   }
 
   @Test
   void whatFits_hasNoObjection() {
-    assertThat(objection(greeting(1, "varve", "n2", false))).isNull();
-    assertThat(objection(greeting(1, "varve", "n2", true))).isNull();
+    assertThat(objection(handshake(1, "varve", "n2", false))).isNull();
+    assertThat(objection(handshake(1, "varve", "n2", true))).isNull();
   }
 
   @Test
   void whatDoesNotFit_isToldWithWhatToDo() {
-    assertThat(objection(greeting(1, "varve", "n3", false)))
+    assertThat(objection(handshake(1, "varve", "n3", false)))
         .contains("Node n3 answers in the place of node n2", "varve.cluster.node-id");
-    assertThat(objection(greeting(1, "other", "n2", false))).contains("varve.cluster.name");
-    assertThat(objection(greeting(2, "varve", "n2", false))).contains("install the same");
+    assertThat(objection(handshake(1, "other", "n2", false))).contains("varve.cluster.name");
+    assertThat(objection(handshake(2, "varve", "n2", false))).contains("install the same");
   }
 
   @Test
-  void greeting_comesAsItWasSent_withTheDifferenceOfTheClocks() throws IOException {
-    Handshake sent = greeting(1, "varve", "n2", true);
+  void handshake_comesAsItWasSent_withTheDifferenceOfTheClocks() throws IOException {
+    Handshake sent = handshake(1, "varve", "n2", true);
     assertThat(Handshake.decode(sent.encode(1_000), 900, 1_100)).isEqualTo(sent);
     assertThat(Handshake.decode(sent.encode(1_000), 1_200, 1_300).aheadMs()).isEqualTo(-200);
     assertThat(Handshake.decode(sent.encode(1_000), 700, 800).aheadMs()).isEqualTo(200);
-    assertThat(Handshake.decode(sent.encode(20_000), 700, 800).isClockApart()).isTrue();
+    assertThat(Handshake.decode(sent.encode(20_000), 700, 800).isClockSkewed()).isTrue();
   }
 
   @Test
-  void greeting_ofAVersionThatTellsNoState_holdsNothingBack() throws IOException {
+  void handshake_ofAVersionThatTellsNoState_holdsNothingBack() throws IOException {
     byte[] bytes = HERE.encode(1_000);
     int added =
         Short.BYTES

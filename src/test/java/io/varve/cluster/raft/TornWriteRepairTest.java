@@ -62,7 +62,7 @@ final class TornWriteRepairTest {
   }
 
   private void mend(long flushedIndex) throws IOException {
-    TornWriteRepair.mend(LogSegmentPath.matchLogSegment(file), flushedIndex);
+    TornWriteRepair.repair(LogSegmentPath.matchLogSegment(file), flushedIndex);
   }
 
   private List<Long> indices() throws IOException {

@@ -18,11 +18,11 @@ public final class ReplicaTestAccess {
   }
 
   public static void installSnapshot(ReplicatedStore store) {
-    store.takeCopy();
+    store.installSnapshot();
   }
 
   /** Creates a snapshot as Ratis does for a member that is far behind. */
   public static List<FileInfo> createSnapshot(ReplicatedStore store) {
-    return store.copies().at(store.position().flushed()).getFiles();
+    return store.snapshots().at(store.position().flushed()).getFiles();
   }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes of the role of a store, with the test in place of the group. */
+/** Changes of the role of a store, with the test in place of the cluster. */
 @Timeout(120)
 final class ReplicatedStoreTest {
   private final ReplicatedStore store;
@@ -41,7 +41,7 @@ final class ReplicatedStoreTest {
   private long index;
 
   @GuardedBy("this")
-  private long groupTerm;
+  private long clusterTerm;
 
   ReplicatedStoreTest(@TempDir Path home) {
     store = new ReplicatedStore(home, settingsOfOne(home));
@@ -78,7 +78,7 @@ final class ReplicatedStoreTest {
   }
 
   /**
-   * Lets the store lead a group that accepts each proposal. Ratis applies entries and announces a
+   * Lets the store lead a cluster that accepts each proposal. Ratis applies entries and announces a
    * leader on one thread, so no entry of an earlier term comes after this. Here the lock does that:
    * a new leader proposes its retention in the background, which can outlast its term.
    */
@@ -88,11 +88,11 @@ final class ReplicatedStoreTest {
   }
 
   private synchronized void begin(long term) {
-    groupTerm = term;
+    clusterTerm = term;
   }
 
   private synchronized void accept(Proposal own) {
-    store.apply(TermIndex.valueOf(groupTerm, ++index), own.entry(), own);
+    store.apply(TermIndex.valueOf(clusterTerm, ++index), own.entry(), own);
   }
 
   private Revision put(String key) {
@@ -124,7 +124,7 @@ final class ReplicatedStoreTest {
     assertThat(store.isLeading()).isTrue();
   }
 
-  /** Nothing would end that lead while the group is idle. */
+  /** Nothing would end that lead while the cluster is idle. */
   @Test
   void lead_afterTheStepDownFromItsTerm_doesNothing() {
     store.stepDown();
@@ -132,10 +132,10 @@ final class ReplicatedStoreTest {
     assertThat(store.isLeading()).isFalse();
   }
 
-  /** An ended store skips entries, so its records would not follow those of the group. */
+  /** An ended store skips entries, so its records would not follow those of the cluster. */
   @Test
   void lead_afterTheEnd_doesNothing() {
-    store.end();
+    store.stopApplying();
     lead(1);
     assertThat(store.isLeading()).isFalse();
   }

@@ -38,7 +38,7 @@ final class CheckpointCrashTest {
   }
 
   /** Lets so many steps pass, then ends the process: no step after that is taken either. */
-  private final class CrashingWatch implements FileOperations.Watch {
+  private final class CrashingWatch implements FileOperations.StepListener {
     private int left;
 
     CrashingWatch(int left) {
@@ -55,7 +55,7 @@ final class CheckpointCrashTest {
   }
 
   /** Lets so many steps pass, fails one, and is well again. */
-  private static final class FailingWatch implements FileOperations.Watch {
+  private static final class FailingWatch implements FileOperations.StepListener {
     private int left;
 
     FailingWatch(int left) {

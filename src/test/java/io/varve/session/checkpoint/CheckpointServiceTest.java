@@ -183,9 +183,9 @@ final class CheckpointServiceTest {
     files.put(ChecksumFile.NAME, checkpoint.resolve(ChecksumFile.NAME));
     long revision = fixture.put("k", "running");
     for (Path file : files.values()) {
-      byte[] sound = Files.readAllBytes(file);
+      byte[] valid = Files.readAllBytes(file);
       for (double share : new double[] {0, 0.3, 0.5, 0.77, 1}) {
-        byte[] damaged = sound.clone();
+        byte[] damaged = valid.clone();
         if (damaged.length == 0) {
           damaged = new byte[1];
         } else {
@@ -201,7 +201,7 @@ final class CheckpointServiceTest {
                 () -> service.restore(manifest.id(), () -> {}, fixture));
         assertThat(refused.context()).containsEntry("checkpoint", manifest.id());
       }
-      replace(file, sound);
+      replace(file, valid);
     }
     assertThat(fixture.swaps).isZero();
     assertThat(fixture.store().visible().value()).isEqualTo(revision);
