@@ -45,8 +45,8 @@ final class DiskFullIT {
             disk,
             "server",
             List.of(),
-            "--varve.disk.check-interval=20ms",
-            "--varve.reopen.first-pause=50ms",
+            "--varve.testing.monitor-interval=20ms",
+            "--varve.testing.reopen-delay=50ms",
             "--varve.flush.interval=1s",
             "--varve.prune.interval=1s",
             // The shares of the disk that small ones have by themselves, see
@@ -179,7 +179,7 @@ final class DiskFullIT {
     Path ballast = disk.resolve("ballast");
     fill(ballast);
     Files.createSymbolicLink(temp.resolve("data"), disk.resolve("data")); // its output needs room
-    server = ServerProcess.start(temp, "again", List.of(), "--varve.reopen.first-pause=50ms");
+    server = ServerProcess.start(temp, "again", List.of(), "--varve.testing.reopen-delay=50ms");
     api = server.api();
 
     assertReadable(List.of("before"));

@@ -57,7 +57,8 @@ public final class AccessConfiguration {
 
   @Bean
   AuditLogFile auditLogFile(AuditProperties properties) {
-    return AuditLogFile.open(properties);
+    return AuditLogFile.open(
+        properties.file(), properties.maxFileSize().toBytes(), properties.maxTotalSize().toBytes());
   }
 
   /** The tokens of mode "token"; none in any other mode. */

@@ -13,6 +13,7 @@ import ch.qos.logback.core.util.FileSize;
 import io.varve.security.AccessException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -32,12 +33,16 @@ final class AuditLogFile implements AutoCloseable {
     this.appender = appender;
   }
 
-  /** Opens the audit log; throws {@link AccessException} if it cannot be written. */
-  static AuditLogFile open(AuditProperties properties) {
+  /**
+   * Opens the audit log in {@code file}, or on the standard output if that is null. Throws {@link
+   * AccessException} if it cannot be written.
+   */
+  static AuditLogFile open(@Nullable Path file, long maxFileBytes, long maxTotalBytes) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    Path file = properties.file();
     OutputStreamAppender<ILoggingEvent> appender =
-        file == null ? new ConsoleAppender<>() : rolling(context, file, properties);
+        file == null
+            ? new ConsoleAppender<>()
+            : rolling(context, file, maxFileBytes, maxTotalBytes);
     appender.setContext(context);
     appender.setName(LOGGER);
     appender.setEncoder(lines(context));
@@ -56,15 +61,15 @@ final class AuditLogFile implements AutoCloseable {
   }
 
   private static RollingFileAppender<ILoggingEvent> rolling(
-      LoggerContext context, Path file, AuditProperties properties) {
+      LoggerContext context, Path file, long maxFileBytes, long maxTotalBytes) {
     RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
     appender.setFile(file.toString());
     SizeAndTimeBasedRollingPolicy<ILoggingEvent> policy = new SizeAndTimeBasedRollingPolicy<>();
     policy.setContext(context);
     policy.setParent(appender);
     policy.setFileNamePattern(file + ".%d{yyyy-MM-dd,UTC}.%i.gz");
-    policy.setMaxFileSize(new FileSize(properties.maxFileSize().toBytes()));
-    policy.setTotalSizeCap(new FileSize(properties.maxTotalSize().toBytes()));
+    policy.setMaxFileSize(new FileSize(maxFileBytes));
+    policy.setTotalSizeCap(new FileSize(maxTotalBytes));
     // In days. The size is the limit; but Logback looks for a file of each day at every change.
     policy.setMaxHistory(MAX_DAYS);
     policy.start();

@@ -10,9 +10,9 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Settings of the audit log.
  *
- * @param file file to which the audit log is appended; standard output unless it is set
- * @param maxFileSize size at which a new file is begun and the full one is compressed
- * @param maxTotalSize size of all full files together; above it the oldest are deleted
+ * @param file file of the audit log; standard output by default
+ * @param maxFileSize size at which the audit log file is rotated and compressed
+ * @param maxTotalSize total size of rotated files, above which the oldest are deleted
  */
 @Validated
 @ConfigurationProperties("varve.audit")

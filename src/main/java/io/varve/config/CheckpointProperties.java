@@ -14,11 +14,10 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Settings of checkpoints, which are copies of the store.
  *
- * @param dir directory of the checkpoints; "checkpoints" in the data directory unless it is set;
- *     files are linked on the file system of the store, and copied to any other
+ * @param dir directory of the checkpoints; "checkpoints" in varve.data-dir by default
  * @param interval time between two scheduled checkpoints; 0s for none
- * @param keep number of scheduled checkpoints to keep; those made on request always stay
- * @param verify whether each is verified once it is made
+ * @param keep scheduled checkpoints to retain; those created on request always stay
+ * @param verify whether each checkpoint is verified after it is created
  */
 @Validated
 @ConfigurationProperties("varve.checkpoint")

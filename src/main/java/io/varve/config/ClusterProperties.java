@@ -25,29 +25,24 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * Settings of a cluster of nodes that hold the same store. Not bound for a single store without a
- * members file.
+ * Settings of a cluster, whose nodes replicate one store. Not bound for a standalone store without
+ * a members file.
  *
  * @param enabled whether this node is a member of a cluster
  * @param name name of the cluster, the same on all members
- * @param nodeId id of this node, one of the members
- * @param members initial members of the cluster, each as id=host:port with its port for the other
- *     members; followed by /port if its HTTP port differs from that of this node
- * @param membersFile file that lists the members in the same way, and is read again when it
- *     changes; the leader adds and removes nodes to match it. Replaces enabled and members
- * @param port port on which this node listens for the other members; taken from the members unless
- *     it is set, for instance if they reach this node through another address
- * @param dir directory of the cluster's log; "raft" in the data directory unless it is set
- * @param electionTimeout how long a node hears nothing from its leader before it starts an election
+ * @param nodeId id of this node among the members
+ * @param members initial members, each as id=host:port; append /port for a different HTTP port
+ * @param membersFile file of members that the leader applies continually; replaces enabled and
+ *     members
+ * @param port port on which this node listens for members; from members by default
+ * @param dir directory of the Raft log; "raft" in varve.data-dir by default
+ * @param electionTimeout how long a follower waits for its leader before starting an election
  * @param maxLag lag behind the leader above which a node is not ready
- * @param leaderLease whether the leader answers reads for 100 ms after a majority has confirmed it;
- *     if false, each read waits for a confirmation, and relies on no clock
- * @param compareInterval how often the leader compares the stores of all nodes; 0 turns that off
- * @param stopTimeout how long a node that is told to stop waits until the others have a majority
- *     without it; 0 stops it at once
- * @param sslBundle SSL bundle (spring.ssl.bundle) with which nodes authenticate each other;
- *     required if they communicate over a network
- * @param allowUnencrypted whether nodes may communicate over a network without an SSL bundle
+ * @param leaderLease whether the leader serves reads for 100 ms after a majority's confirmation
+ * @param compareInterval how often the leader compares the stores of all nodes; 0 for never
+ * @param stopTimeout how long a stopping node waits for a majority without it
+ * @param sslBundle SSL bundle with which nodes authenticate each other; required beyond loopback
+ * @param allowUnencrypted whether nodes may communicate beyond loopback without an SSL bundle
  */
 @Validated
 @ConfigurationProperties("varve.cluster")

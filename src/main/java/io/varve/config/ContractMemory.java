@@ -8,8 +8,12 @@ import org.slf4j.LoggerFactory;
  * Fits running contracts into the heap. Gas bounds the memory of one execution, so the number of
  * threads bounds that of all. Calls get a quarter of the heap, and so do the transactions of a
  * block.
+ *
+ * @param gasCap the most gas of one call
+ * @param maxResponseBytes the largest response, which bounds a trace
  */
-record ContractMemory(long heapBytes) {
+public record ContractMemory(
+    long heapBytes, Fork fork, long blockGasLimit, long gasCap, long maxResponseBytes) {
   private static final Logger log = LoggerFactory.getLogger(ContractMemory.class);
 
   /** The most heap that a unit of gas buys, which it does in a loop of TSTORE; measured. */
@@ -19,22 +23,20 @@ record ContractMemory(long heapBytes) {
   private static final long OSAKA_TRANSACTION_GAS = 1 << 24;
 
   /** Returns how many of the {@code wanted} threads may run the transactions of a block. */
-  int blockThreads(EvmProperties evm, int wanted) {
-    return threads("varve.evm.block.gas-limit", BYTES_PER_GAS * transactionGas(evm), wanted);
+  int blockThreads(int wanted) {
+    return threads("varve.evm.block.gas-limit", BYTES_PER_GAS * transactionGas(), wanted);
   }
 
   /** Returns how many of the {@code wanted} threads may run calls, each with a trace. */
-  int callThreads(EvmProperties evm, int wanted) {
-    long gas = Math.max(evm.call().gasCap(), transactionGas(evm));
-    return threads(
-        "varve.evm.call.gas-cap",
-        BYTES_PER_GAS * gas + evm.rpc().maxResponseBytes().toBytes(),
-        wanted);
+  int callThreads(int wanted) {
+    long gas = Math.max(gasCap, transactionGas());
+    return threads("varve.evm.call.gas-cap", BYTES_PER_GAS * gas + maxResponseBytes, wanted);
   }
 
-  private static long transactionGas(EvmProperties evm) {
-    long ofBlock = evm.block().gasLimit();
-    return evm.fork().isAtLeast(Fork.OSAKA) ? Math.min(ofBlock, OSAKA_TRANSACTION_GAS) : ofBlock;
+  private long transactionGas() {
+    return fork.isAtLeast(Fork.OSAKA)
+        ? Math.min(blockGasLimit, OSAKA_TRANSACTION_GAS)
+        : blockGasLimit;
   }
 
   private int threads(String setting, long eachBytes, int wanted) {

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.varve.model.StoreErrors;
+import io.varve.session.checkpoint.CheckpointSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,13 +17,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates the data directory, and rejects one that belongs to something else. */
 final class DataDirectory {
-  private static final Set<String> OURS = Set.of("db", "log", "SYNCED", "checkpoints", "raft");
+  private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
+
+  private static final Set<String> STORE_NAMES =
+      Set.of("db", "log", "SYNCED", "checkpoints", "raft");
 
   /** Left behind if a restore, or a copy from another node, was interrupted. */
-  private static final Set<String> OURS_FOR_A_MOMENT =
+  private static final Set<String> TEMPORARY_NAMES =
       Set.of("db.old", "restore.ready", "restore.tmp", "group-copy", "group-copy.tmp", "repair");
 
   /** Exists at the root of a dedicated file system. */
@@ -32,7 +38,10 @@ final class DataDirectory {
 
   private DataDirectory() {}
 
-  /** Throws {@code DATA_DIRECTORY_NOT_WRITABLE} or {@code NOT_A_VARVE_STORE}. */
+  /**
+   * Creates the directory if needed. Throws {@code DATA_DIRECTORY_NOT_WRITABLE} or {@code
+   * NOT_A_VARVE_STORE}.
+   */
   static void prepare(Path directory) {
     try {
       Files.createDirectories(directory);
@@ -42,10 +51,11 @@ final class DataDirectory {
       Set<String> names = names(directory);
       names.remove(LOST_AND_FOUND);
       if (!names.isEmpty()
-          && Collections.disjoint(names, OURS)
-          && Collections.disjoint(names, OURS_FOR_A_MOMENT)) {
+          && Collections.disjoint(names, STORE_NAMES)
+          && Collections.disjoint(names, TEMPORARY_NAMES)) {
         throw StoreErrors.notAVarveStore(
-            directory.toString(), "it is not empty and holds none of " + new TreeSet<>(OURS) + ".");
+            directory.toString(),
+            "it is not empty and holds none of " + new TreeSet<>(STORE_NAMES) + ".");
       }
     } catch (IOException e) {
       throw StoreErrors.notWritable(directory.toString(), e);
@@ -73,7 +83,7 @@ final class DataDirectory {
    */
   static long diskBytes(Path directory) {
     try {
-      long bytes = Files.getFileStore(nearest(directory)).getTotalSpace();
+      long bytes = Files.getFileStore(nearestExisting(directory)).getTotalSpace();
       return bytes > 0 ? bytes : Long.MAX_VALUE;
     } catch (IOException _) {
       return Long.MAX_VALUE;
@@ -81,7 +91,7 @@ final class DataDirectory {
   }
 
   /** Returns the directory itself, or its nearest ancestor that exists. */
-  static Path nearest(Path directory) {
+  static Path nearestExisting(Path directory) {
     Path found = directory.toAbsolutePath();
     while (!Files.exists(found) && found.getParent() != null) {
       found = found.getParent();
@@ -94,6 +104,31 @@ final class DataDirectory {
       return entries
           .map(entry -> String.valueOf(entry.getFileName()))
           .collect(Collectors.toCollection(TreeSet::new));
+    }
+  }
+
+  /** Returns the directory of RocksDB in the data directory {@code directory}. */
+  public static Path database(Path directory) {
+    return directory.resolve("db");
+  }
+
+  /** Logs a warning if checkpoints cannot use hard links to the files of the store. */
+  public static void warnIfCheckpointsAreCopies(CheckpointSettings settings) {
+    try {
+      Path checkpoints = nearestExisting(settings.directory().toAbsolutePath().normalize());
+      Path data = nearestExisting(settings.dataDirectory().toAbsolutePath().normalize());
+      if (!Files.getFileStore(checkpoints).equals(Files.getFileStore(data))) {
+        log.warn(
+            "Checkpoints in {} are on another file system than the store, so each is a full copy."
+                + " For hard links, set varve.checkpoint.dir to a directory on the store's file"
+                + " system.",
+            settings.directory());
+      }
+    } catch (IOException e) {
+      log.warn(
+          "Cannot determine the file system of {}; checkpoints may be full copies.",
+          settings.directory(),
+          e);
     }
   }
 }

@@ -43,7 +43,7 @@ final class EvmConfiguration {
     memory.checkPartOfHeap("varve.evm.mempool.max-bytes", evm.mempool().maxBytes());
     memory.checkPartOfHeap("varve.evm.rpc.max-response-bytes", evm.rpc().maxResponseBytes());
     int processors = Runtime.getRuntime().availableProcessors();
-    return evm.toSettings(new ContractMemory(memory.heapBytes()).blockThreads(evm, processors));
+    return evm.toSettings(evm.toMemoryBudget(memory.heapBytes()).blockThreads(processors));
   }
 
   @Bean
@@ -53,8 +53,7 @@ final class EvmConfiguration {
       WebLimits limits,
       Bulkheads admission,
       WorkPools shared) {
-    int callThreads =
-        new ContractMemory(memory.heapBytes()).callThreads(evm, limits.pools().work());
+    int callThreads = evm.toMemoryBudget(memory.heapBytes()).callThreads(limits.pools().work());
     return new EvmPools(callThreads, limits, admission, shared);
   }
 

@@ -26,16 +26,16 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Settings of the chain of this service.
  *
- * @param enabled whether the service runs a chain of Ethereum contracts, see docs/use/evm.md
- * @param chain name of the chain; its keys are below evm/NAME/, and its endpoint is /v1/evm/NAME
- * @param chainId id that transactions for this chain are signed with (EIP-155)
- * @param fork rules of the machine: shanghai, cancun, prague or osaka
- * @param dev whether the chain has funded accounts with public keys, and the methods that mine,
- *     revert and move the time
- * @param stateRoot whether the chain keeps a Merkle-Patricia trie, for state roots and eth_getProof
- * @param directWrites whether the other calls of the API may write the keys of the chain
- * @param port a second port, which serves only the JSON-RPC, at the path /
- * @param balances wei that accounts have in the first block, by address
+ * @param enabled whether the service runs a chain of Ethereum contracts
+ * @param chain name of the chain, in its prefix evm/NAME/ and endpoint /v1/evm/NAME
+ * @param chainId chain id with which transactions are signed (EIP-155)
+ * @param fork hard fork: shanghai, cancun, prague or osaka
+ * @param dev whether the chain has publicly known funded accounts and the evm_* methods
+ * @param stateRoot whether the chain maintains a Merkle-Patricia trie, for state roots and
+ *     eth_getProof
+ * @param directWrites whether the key-value API may write the keys of the chain
+ * @param port additional port that serves only JSON-RPC, at the path /
+ * @param balances genesis balances in wei, by address
  */
 @Validated
 @ConfigurationProperties("varve.evm")
@@ -70,13 +70,12 @@ public record EvmProperties(
   /**
    * Settings of blocks.
    *
-   * @param interval time between two blocks; with 0, each transaction gets a block at once
-   * @param maxTransactions transactions of a block at most
-   * @param gasLimit gas of a block at most
-   * @param baseFee wei that each unit of gas costs at least; it does not change with the load
-   * @param coinbase address that receives the tips; the zero address unless set
-   * @param threads threads that run the transactions of a block; unless set, one for each
-   *     processor, or fewer in a small heap
+   * @param interval time between two blocks; 0 mines each transaction at once
+   * @param maxTransactions maximum transactions of a block
+   * @param gasLimit maximum gas of a block
+   * @param baseFee fixed base fee in wei per gas
+   * @param coinbase address that receives the tips; the zero address by default
+   * @param threads threads that execute a block; by default one per processor, heap permitting
    */
   public record Block(
       @NotNull @DurationMin @DurationMax(days = 1) @DefaultValue("0s") Duration interval,
@@ -100,11 +99,11 @@ public record EvmProperties(
   /**
    * Limits on transactions that wait for a block.
    *
-   * @param maxCount transactions that may wait for a block
-   * @param maxBytes bytes of all waiting transactions
-   * @param maxPerAccount waiting transactions of one sender
-   * @param maxTransactionBytes bytes of one signed transaction
-   * @param expiry how long a transaction may wait, for instance behind a gap in the nonces
+   * @param maxCount maximum transactions in the mempool
+   * @param maxBytes maximum bytes of all transactions in the mempool
+   * @param maxPerAccount maximum transactions of one sender in the mempool
+   * @param maxTransactionBytes maximum size of one signed transaction
+   * @param expiry how long a transaction may wait in the mempool
    */
   public record Mempool(
       @Min(1) @DefaultValue("5000") int maxCount,
@@ -127,10 +126,10 @@ public record EvmProperties(
   /**
    * Limits on calls that read the chain.
    *
-   * @param gasCap gas of one eth_call, estimate or traced call
-   * @param timeout how long one such call, or a search for logs, may run
-   * @param maxLogs logs in one result
-   * @param maxLogBytes bytes of the logs in one result
+   * @param gasCap maximum gas of one eth_call, estimate or trace
+   * @param timeout maximum duration of one call or log search
+   * @param maxLogs maximum logs in one result
+   * @param maxLogBytes maximum bytes of the logs in one result
    */
   public record Call(
       @Min(TRANSFER_GAS) @Max(MAX_GAS) @DefaultValue("50000000") long gasCap,
@@ -147,13 +146,13 @@ public record EvmProperties(
   /**
    * Limits on requests of JSON-RPC.
    *
-   * @param maxBatch calls in one request
-   * @param maxRequestBytes bytes of a request
-   * @param maxResponseBytes bytes of all results of a request; it bounds traces too
-   * @param timeout age of a request after which none of its calls begins
-   * @param maxFilters filters of all callers together
-   * @param maxFiltersPerCaller filters of one caller; without tokens all callers count as one
-   * @param filterExpiry how long an unused filter is kept
+   * @param maxBatch maximum calls in one JSON-RPC request
+   * @param maxRequestBytes maximum size of a JSON-RPC request
+   * @param maxResponseBytes maximum size of a JSON-RPC response, traces included
+   * @param timeout age of a request after which none of its calls starts
+   * @param maxFilters maximum filters of all callers
+   * @param maxFiltersPerCaller maximum filters per caller
+   * @param filterExpiry how long an unused filter is retained
    */
   public record Rpc(
       @Min(1) @Max(10_000) @DefaultValue("1000") int maxBatch,
@@ -191,6 +190,12 @@ public record EvmProperties(
         block.toSettings(blockThreads),
         mempool.toSettings(),
         call.toSettings());
+  }
+
+  /** Returns how many threads may execute contracts in a heap of {@code heapBytes}. */
+  public ContractMemory toMemoryBudget(long heapBytes) {
+    return new ContractMemory(
+        heapBytes, fork, block.gasLimit(), call.gasCap(), rpc.maxResponseBytes().toBytes());
   }
 
   private Map<Address, BigInteger> genesis() {

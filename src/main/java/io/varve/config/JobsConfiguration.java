@@ -37,12 +37,12 @@ final class JobsConfiguration {
   private static final int PHASE = 0;
 
   @Bean
-  JobIntervals jobIntervals(StoreProperties store, TransactionProperties transactions) {
+  JobIntervals jobIntervals(StoreProperties store) {
     return new JobIntervals(
         store.flush().interval(),
         store.prune().interval(),
-        transactions.expireInterval(),
-        store.disk().checkInterval());
+        store.testing().expiryInterval(),
+        store.testing().monitorInterval());
   }
 
   @Bean
@@ -147,7 +147,6 @@ final class JobsConfiguration {
   /** Connects the flush signal to the flush job, once both exist. */
   @Bean
   ApplicationRunner flushWakeUp(
-      StoreProperties store,
       FlushSignal signal,
       JobRunner<FlushResult> runner,
       @Qualifier(JobSchedules.FLUSH_SCHEDULER) ThreadPoolTaskScheduler scheduler) {
@@ -164,9 +163,6 @@ final class JobsConfiguration {
                   });
             }
           });
-      if (store.flush().onStart()) {
-        wake(scheduler, runner::runNext);
-      }
     };
   }
 

@@ -22,18 +22,14 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Limits on requests. GET /v1/limits reports them to clients.
  *
- * @param keyBytes bytes of a key
- * @param valueBytes bytes of a value
- * @param requestBytes bytes of a JSON body, and of a line of a bulk load; 24MB unless it is set, or
- *     as much as the largest value needs in base64
- * @param resultBytes bytes of keys and values in one answer to a transaction or a history
+ * @param keyBytes maximum size of a key
+ * @param valueBytes maximum size of a value
+ * @param requestBytes maximum JSON body or bulk line; by default 24MB, more for larger values
+ * @param resultBytes maximum keys and values in a transaction or history response, in bytes
  * @param pageBytes bytes of keys and values at which a page ends
- * @param pageEntries most entries of a page
- * @param pageEntriesDefault entries of a page unless the request sets them
- * @param bytesInFlight bytes of bodies and answers that all requests together may hold; a quarter
- *     of the heap unless it is set
- * @param requestBodyTimeout how long the body of a request may take to arrive; does not apply to
- *     bulk loads
+ * @param pageEntries maximum entries of a page
+ * @param bytesInFlight heap for all request and response bodies; a quarter of it by default
+ * @param requestBodyTimeout how long a request body may take to arrive, except in bulk loads
  * @param concurrency how many calls of each kind run at a time
  * @param threads how many threads run long work
  * @param perCaller the rates of each caller
@@ -47,7 +43,6 @@ public record LimitsProperties(
     @NotNull @MinSize("1B") @DefaultValue("16MB") DataSize resultBytes,
     @NotNull @MinSize("1B") @DefaultValue("4MB") DataSize pageBytes,
     @Min(1) @Max(1_000_000) @DefaultValue("10000") int pageEntries,
-    @Min(1) @Max(1_000_000) @DefaultValue("1000") int pageEntriesDefault,
     @Nullable @MinSize("1B") DataSize bytesInFlight,
     @NotNull @DurationMin(millis = 1) @DefaultValue("30s") Duration requestBodyTimeout,
     @Valid @DefaultValue @NestedConfigurationProperty ConcurrencySettings concurrency,
@@ -56,11 +51,10 @@ public record LimitsProperties(
   /**
    * The rates of each caller on this node. Without authentication all callers count as one.
    *
-   * @param requestsPerSecond calls of the API that one caller may make per second; no limit unless
-   *     it is set
-   * @param bytesPerSecond uncompressed bytes of bodies and answers of one caller per second; no
-   *     limit unless it is set
-   * @param burst how much unused time of these rates a caller may save up and use at once
+   * @param requestsPerSecond maximum API requests per second per caller; unlimited by default
+   * @param bytesPerSecond maximum uncompressed body bytes per second per caller; unlimited by
+   *     default
+   * @param burst how much time of unused rate a caller may spend at once
    */
   public record PerCaller(
       @Nullable @Min(1) Long requestsPerSecond,
@@ -76,28 +70,27 @@ public record LimitsProperties(
   /**
    * Platform threads for long work, which share the processors with the short calls.
    *
-   * @param work threads that scan, and that parse, write and hash large bodies; as many as there
-   *     are processors unless it is set
-   * @param writes threads that run transactions that are large or scan, and wait for their commit;
-   *     as many as there are processors, and 2 at least, unless it is set
-   * @param jobs threads that run the maintenance that operators ask for
+   * @param work threads for scans and large bodies; one per processor by default
+   * @param writes threads for large transactions; by default one per processor, at least 2
+   * @param jobs threads for maintenance that operators request
    */
   public record Threads(
       @Nullable @Min(1) @Max(MAX_THREADS) Integer work,
       @Nullable @Min(1) @Max(MAX_THREADS) Integer writes,
       @Min(1) @Max(MAX_THREADS) @DefaultValue("4") int jobs) {
     private static final int MAX_THREADS = 1024;
-    private static final int FEWEST_WRITES = 2;
+    private static final int MIN_WRITE_THREADS = 2;
 
     PoolSettings toSettings(int processors, int waiting) {
       return new PoolSettings(
           work == null ? processors : work,
-          writes == null ? Math.max(FEWEST_WRITES, processors) : writes,
+          writes == null ? Math.max(MIN_WRITE_THREADS, processors) : writes,
           jobs,
           waiting);
     }
   }
 
+  private static final int DEFAULT_PAGE_ENTRIES = 1_000;
   private static final int HEAP_PART_IN_FLIGHT = 4;
   private static final DataSize DEFAULT_REQUEST = DataSize.ofMegabytes(24);
   private static final DataSize MAX_KEY = DataSize.ofKilobytes(64);
@@ -111,7 +104,7 @@ public record LimitsProperties(
     return bounded("varve.limits.value-bytes", valueBytes, MAX_VALUE);
   }
 
-  /** By default, a request has room for the largest entry, so that an export can be imported. */
+  /** By default, a request fits the largest entry, so that an export can be imported. */
   private long requestBytesOrDefault() {
     return requestBytes == null
         ? Math.max(DEFAULT_REQUEST.toBytes(), valueBytes.toBytes() * 3 / 2)
@@ -130,7 +123,7 @@ public record LimitsProperties(
         resultBytes.toBytes(),
         pageBytes.toBytes(),
         pageEntries,
-        Math.min(pageEntries, pageEntriesDefault),
+        Math.min(pageEntries, DEFAULT_PAGE_ENTRIES),
         store.page().lease(),
         transactions.maxAttempts(),
         bytesInFlightOrDefault(),

@@ -16,16 +16,13 @@ import org.springframework.util.unit.DataSize;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * The commit log: where its files are, and how much of it stays once it is flushed and pruned. It
- * is trimmed when either bound is exceeded.
+ * The commit log: where its files are, and how much of it is retained once it is flushed and
+ * pruned. It is trimmed when either bound is exceeded.
  *
- * @param dir directory of the log, for instance on a disk of its own; "log" in varve.data-dir
- *     unless it is set
- * @param segmentBytes size that the files of the log grow to; unless it is set 64MB, but no more
- *     than a 64th of the disk and a 16th of varve.disk.max-store-bytes
- * @param keepAge how long a record stays
- * @param keepBytes bytes of records that stay; unless it is set 1GB, but no more than a tenth of
- *     the disk and a quarter of varve.disk.max-store-bytes
+ * @param dir directory of the commit log; "log" in varve.data-dir by default
+ * @param segmentBytes size of a log segment; by default 64MB, less on small disks
+ * @param keepAge how long flushed records stay in the log
+ * @param keepBytes size above which the log is trimmed; by default 1GB, less on small disks
  */
 @Validated
 @ConfigurationProperties("varve.log")
@@ -34,15 +31,15 @@ public record LogProperties(
     @MinSize("64KB") @Nullable DataSize segmentBytes,
     @NotNull @DurationMin @DefaultValue("1h") Duration keepAge,
     @MinSize("1B") @Nullable DataSize keepBytes) {
-  private static final long MOST_BYTES = DataSize.ofGigabytes(1).toBytes();
+  private static final long MAX_DEFAULT_KEEP_BYTES = DataSize.ofGigabytes(1).toBytes();
   private static final int SHARE_OF_DISK = 10;
   private static final int SHARE_OF_STORE = 4;
-  private static final long LEAST_SEGMENT_BYTES = DataSize.ofMegabytes(1).toBytes();
+  private static final long MIN_SEGMENT_BYTES = DataSize.ofMegabytes(1).toBytes();
   private static final int SEGMENTS_ON_DISK = 64;
   private static final int SEGMENTS_IN_STORE = 16;
 
   /**
-   * Returns how much of the log is kept.
+   * Returns how much of the log is retained.
    *
    * @param diskBytes the size of the log's disk
    * @param maxStoreBytes the size that the store may reach; 0 for no limit
@@ -51,12 +48,13 @@ public record LogProperties(
     return new LogRetention(
         keepAge,
         keepBytes == null
-            ? share(MOST_BYTES, diskBytes / SHARE_OF_DISK, maxStoreBytes, SHARE_OF_STORE)
+            ? share(
+                MAX_DEFAULT_KEEP_BYTES, diskBytes / SHARE_OF_DISK, maxStoreBytes, SHARE_OF_STORE)
             : keepBytes.toBytes());
   }
 
-  private static long share(long most, long ofDisk, long maxStoreBytes, int parts) {
-    long bytes = Math.min(most, ofDisk);
+  private static long share(long max, long ofDisk, long maxStoreBytes, int parts) {
+    long bytes = Math.min(max, ofDisk);
     return maxStoreBytes == 0 ? bytes : Math.min(bytes, maxStoreBytes / parts);
   }
 
@@ -76,7 +74,7 @@ public record LogProperties(
 
   private static long defaultSegmentBytes(long diskBytes, long maxStoreBytes) {
     return Math.max(
-        LEAST_SEGMENT_BYTES,
+        MIN_SEGMENT_BYTES,
         share(
             LogSettings.DEFAULT_SEGMENT_BYTES,
             diskBytes / SEGMENTS_ON_DISK,

@@ -18,24 +18,24 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.validation.annotation.Validated;
 
 /**
- * Ranges that follow another store.
+ * Settings of mirrors, which copy ranges of other stores.
  *
- * @param mirrors followers, each under a name of its own
+ * @param mirrors mirrors by name, each with url, prefix, into, token-file, ssl-bundle, enabled,
+ *     overwrite
  */
 @Validated
 @ConfigurationProperties("varve")
 public record MirrorProperties(@DefaultValue Map<String, @Valid Mirror> mirrors) {
   /**
-   * What to follow, and where to keep it.
+   * The source of one mirror, and where its keys are stored.
    *
-   * @param url URL of the other store, or several URLs of the nodes of a cluster
-   * @param tokenFile file with the token for the other store; not needed if that store asks for
-   *     none
+   * @param url URL of the source, or several URLs of the nodes of a cluster
+   * @param tokenFile file with the token for the source, if it requires one
    * @param sslBundle name of the SSL bundle (spring.ssl.bundle) to connect with
-   * @param prefix prefix of the keys in the other store, as text, or as base64url after "b64:"
-   * @param into prefix of the keys in this store; the same as in the other store unless it is set
-   * @param enabled whether to follow; the range stays read-only in any case
-   * @param overwrite whether keys that exist in the range when the follower begins may be deleted
+   * @param prefix prefix of the keys in the source, as text, or as base64url after "b64:"
+   * @param into prefix of the keys in this store; the same as in the source by default
+   * @param enabled whether the mirror runs; the range stays read-only in any case
+   * @param overwrite whether keys that exist in the range when the mirror starts may be deleted
    */
   public record Mirror(
       @NotEmpty List<URI> url,
@@ -46,10 +46,10 @@ public record MirrorProperties(@DefaultValue Map<String, @Valid Mirror> mirrors)
       @DefaultValue("true") boolean enabled,
       @DefaultValue("false") boolean overwrite) {
     MirrorSettings toSettings(String name) {
-      Key there = key(name, "prefix", prefix);
-      Key here = into == null ? there : key(name, "into", into);
+      Key sourcePrefix = key(name, "prefix", prefix);
+      Key localPrefix = into == null ? sourcePrefix : key(name, "into", into);
       String source = url.stream().map(URI::toString).collect(Collectors.joining(","));
-      return new MirrorSettings(name, source, there, here, overwrite);
+      return new MirrorSettings(name, source, sourcePrefix, localPrefix, overwrite);
     }
 
     private static Key key(String mirror, String setting, String text) {

@@ -12,8 +12,8 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Settings of the scrub, which verifies all files in the background.
  *
- * @param interval least time between the beginnings of two passes over all files; 0s for no scrub
- * @param rate bytes that the scrub reads in a second, on average
+ * @param interval minimum time between the starts of two scrubs; 0s for none
+ * @param rate average bytes per second that the scrub reads
  */
 @Validated
 @ConfigurationProperties("varve.scrub")

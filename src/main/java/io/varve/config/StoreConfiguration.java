@@ -8,12 +8,10 @@ import io.varve.jobs.FlushSignal;
 import io.varve.log.LogReplication;
 import io.varve.metrics.MeteredListener;
 import io.varve.metrics.TransactionMeters;
-import io.varve.model.StoreException;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
-import io.varve.mvcc.recovery.ReopenState;
 import io.varve.security.AccessRules;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
@@ -25,7 +23,6 @@ import io.varve.txn.TransactionSettings;
 import io.varve.txn.bulk.AdaptiveBatchSettings;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.options.TransactionOptions;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
@@ -48,6 +45,9 @@ import org.springframework.context.annotation.Import;
 @Import({FlushSignal.class, WriteAdmission.class, StoreLifecycle.class})
 final class StoreConfiguration {
   private static final int SECRET_BYTES = 32;
+
+  /** Revisions that stay readable for further pages; above this the oldest is released early. */
+  private static final int MAX_PAGE_SNAPSHOTS = 10_000;
 
   /** The only {@link InstantSource} among the beans, so that no deadline sees a step by mistake. */
   @Bean
@@ -92,7 +92,7 @@ final class StoreConfiguration {
 
   /** Closed by {@link StoreLifecycle}. */
   @Bean(destroyMethod = "")
-  StoreManager storeSessions(
+  StoreManager storeManager(
       RocksDbSettings engine,
       MvccSettings settings,
       InstantSource clock,
@@ -107,64 +107,17 @@ final class StoreConfiguration {
     access.check();
     memory.check();
     DataDirectory.prepare(settings.directory());
-    preparation.run(
-        cluster -> {
-          MvccSettings asMember = settings.with(settings.logs().with(cluster));
-          return open(engine, asMember, clock, MvccListener.NONE, null);
-        });
+    StoreOpener opener = new StoreOpener(engine, settings, clock);
+    preparation.run(replication -> opener.with(replication).open(MvccListener.NONE, null));
     // Backing off spares the readers of a failed store. In a cluster they use other nodes, and what
     // counts is how soon this one is back.
-    StoreManager.ReopenSettings pauses = store.reopen().toSettings();
+    StoreManager.ReopenSettings backoff = store.toReopenSettings();
     return new StoreManager(
-        (listener, before) -> openOrPlaceholder(engine, settings, clock, listener, before),
+        opener::openOrPlaceholder,
         factory,
         events,
-        settings.logs().replication() == null ? pauses : pauses.withoutBackoff(),
-        () -> mayReopen(admission, store.dataDir(), log.directory(store.dataDir())));
-  }
-
-  /** Without a disk that takes the writes of a recovery, reopening would fail and end the reads. */
-  private static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
-    if (admission.policy().isDiskFull()) {
-      return false;
-    }
-    DataDirectory.requireWritable(data);
-    DataDirectory.requireWritable(DataDirectory.nearest(logs));
-    return true;
-  }
-
-  /** Opens the store; a node of a cluster that finds it damaged opens an empty one instead. */
-  private static MvccStore openOrPlaceholder(
-      RocksDbSettings engine,
-      MvccSettings settings,
-      InstantSource clock,
-      MvccListener listener,
-      @Nullable ReopenState before) {
-    try {
-      return open(engine, settings, clock, listener, before);
-    } catch (StoreException e) {
-      LogReplication cluster = settings.logs().replication();
-      if (cluster == null) {
-        throw e;
-      }
-      Path directory = cluster.placeholderAfter(e);
-      return open(
-          RocksDbSettings.defaults(directory.resolve("db")),
-          MvccSettings.defaults(directory)
-              .with(CommitLogOptions.in(directory.resolve("log")).with(cluster)),
-          clock,
-          listener,
-          null);
-    }
-  }
-
-  private static MvccStore open(
-      RocksDbSettings engine,
-      MvccSettings settings,
-      InstantSource clock,
-      MvccListener listener,
-      @Nullable ReopenState before) {
-    return new StoreOpener(engine, settings, clock).open(listener, before);
+        settings.logs().replication() == null ? backoff : backoff.withoutBackoff(),
+        () -> StoreOpener.mayReopen(admission, store.dataDir(), log.directory(store.dataDir())));
   }
 
   @Bean
@@ -181,7 +134,6 @@ final class StoreConfiguration {
       TransactionMeters listener,
       InstantSource clock) {
     SecureRandom random = new SecureRandom();
-    StoreProperties.Page page = properties.page();
     return store -> {
       var manager =
           StoreTransactionManager.start(store, settings, System::nanoTime, admission, listener);
@@ -197,7 +149,7 @@ final class StoreConfiguration {
               random,
               clock),
           new IdempotentRequests(store, transactions.commitTimeout()),
-          new PageSnapshots(store, page.lease(), page.maxLeases(), System::nanoTime),
+          new PageSnapshots(store, properties.page().lease(), MAX_PAGE_SNAPSHOTS, System::nanoTime),
           new ChangeFeed(
               store.commitReader(),
               FeedLimits.ofHeap(Runtime.getRuntime().maxMemory()),

@@ -1,5 +1,7 @@
 package io.varve.config;
 
+import io.varve.admission.WriteAdmission;
+import io.varve.log.LogReplication;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -7,12 +9,14 @@ import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.session.checkpoint.DataDirectoryRestore;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the store in a data directory. RocksDB deletes files when it is opened for writing, so it
  * is first opened read-only and checked. The store stays on a read-only engine if that has lost
- * writes, or if the disk has no room for a start.
+ * writes, or if the disk has no space for a start.
  */
 record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource clock) {
-  /** Throws what {@link RocksDbStorageService#open} and {@link MvccStore#open} throw. */
+  /**
+   * Opens the store. Throws what {@link RocksDbStorageService#open} and {@link MvccStore#open}
+   * throw.
+   */
   MvccStore open(MvccListener listener, @Nullable ReopenState before) {
     try (RocksDbLock _ = RocksDbLock.take(engine.directory())) {
       DataDirectoryRestore.finish(settings.directory()); // a restore may have been cut short
@@ -49,6 +56,43 @@ record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource 
       }
       return openReadOnly(listener, before, StoreErrors.noRoomToOpen(e));
     }
+  }
+
+  /** Opens the store; a node of a cluster that finds it corrupt opens an empty one instead. */
+  public MvccStore openOrPlaceholder(MvccListener listener, @Nullable ReopenState before) {
+    try {
+      return open(listener, before);
+    } catch (StoreException e) {
+      LogReplication replication = settings.logs().replication();
+      if (replication == null) {
+        throw e;
+      }
+      Path directory = replication.placeholderAfter(e);
+      return new StoreOpener(
+              RocksDbSettings.defaults(DataDirectory.database(directory)),
+              MvccSettings.defaults(directory)
+                  .with(CommitLogOptions.in(directory.resolve("log")).with(replication)),
+              clock)
+          .open(listener, null);
+    }
+  }
+
+  /** Returns an opener of the same store as a member of a cluster. */
+  public StoreOpener with(LogReplication replication) {
+    return new StoreOpener(engine, settings.with(settings.logs().with(replication)), clock);
+  }
+
+  /**
+   * Returns false if the disk is full, and throws if it fails a test write. Without a disk that
+   * takes the writes of a recovery, reopening would fail and end the reads.
+   */
+  public static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
+    if (admission.policy().isDiskFull()) {
+      return false;
+    }
+    DataDirectory.requireWritable(data);
+    DataDirectory.requireWritable(DataDirectory.nearestExisting(logs));
+    return true;
   }
 
   private boolean hasLostWrites() {

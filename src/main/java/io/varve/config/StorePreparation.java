@@ -12,53 +12,50 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /**
  * Prepares the store before it opens: checks its format, finishes what a crash interrupted,
- * restores a checkpoint, and leaves the cluster that the store was in if it is started alone.
+ * restores a checkpoint, and removes a store that is started standalone from its former cluster.
  *
- * @param cluster the replication of a store in a cluster, or null
- * @param clusterDirectory the log of the cluster, if the store is or was in one
+ * @param checkpointToRestore the checkpoint that replaces the store, or null
+ * @param replication the replication of a store in a cluster, or null
+ * @param raftDirectory the directory of the Raft log, if the store is or was in a cluster
+ * @param mayLeaveCluster whether the store may leave a cluster that has other members
+ * @param acceptDataLoss whether it may leave while it awaits a repair
  */
-record StorePreparation(
-    StoreProperties store,
+public record StorePreparation(
+    Path dataDirectory,
     CheckpointService checkpoints,
-    @Nullable LogReplication cluster,
-    Path clusterDirectory) {
+    @Nullable String checkpointToRestore,
+    @Nullable LogReplication replication,
+    Path raftDirectory,
+    boolean mayLeaveCluster,
+    boolean acceptDataLoss) {
+
   /**
-   * Prepares the store, which {@code opening} opens if it has to leave its cluster. Throws {@code
+   * Prepares the store, which {@code opener} opens if it has to leave its cluster. Throws {@code
    * STORE_LOCKED} if the store is open elsewhere, {@code UNKNOWN_FORMAT}, and {@code
    * STORE_UNAVAILABLE} if it may not leave its cluster.
    */
-  void run(Function<LogReplication, MvccStore> opening) {
-    String checkpointToRestore = store.checkpointToRestore();
-    if (cluster != null && checkpointToRestore != null) {
-      throw new InvalidConfigurationPropertyValueException(
-          "varve.restore",
-          checkpointToRestore,
-          "The other nodes of the cluster would have another store: restore it with"
-              + " varve.cluster.enabled=false and varve.recovery.leave-cluster=true, and begin a"
-              + " new cluster with it.");
-    }
-    ForceStandalone departure =
-        cluster == null && Files.exists(clusterDirectory)
-            ? new ForceStandalone(clusterDirectory, store.recovery().leaveCluster())
+  public void run(Function<LogReplication, MvccStore> opener) {
+    ForceStandalone forceStandalone =
+        replication == null && Files.exists(raftDirectory)
+            ? new ForceStandalone(raftDirectory, mayLeaveCluster)
             : null;
-    try (RocksDbLock _ = RocksDbLock.take(store.engineDirectory())) {
+    try (RocksDbLock _ = RocksDbLock.take(DataDirectory.database(dataDirectory))) {
       if (checkpointToRestore == null || !checkpoints.willRestoreAtStart(checkpointToRestore)) {
         requireKnownFormat();
       }
       checkpoints.clearUnfinished();
-      if (cluster != null) {
-        cluster.prepare();
+      if (replication != null) {
+        replication.prepare();
       }
       if (checkpointToRestore != null) {
         checkpoints.restoreAtStart(checkpointToRestore);
       }
     }
-    if (departure != null) {
-      departure.run(opening, store.recovery().acceptDataLoss());
+    if (forceStandalone != null) {
+      forceStandalone.run(opener, acceptDataLoss);
     }
   }
 
@@ -67,7 +64,7 @@ record StorePreparation(
    * refuse it too, but only after RocksDB has rewritten files.
    */
   private void requireKnownFormat() {
-    Path database = DataDirectoryRestore.nextDatabase(store.dataDir());
+    Path database = DataDirectoryRestore.nextDatabase(dataDirectory);
     byte[] row = OfflineMetaReader.find(database, StoreFormat.key());
     if (row != null) {
       StoreFormat.require(row);

@@ -26,25 +26,23 @@ import org.springframework.util.unit.DataSize;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * The store itself.
+ * Settings of the store.
  *
  * @param dataDir directory of the store; created if it does not exist
- * @param wal whether and how commits are written to the write-ahead log
+ * @param wal whether and how commits are logged
  * @param rocksdb settings of the storage engine
- * @param memtable limits on unflushed data
- * @param cache the cache of flushed versions
- * @param flush when unflushed data is written to SST files
+ * @param memtable limits on the memtables
+ * @param cache the read cache
+ * @param flush when memtables are written to SST files
  * @param prune which superseded versions stay
- * @param idempotency limits on kept outcomes
+ * @param idempotency limits on idempotency records
  * @param holds limits on holds
  * @param page how long pages can be continued
  * @param disk limits on the disk space of the store
- * @param stall when writers are held up, and then refused, because compaction is behind
- * @param reopen when a store that has failed is opened again
+ * @param stall when writes are delayed or rejected because compaction is behind
  * @param recovery what a start does after a crash
- * @param revisionBlock revisions reserved at a time; after a crash as many may be skipped
- * @param restore name of the checkpoint that replaces the store, once; for a store that can no
- *     longer be opened
+ * @param testing values that only tests change
+ * @param restore checkpoint that replaces the store once, at the start
  */
 @Validated
 @ConfigurationProperties("varve")
@@ -61,12 +59,11 @@ public record StoreProperties(
     @Valid @DefaultValue Page page,
     @Valid @DefaultValue Disk disk,
     @Valid @DefaultValue Stall stall,
-    @Valid @DefaultValue Reopen reopen,
     @Valid @DefaultValue Recovery recovery,
-    @Min(1) @Max(1L << 32) @DefaultValue("1048576") long revisionBlock,
+    @Valid @DefaultValue Testing testing,
     @Nullable String restore) {
 
-  /** When the write-ahead log is synced. */
+  /** When the commit log is synced. */
   public enum Sync {
     /** Before a commit is acknowledged. */
     COMMIT,
@@ -75,11 +72,11 @@ public record StoreProperties(
   }
 
   /**
-   * The write-ahead log.
+   * The durability of the commit log.
    *
-   * @param enabled whether commits are logged; if not, a crash loses what is not flushed
-   * @param sync whether a commit waits until it is on stable storage, or syncs come at an interval
-   * @param syncInterval how often the log is synced with sync "interval"
+   * @param enabled whether commits are logged; if not, a crash loses unflushed data
+   * @param sync whether the log is synced on each "commit" or at an "interval"
+   * @param syncInterval time between two syncs of the log with sync "interval"
    */
   public record Wal(
       @DefaultValue("true") boolean enabled,
@@ -99,10 +96,10 @@ public record StoreProperties(
   /**
    * Settings of the storage engine.
    *
-   * @param blockCache native memory for blocks of SST files
-   * @param metaWriteBuffer native memory of one memtable of the metadata
-   * @param maxBackgroundJobs compactions and memtable flushes at a time
-   * @param sstTargetSize size of an SST file
+   * @param blockCache native memory for the block cache of RocksDB
+   * @param metaWriteBuffer native memory of one RocksDB memtable for metadata
+   * @param maxBackgroundJobs concurrent compactions and flushes of RocksDB
+   * @param sstTargetSize target size of an SST file
    */
   public record RocksDb(
       @NotNull @MinSize("0B") @DefaultValue("128MB") DataSize blockCache,
@@ -111,44 +108,41 @@ public record StoreProperties(
       @NotNull @MinSize("4KB") @DefaultValue("64MB") DataSize sstTargetSize) {}
 
   /**
-   * Data that is not flushed.
+   * Limits on the memtables, which hold unflushed data.
    *
-   * @param maxBytes estimated heap bytes of unflushed data at which writers wait, and in the end
-   *     are refused; above varve.flush.max-bytes
+   * @param maxBytes heap for unflushed data, at which writes stall; must exceed
+   *     varve.flush.max-bytes
    */
   public record MemTable(@NotNull @MinSize("1B") @DefaultValue("256MB") DataSize maxBytes) {}
 
   /**
-   * The cache of flushed versions.
+   * The read cache.
    *
-   * @param maxBytes heap bytes it may hold
+   * @param maxBytes heap for the read cache of flushed versions
    */
   public record Cache(@NotNull @MinSize("0B") @DefaultValue("64MB") DataSize maxBytes) {}
 
   /**
-   * When unflushed data is written to SST files: at the first of these limits.
+   * When memtables are written to SST files: at the first of these limits.
    *
-   * @param interval time between two flushes
-   * @param maxBytes estimated heap bytes of unflushed data
-   * @param maxCommits unflushed commits
-   * @param minBytes with the write-ahead log on, scheduled flushes are skipped below this size,
-   *     until a commit has waited for two minutes
-   * @param onStart whether to flush once when the service has started
+   * @param interval time between two scheduled flushes
+   * @param maxBytes heap of unflushed data that triggers a flush
+   * @param maxCommits number of unflushed commits that triggers a flush
+   * @param minBytes size below which scheduled flushes of logged data wait up to two minutes
    */
   public record Flush(
       @NotNull @DurationMin(millis = 10) @DefaultValue("60s") Duration interval,
       @NotNull @MinSize("1B") @DefaultValue("64MB") DataSize maxBytes,
       @Min(1) @DefaultValue("1000000") long maxCommits,
-      @NotNull @MinSize("0B") @DefaultValue("4MB") DataSize minBytes,
-      @DefaultValue("false") boolean onStart) {}
+      @NotNull @MinSize("0B") @DefaultValue("4MB") DataSize minBytes) {}
 
   /**
-   * Which superseded versions stay, and when the others are removed.
+   * Which superseded versions are retained, and when the others are removed.
    *
-   * @param interval time between two prunes
-   * @param keepVersions number of newest versions of each key that always stay
-   * @param keepAge how long a version stays after it was superseded
-   * @param budget how long a prune may take before it leaves the rest to the next one
+   * @param interval time between two scheduled prunes
+   * @param keepVersions newest versions of each key that are always retained
+   * @param keepAge how long a version is retained after it was superseded
+   * @param budget maximum duration of one prune; the next one resumes its work
    */
   public record Prune(
       @NotNull @DurationMin(millis = 10) @DefaultValue("60s") Duration interval,
@@ -157,13 +151,13 @@ public record StoreProperties(
       @NotNull @DurationMin(millis = 1) @DefaultValue("5s") Duration budget) {}
 
   /**
-   * Limits on kept outcomes, which let clients repeat requests and commits safely. At the limit,
-   * requests with an idempotency key and transactions get 503 until there is room again.
+   * Limits on idempotency records, which let clients retry requests and commits safely. At the
+   * limit, requests with an idempotency key and transactions get 503 until records expire.
    *
-   * @param keepRequests how long the answer to a request with an idempotency key is kept
-   * @param keepTransactions how long the outcome of an interactive transaction is kept
-   * @param maxCount outcomes kept at a time
-   * @param maxBytes bytes of outcomes kept at a time, on disk
+   * @param keepRequests how long the response to a request with an Idempotency-Key is stored
+   * @param keepTransactions how long the outcome of an interactive transaction is stored
+   * @param maxCount maximum number of stored idempotency records
+   * @param maxBytes maximum disk space of all idempotency records
    */
   public record Idempotency(
       @NotNull @DurationMin(seconds = 1) @DefaultValue("24h") Duration keepRequests,
@@ -172,11 +166,11 @@ public record StoreProperties(
       @NotNull @MinSize("1B") @DefaultValue("1GB") DataSize maxBytes) {}
 
   /**
-   * Limits on holds, which are revisions kept from pruning on request. While a revision is held,
-   * its data stays on disk. So does the log, from the first commit that changed any of that data.
+   * Limits on holds, which protect revisions from pruning. While a revision is held, its data stays
+   * on disk. So does the log, from the first commit that changed any of that data.
    *
-   * @param max revisions held at a time
-   * @param maxTtl longest time that a hold may last without being renewed
+   * @param max maximum number of holds
+   * @param maxTtl maximum lifetime of a hold without renewal
    */
   public record Holds(
       @Min(1) @DefaultValue("100") int max,
@@ -184,37 +178,29 @@ public record StoreProperties(
           Duration maxTtl) {}
 
   /**
-   * Settings of reads page by page.
+   * Settings of paged reads.
    *
-   * @param lease how long the revision of a page stays readable for the next page
-   * @param maxLeases revisions kept for further pages at a time; above it the oldest is released
-   *     early
+   * @param lease how long a scan's revision stays readable for its next page
    */
-  public record Page(
-      @NotNull @DurationMin(millis = 1) @DefaultValue("60s") Duration lease,
-      @Min(1) @DefaultValue("10000") int maxLeases) {}
+  public record Page(@NotNull @DurationMin(millis = 1) @DefaultValue("60s") Duration lease) {}
 
   /**
    * Limits on the disk space of the store.
    *
-   * @param reserve space that must stay free, at most an eighth of the disk; below it writes get
-   *     507, while deletes are accepted down to half of it
-   * @param maxStoreBytes size of the store from which writes get 507; 0 for no limit
-   * @param checkInterval how often the disk and the engine are checked
+   * @param reserve free space below which writes get 507; at most an eighth of the disk
+   * @param maxStoreBytes store size at which writes get 507; 0 for no limit
    */
   public record Disk(
       @NotNull @MinSize("0B") @DefaultValue("1GB") DataSize reserve,
-      @NotNull @MinSize("0B") @DefaultValue("0B") DataSize maxStoreBytes,
-      @NotNull @DurationMin(millis = 10) @DefaultValue("500ms") Duration checkInterval) {}
+      @NotNull @MinSize("0B") @DefaultValue("0B") DataSize maxStoreBytes) {}
 
   /**
-   * When writers are held up, and then refused with WRITE_STALL, because compaction is behind.
+   * When writes are delayed, and then rejected with WRITE_STALL, because compaction is behind.
    *
-   * @param level0Slow files at level 0 from which writers are held up; each read searches all of
-   *     them
-   * @param level0Stop files at level 0 from which writers are refused
-   * @param compactionSlow bytes waiting for compaction from which writers are held up
-   * @param compactionStop bytes waiting for compaction from which writers are refused
+   * @param level0Slow SST files at level 0 at which writes are delayed
+   * @param level0Stop SST files at level 0 at which writes are rejected
+   * @param compactionSlow pending compaction bytes at which writes are delayed
+   * @param compactionStop pending compaction bytes at which writes are rejected
    */
   public record Stall(
       @Min(1) @DefaultValue("64") long level0Slow,
@@ -223,31 +209,33 @@ public record StoreProperties(
       @NotNull @MinSize("1B") @DefaultValue("64GB") DataSize compactionStop) {}
 
   /**
-   * When a store that has failed is opened again.
+   * Values that are constants in production. Tests of a whole server lower them, to reach in
+   * seconds what otherwise takes hours. They are unsupported, and left out of the configuration
+   * metadata.
    *
-   * @param firstPause pause after the failure; each further pause is twice the previous one
-   * @param longestPause longest pause, except in a cluster, where pauses do not grow; a store that
-   *     was open for longer than this starts again with the first pause
+   * @param revisionBlock revisions reserved at a time; after a crash as many may be skipped
+   * @param monitorInterval how often the disk and the engine are checked
+   * @param expiryInterval how often expired keys, holds and transactions are removed
+   * @param reopenDelay delay before the first attempt to reopen a failed store
    */
-  public record Reopen(
-      @NotNull @DurationMin(millis = 1) @DefaultValue("1s") Duration firstPause,
-      @NotNull @DurationMin(millis = 1) @DefaultValue("1m") Duration longestPause) {
-    ReopenSettings toSettings() {
-      if (firstPause.compareTo(longestPause) > 0) {
-        throw new InvalidConfigurationPropertyValueException(
-            "varve.reopen.longest-pause", longestPause, "It must not be below the first pause.");
-      }
-      return new ReopenSettings(firstPause, longestPause);
-    }
+  public record Testing(
+      @Min(1) @Max(1L << 32) @DefaultValue("1048576") long revisionBlock,
+      @NotNull @DurationMin(millis = 10) @DefaultValue("500ms") Duration monitorInterval,
+      @NotNull @DurationMin(millis = 10) @DefaultValue("1s") Duration expiryInterval,
+      @NotNull @DurationMin(millis = 1) @DurationMax(minutes = 1) @DefaultValue("1s")
+          Duration reopenDelay) {}
+
+  /** Returns the backoff between attempts to reopen a failed store. */
+  public ReopenSettings toReopenSettings() {
+    return new ReopenSettings(testing.reopenDelay(), ReopenSettings.DEFAULTS.longestPause());
   }
 
   /**
    * The start after a crash.
    *
-   * @param acceptDataLoss whether to accept writes although commits that were on stable storage are
-   *     missing, or the store leaves its cluster while it awaits a repair
-   * @param leaveCluster whether a store that is started without varve.cluster.enabled may leave a
-   *     cluster that has other members
+   * @param acceptDataLoss whether to accept writes although durable commits are lost or await
+   *     repair
+   * @param leaveCluster whether a store started standalone may leave a cluster with other members
    */
   public record Recovery(
       @DefaultValue("false") boolean acceptDataLoss, @DefaultValue("false") boolean leaveCluster) {}
@@ -258,7 +246,7 @@ public record StoreProperties(
   }
 
   Path engineDirectory() {
-    return dataDir.resolve("db");
+    return DataDirectory.database(dataDir);
   }
 
   RocksDbSettings toEngineSettings() {
@@ -269,7 +257,7 @@ public record StoreProperties(
         .withSstTargetBytes(rocksdb.sstTargetSize().toBytes());
   }
 
-  /** Returns when writes are held up or refused. */
+  /** Returns the thresholds at which writes are delayed or rejected. */
   WriteRules toRules() {
     if (stall.level0Slow() >= stall.level0Stop()) {
       throw new InvalidConfigurationPropertyValueException(
@@ -308,7 +296,7 @@ public record StoreProperties(
             new Retention(prune.keepVersions(), prune.keepAge()),
             log,
             recovery.acceptDataLoss(),
-            revisionBlock)
+            testing.revisionBlock())
         .with(new IdempotencyLimits(idempotency.maxCount(), idempotency.maxBytes().toBytes()))
         .with(new HoldLimits(holds.max(), holds.maxTtl()));
   }

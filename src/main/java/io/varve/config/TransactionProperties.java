@@ -21,24 +21,18 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Limits and defaults of transactions.
  *
- * @param defaultIsolation isolation level of a transaction unless its request sets one
+ * @param defaultIsolation isolation level of a transaction whose request sets none
  * @param timeout how long a transaction may stay open before it is rolled back
- * @param maxTimeout the longest that a client may ask for
- * @param maxActive transactions open at a time; as many more may run within single requests
- * @param maxActivePerCaller interactive transactions that one caller may have open at a time; no
- *     limit unless it is set
- * @param maxOpenBytes estimated heap bytes of what open transactions have read and written
- * @param maxEnded ended transactions that are remembered, not counting committed ones
- * @param maxOperations most reads and writes of a transaction
- * @param maxBytes most bytes of keys and values that a transaction writes
- * @param maxAttempts how often the server tries a request that conflicts
- * @param stallTimeout how long a commit waits for room when unflushed data is at its bound, or for
- *     a request with priority
- * @param commitTimeout how long a commit waits for its log record before its outcome counts as
- *     unknown
- * @param slowThreshold a transaction that was open for longer is logged with the time of each
- *     phase; 0 for none
- * @param expireInterval how often the server looks for transactions that are open for too long
+ * @param maxTimeout longest timeout that a client may request
+ * @param maxActive maximum open transactions; as many more may run within single requests
+ * @param maxActivePerCaller maximum open interactive transactions per caller; unlimited by default
+ * @param maxOpenBytes heap for the reads and writes of all open transactions
+ * @param maxOperations maximum reads and writes of one transaction
+ * @param maxBytes maximum bytes of keys and values that one transaction writes
+ * @param maxAttempts maximum attempts of a conflicting request on the server
+ * @param stallTimeout how long a commit waits for a flush or a prioritized transaction
+ * @param commitTimeout how long a commit waits for the log until its outcome is unknown
+ * @param slowThreshold duration above which a transaction is logged as slow; 0 for never
  */
 @Validated
 @ConfigurationProperties("varve.transaction")
@@ -49,14 +43,16 @@ public record TransactionProperties(
     @Min(1) @DefaultValue("10000") int maxActive,
     @Nullable @Min(1) Integer maxActivePerCaller,
     @NotNull @MinSize("1B") @DefaultValue("128MB") DataSize maxOpenBytes,
-    @Min(1) @DefaultValue("100000") int maxEnded,
     @Min(1) @DefaultValue("10000") int maxOperations,
     @NotNull @MinSize("1B") @DefaultValue("16MB") DataSize maxBytes,
     @Min(1) @DefaultValue("16") int maxAttempts,
     @NotNull @DurationMin @DefaultValue("5s") Duration stallTimeout,
     @NotNull @DurationMin(millis = 1) @DefaultValue("30s") Duration commitTimeout,
-    @NotNull @DurationMin @DefaultValue("1s") Duration slowThreshold,
-    @NotNull @DurationMin(millis = 10) @DefaultValue("1s") Duration expireInterval) {
+    @NotNull @DurationMin @DefaultValue("1s") Duration slowThreshold) {
+
+  /** Ended transactions that are remembered, not counting committed ones. */
+  private static final int MAX_ENDED = 100_000;
+
   /**
    * Whether transactions may write by default: a single write cannot ask for another isolation
    * level.
@@ -89,7 +85,7 @@ public record TransactionProperties(
           "It must not be below varve.transaction.timeout, which is " + timeout + ".");
     }
     return new RegistrySettings(
-        maxTimeout, maxOpenBytes.toBytes(), keep, maxEnded, commitTimeout, maxActivePerCaller);
+        maxTimeout, maxOpenBytes.toBytes(), keep, MAX_ENDED, commitTimeout, maxActivePerCaller);
   }
 
   TransactionOptions toOptions() {

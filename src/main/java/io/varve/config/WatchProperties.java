@@ -11,12 +11,9 @@ import org.springframework.validation.annotation.Validated;
 /**
  * Limits on watchers.
  *
- * @param maxWatchers streams of GET /v1/watch that are open at a time; each takes a connection, see
- *     server.tomcat.max-connections
- * @param maxWatchersPerCaller streams that one caller may have open at a time; without tokens all
- *     callers count as one
- * @param catchUpBytes bytes per second that all watchers which are behind may read from the log
- *     together
+ * @param maxWatchers maximum open watch streams; each takes one of server.tomcat.max-connections
+ * @param maxWatchersPerCaller maximum open watch streams per caller
+ * @param catchUpBytes bytes per second that all lagging watchers may read from the log
  */
 @Validated
 @ConfigurationProperties("varve.watch")

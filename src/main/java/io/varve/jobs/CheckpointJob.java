@@ -1,15 +1,22 @@
 package io.varve.jobs;
 
 import io.varve.model.StoreErrors;
+import io.varve.session.checkpoint.Checkpoint;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointOrigin;
 import io.varve.session.checkpoint.CheckpointService;
 import io.varve.session.checkpoint.CheckpointVerification;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /** Makes a checkpoint, verifies it, and removes old ones. */
 public final class CheckpointJob implements Job<CheckpointManifest> {
+  /** The earliest time after a start at which a checkpoint is created: a start has enough to do. */
+  private static final Duration START_DELAY = Duration.ofMinutes(5);
+
   private final CheckpointService checkpoints;
   private final int keep;
   private final boolean verify;
@@ -73,5 +80,21 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
   /** All runs since the start. */
   public CheckpointStats stats() {
     return stats;
+  }
+
+  /**
+   * Returns when the first checkpoint is due: one interval after the last scheduled one, or soon.
+   * So a service that restarts more often than the interval still gets checkpoints.
+   */
+  public static Instant firstRun(Instant now, Duration interval, List<Checkpoint> existing) {
+    Instant latest = now.plus(interval);
+    Instant earliest = now.plus(START_DELAY.compareTo(interval) < 0 ? START_DELAY : interval);
+    return existing.stream()
+        .map(Checkpoint::manifest)
+        .filter(manifest -> manifest != null && manifest.origin() == CheckpointOrigin.SCHEDULED)
+        .map(manifest -> manifest.createdAt().plus(interval))
+        .max(Comparator.naturalOrder())
+        .map(due -> due.isAfter(latest) ? latest : due.isBefore(earliest) ? earliest : due)
+        .orElse(earliest);
   }
 }

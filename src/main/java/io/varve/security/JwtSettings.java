@@ -22,22 +22,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The issuer whose JSON Web Tokens are accepted, and the claims that they must have.
  *
- * @param issuerUri the issuer, exactly as tokens name it; its keys are looked up there unless
- *     jwk-set-uri or public-key-location is set
- * @param jwkSetUri URL of the issuer's keys, in place of the one that the issuer publishes
- * @param publicKeyLocation PEM file with the only public key of the issuer, in place of a key set
- * @param audiences names of this service; a token must have one of them as its audience
+ * @param issuerUri issuer, exactly as tokens name it; also used to discover its keys
+ * @param jwkSetUri URL of the issuer's key set, in place of discovery
+ * @param publicKeyLocation PEM file with the issuer's public key, in place of a key set
+ * @param audiences accepted audiences; a token must have one of them
  * @param algorithms accepted signature algorithms: RS256 to RS512, PS256 to PS512, ES256 to ES512
  * @param principalClaim claim that identifies the caller
- * @param rolesClaim claim with the roles, as a list or separated by spaces; dots lead into nested
- *     claims
- * @param rolesPrefix prefix of the roles of this service in that claim
- * @param prefixesClaim claim with the key prefixes that a reader or writer is limited to
- * @param writePrefixesClaim claim with the key prefixes that a writer may write, where these are
- *     fewer than those they may read
- * @param prefixesRequired whether a token without the claim of prefixes-claim gives access to no
- *     keys, rather than to all of them
- * @param clockSkew how far the clock of the issuer may differ
+ * @param rolesClaim claim with the roles; dots select nested claims
+ * @param rolesPrefix prefix of Varve's roles in that claim
+ * @param prefixesClaim claim with the key prefixes that the caller is limited to
+ * @param writePrefixesClaim claim with the narrower key prefixes that a writer may write
+ * @param prefixesRequired whether a token without prefixes grants no keys, rather than all
+ * @param clockSkew tolerated difference from the clock of the issuer
  */
 public record JwtSettings(
     @Nullable String issuerUri,

@@ -16,21 +16,16 @@ import org.springframework.validation.annotation.Validated;
  * Who may use the service. {@link AccessRules} checks these settings, and {@link
  * UnknownPropertyCheck} rejects unknown keys.
  *
- * @param mode "none": every client that can reach the service has all rights; "token": clients need
- *     a token, whose roles set their rights; "jwt": clients need a JSON Web Token of an issuer,
- *     whose roles set their rights
+ * @param mode how clients authenticate: "none", "token" or "jwt"
  * @param allowAnonymous whether the service may listen beyond loopback with mode "none"
- * @param reloadInterval how often the configuration files are checked for changed tokens; 0 for
- *     never
- * @param allowedOrigins origins whose pages may use the service from a browser, each as
- *     "https://app.example"; none by default
- * @param tokens the tokens of mode "token", below varve.security.tokens.NAME: sha256, roles,
- *     prefixes, write-prefixes, expires-at, certificate-subject
+ * @param reloadInterval how often tokens are reloaded from the configuration files; 0 for never
+ * @param allowedOrigins origins that browsers may call from (CORS), such as "https://app.example"
+ * @param tokens tokens by name, each with sha256, roles, prefixes, write-prefixes, expires-at,
+ *     certificate-subject
  * @param jwt the issuer and the claims of mode "jwt"
- * @param issuers further issuers of mode "jwt", below varve.security.issuers.NAME, each with the
- *     settings of varve.security.jwt
- * @param forwarders certificate subjects of the nodes of a cluster, as
- *     varve.security.forwarders.NAME; these may act for every caller that has a certificate-subject
+ * @param issuers further JWT issuers by name, each with the settings of varve.security.jwt
+ * @param forwarders certificate subjects of cluster nodes, by name, that may forward certificate
+ *     callers
  */
 @Validated
 @ConfigurationProperties(SecurityProperties.PREFIX)

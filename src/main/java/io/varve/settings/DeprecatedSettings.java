@@ -43,7 +43,23 @@ public final class DeprecatedSettings implements EnvironmentPostProcessor, Order
           entry("varve.sync", "varve.mirrors"));
 
   /** Settings that have become constants. An entry also covers the settings below it. */
-  static final List<String> REMOVED = List.of();
+  static final List<String> REMOVED =
+      List.of(
+          "varve.batch.adjust-down",
+          "varve.batch.adjust-up",
+          "varve.batch.initial-max",
+          "varve.batch.initial-min",
+          "varve.batch.min-chunk",
+          "varve.batch.target-rsd",
+          "varve.batch.window",
+          "varve.disk.check-interval",
+          "varve.flush.on-start",
+          "varve.limits.page-entries-default",
+          "varve.page.max-leases",
+          "varve.reopen",
+          "varve.revision-block",
+          "varve.transaction.expire-interval",
+          "varve.transaction.max-ended");
 
   private static final Logger log = LoggerFactory.getLogger(DeprecatedSettings.class);
 

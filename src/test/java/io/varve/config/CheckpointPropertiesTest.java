@@ -3,6 +3,7 @@ package io.varve.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.varve.jobs.CheckpointJob;
 import io.varve.session.checkpoint.Checkpoint;
 import io.varve.session.checkpoint.CheckpointManifest;
 import io.varve.session.checkpoint.CheckpointOrigin;
@@ -52,13 +53,13 @@ final class CheckpointPropertiesTest {
   void firstRun_followsTheLastOne() {
     Instant now = Instant.parse("2026-01-02T00:00:00Z");
     Duration day = Duration.ofDays(1);
-    assertThat(CheckpointConfiguration.firstRun(now, day, List.of()))
+    assertThat(CheckpointJob.firstRun(now, day, List.of()))
         .isEqualTo(now.plus(Duration.ofMinutes(5)));
-    assertThat(CheckpointConfiguration.firstRun(now, Duration.ofSeconds(9), List.of()))
+    assertThat(CheckpointJob.firstRun(now, Duration.ofSeconds(9), List.of()))
         .isEqualTo(now.plusSeconds(9));
     for (int hours : new int[] {-2, 6, 30}) {
       Checkpoint last = checkpoint(now.minus(Duration.ofHours(hours)));
-      assertThat(CheckpointConfiguration.firstRun(now, day, List.of(last)))
+      assertThat(CheckpointJob.firstRun(now, day, List.of(last)))
           .isEqualTo(
               switch (hours) {
                 case -2 -> now.plus(day); // the clock was ahead

@@ -93,12 +93,10 @@ final class PropertiesTest {
   }
 
   private JobIntervals intervals(String... set) {
-    return jobBeans.jobIntervals(
-        bind(StoreProperties.class, "varve", set),
-        bind(TransactionProperties.class, "varve.transaction", set));
+    return jobBeans.jobIntervals(bind(StoreProperties.class, "varve", set));
   }
 
-  private WriteRules alarms(String... set) {
+  private WriteRules writeRules(String... set) {
     return bind(StoreProperties.class, "varve", set).toRules();
   }
 
@@ -142,14 +140,12 @@ final class PropertiesTest {
                 Duration.ofMinutes(1),
                 Duration.ofSeconds(1),
                 Duration.ofMillis(500)));
-    assertThat(alarms()).isEqualTo(new WriteRules(1L << 30, 0, 64, 256, 16L << 30, 64L << 30));
-    assertThat(bind(StoreProperties.class, "varve").reopen().toSettings())
+    assertThat(writeRules()).isEqualTo(new WriteRules(1L << 30, 0, 64, 256, 16L << 30, 64L << 30));
+    assertThat(bind(StoreProperties.class, "varve").toReopenSettings())
         .isEqualTo(ReopenSettings.DEFAULTS);
     StoreProperties.Flush flush = bind(StoreProperties.class, "varve").flush();
     assertThat(flush.minBytes().toMegabytes()).isEqualTo(4);
-    assertThat(flush.onStart()).isFalse();
     assertThat(bind(StoreProperties.class, "varve").prune().budget()).hasSeconds(5);
-    assertThat(bind(StoreProperties.class, "varve").page().maxLeases()).isEqualTo(10_000);
   }
 
   @Test
@@ -173,7 +169,7 @@ final class PropertiesTest {
                 "varve.idempotency.max-bytes", "12B",
                 "varve.holds.max", "13",
                 "varve.holds.max-ttl", "14s",
-                "varve.revision-block", "10"))
+                "varve.testing.revision-block", "10"))
         .usingRecursiveComparison()
         .isEqualTo(
             new MvccSettings(
@@ -306,8 +302,7 @@ final class PropertiesTest {
       "varve.transaction.default-isolation", "snapshot",
       "varve.transaction.timeout", "10ms",
       "varve.transaction.max-timeout", "11ms",
-      "varve.transaction.max-open-bytes", "12B",
-      "varve.transaction.max-ended", "13"
+      "varve.transaction.max-open-bytes", "12B"
     };
     assertThat(transactions(set))
         .isEqualTo(
@@ -326,7 +321,7 @@ final class PropertiesTest {
                 .toRegistrySettings(Duration.ofMinutes(14)))
         .isEqualTo(
             new RegistrySettings(
-                Duration.ofMillis(11), 12, Duration.ofMinutes(14), 13, Duration.ofMillis(9)));
+                Duration.ofMillis(11), 12, Duration.ofMinutes(14), 100_000, Duration.ofMillis(9)));
   }
 
   @Test
@@ -337,7 +332,6 @@ final class PropertiesTest {
                 "varve.limits.result-bytes", "2B",
                 "varve.limits.page-bytes", "3B",
                 "varve.limits.page-entries", "5",
-                "varve.limits.page-entries-default", "4",
                 "varve.page.lease", "6s",
                 "varve.transaction.max-attempts", "7",
                 "varve.limits.bytes-in-flight", "8B",
@@ -358,7 +352,7 @@ final class PropertiesTest {
                 2,
                 3,
                 5,
-                4,
+                5,
                 Duration.ofSeconds(6),
                 7,
                 8,
@@ -368,17 +362,17 @@ final class PropertiesTest {
   }
 
   @Test
-  void edge_knowsWhatIsAskedOfARequest() {
-    assertThat(edge()).isEqualTo(new FilterSettings(true, List.of(), Duration.ofSeconds(30)));
+  void securityAndLimits_reachTheFilters() {
+    assertThat(filters()).isEqualTo(new FilterSettings(true, List.of(), Duration.ofSeconds(30)));
     assertThat(
-            edge(
+            filters(
                 "varve.limits.request-body-timeout", "1s",
                 "varve.security.allow-anonymous", "true"))
         .isEqualTo(new FilterSettings(false, List.of(), Duration.ofSeconds(1)));
-    assertThat(edge("varve.security.mode", "token").loopbackOnly()).isFalse();
+    assertThat(filters("varve.security.mode", "token").loopbackOnly()).isFalse();
   }
 
-  private FilterSettings edge(String... set) {
+  private FilterSettings filters(String... set) {
     return webBeans.edgeSettings(
         new AccessRules(
             bind(SecurityProperties.class, "varve.security", set),
@@ -394,8 +388,8 @@ final class PropertiesTest {
             intervals(
                 "varve.flush.interval", "1s",
                 "varve.prune.interval", "2s",
-                "varve.transaction.expire-interval", "3s",
-                "varve.disk.check-interval", "4s"))
+                "varve.testing.expiry-interval", "3s",
+                "varve.testing.monitor-interval", "4s"))
         .isEqualTo(
             new JobIntervals(
                 Duration.ofSeconds(1),
@@ -405,9 +399,9 @@ final class PropertiesTest {
   }
 
   @Test
-  void thresholds_reachTheWatch() {
+  void thresholds_reachTheWriteMonitor() {
     assertThat(
-            alarms(
+            writeRules(
                 "varve.disk.reserve", "1MB",
                 "varve.disk.max-store-bytes", "2MB",
                 "varve.stall.level0-slow", "3",
@@ -419,30 +413,18 @@ final class PropertiesTest {
 
   @Test
   void thresholds_inTheWrongOrder_areRefused() {
-    assertThatThrownBy(() -> alarms("varve.stall.level0-slow", "256"))
+    assertThatThrownBy(() -> writeRules("varve.stall.level0-slow", "256"))
         .hasMessageContaining("varve.stall.level0-stop");
-    assertThatThrownBy(() -> alarms("varve.stall.compaction-slow", "64GB"))
+    assertThatThrownBy(() -> writeRules("varve.stall.compaction-slow", "64GB"))
         .hasMessageContaining("varve.stall.compaction-stop");
-    assertThatThrownBy(
-            () ->
-                bind(StoreProperties.class, "varve", "varve.reopen.first-pause", "2m")
-                    .reopen()
-                    .toSettings())
-        .hasMessageContaining("varve.reopen.longest-pause");
   }
 
   @Test
   void batch_comesFromTheEnvironment() {
     Map<String, Object> environment = new HashMap<>();
-    environment.put("VARVE_BATCH_MIN_CHUNK", "1");
     environment.put("VARVE_BATCH_MAX_CHUNK", "2");
-    environment.put("VARVE_BATCH_INITIAL_MIN", "3");
-    environment.put("VARVE_BATCH_INITIAL_MAX", "4");
     environment.put("VARVE_BATCH_MAX_BYTES", "5B");
-    environment.put("VARVE_BATCH_TARGET_RSD", "0.06");
-    environment.put("VARVE_BATCH_ADJUST_UP", "0.07");
-    environment.put("VARVE_BATCH_ADJUST_DOWN", "0.08");
-    environment.put("VARVE_BATCH_WINDOW", "9");
+    environment.put("VARVE_BATCH_MAX_DELAY", "3s");
     MutablePropertySources sources = new MutablePropertySources();
     sources.addFirst(new SystemEnvironmentPropertySource("systemEnvironment", environment));
     BatchProperties batch =
@@ -450,7 +432,8 @@ final class PropertiesTest {
             .bindOrCreate("varve.batch", Bindable.of(BatchProperties.class));
     assertThat(batch.toSettings())
         .isEqualTo(
-            new AdaptiveBatchSettings(1, 2, 3, 4, 5, 0.06, 0.07, 0.08, 9, Duration.ofSeconds(2)));
+            new AdaptiveBatchSettings(
+                2, 2, 2_000, 50_000, 5, 0.08, 0.15, 0.30, 6, Duration.ofSeconds(3)));
   }
 
   @Test
@@ -487,9 +470,8 @@ final class PropertiesTest {
         "varve.prune.keep-versions=0",
         "varve.prune.keep-age=-1s",
         "varve.log.keep-age=-1s",
-        "varve.batch.min-chunk=0",
-        "varve.batch.window=1",
-        "varve.batch.adjust-down=1",
+        "varve.batch.max-chunk=0",
+        "varve.testing.reopen-delay=2m",
         "varve.transaction.default-isolation=READ_ONLY",
         "varve.transaction.timeout=0s",
         "varve.transaction.max-attempts=0",
@@ -501,7 +483,7 @@ final class PropertiesTest {
         "varve.holds.max-ttl=3651d",
         "varve.wal.sync=sometimes",
         "varve.wal.sync-interval=0s",
-        "varve.revision-block=0",
+        "varve.testing.revision-block=0",
         "varve.rocksdb.max-background-jobs=0",
         "varve.flush.max-bytes=much",
         "varve.flush.max-bytes=0B",

@@ -57,6 +57,8 @@ final class SettingsCheckTest {
         "varve.checkpoint.interval=0",
         "varve.flush=",
         "varve.mirrors=",
+        "varve.reopen.first-pause=1s",
+        "VARVE_BATCH_TARGET_RSD=0.1",
         "varve.sync.west.url=http://localhost",
         "VARVE_OVERLAY_MAX_BYTES=1GB",
         "varve.cluster.members[2]=c=localhost:1",
@@ -111,7 +113,7 @@ final class SettingsCheckTest {
 
   @Test
   void systemPropertiesOfAnotherProgram_areLeftAlone() {
-    new SettingsCheck().check(environment("varve.tier=default"), false);
+    SettingsCheckPostProcessor.newCheck().check(environment("varve.tier=default"), false);
   }
 
   @ParameterizedTest
@@ -146,11 +148,11 @@ final class SettingsCheckTest {
     assertThat(scanner.findCandidateComponents("io.varve"))
         .map(BeanDefinition::getBeanClassName)
         .containsExactlyInAnyOrderElementsOf(
-            SettingsCheck.allRecords().stream().map(Class::getName).toList());
+            SettingsCheckPostProcessor.allRecords().stream().map(Class::getName).toList());
   }
 
   private static void check(ConfigurableEnvironment environment) {
-    new SettingsCheck().check(environment, true);
+    SettingsCheckPostProcessor.newCheck().check(environment, true);
   }
 
   private static void assertRefused(String message, String setting) {

@@ -64,11 +64,11 @@ final class SmallMemoryDefaultsTest {
     Map<String, Object> values =
         SmallMemoryDefaults.fitting(heapMib * MIB, 65_536 * MIB, 16_384 * MIB);
     EvmProperties evm = bind(EvmProperties.class, "varve.evm", values);
-    ContractMemory memory = new ContractMemory(heapMib * MIB);
+    ContractMemory memory = evm.toMemoryBudget(heapMib * MIB);
 
     assertThat(evm.call().gasCap()).isEqualTo(gas);
-    assertThat(memory.callThreads(evm, 16)).isEqualTo(calls);
-    assertThat(memory.blockThreads(evm, 16)).isEqualTo(ofBlock);
+    assertThat(memory.callThreads(16)).isEqualTo(calls);
+    assertThat(memory.blockThreads(16)).isEqualTo(ofBlock);
   }
 
   @Test

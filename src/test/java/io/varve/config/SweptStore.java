@@ -76,7 +76,15 @@ final class SweptStore implements AutoCloseable, MvccListener {
     stop();
     StoreProperties bound = bind(settings);
     DataDirectory.prepare(directory);
-    new StorePreparation(bound, checkpoints(), null, directory.resolve("raft")).run(_ -> store());
+    new StorePreparation(
+            directory,
+            checkpoints(),
+            bound.checkpointToRestore(),
+            null,
+            directory.resolve("raft"),
+            false,
+            bound.recovery().acceptDataLoss())
+        .run(_ -> store());
     MvccSettings mvcc =
         bound
             .toSettings(new LogRetention(Duration.ofDays(1), 1 << 30))

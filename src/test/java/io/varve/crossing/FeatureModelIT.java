@@ -101,7 +101,7 @@ final class FeatureModelIT {
       "--varve.flush.interval=1d",
       "--varve.prune.interval=1d",
       "--varve.page.lease=1s",
-      "--varve.transaction.expire-interval=50ms"
+      "--varve.testing.expiry-interval=50ms"
     };
     servers.add(ServerProcess.start(next, "store", List.of(), settings));
   }

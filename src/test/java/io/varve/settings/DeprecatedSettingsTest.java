@@ -94,6 +94,14 @@ final class DeprecatedSettingsTest {
   }
 
   @Test
+  void removedSetting_getsAWarning() {
+    assertThat(read(variables(Map.of("VARVE_REVISION_BLOCK", "1"))))
+        .containsExactly(
+            "The setting VARVE_REVISION_BLOCK no longer exists and is ignored. Remove it; the next"
+                + " release will reject it.");
+  }
+
+  @Test
   void similarName_isLeftAlone() {
     assertThat(
             read(

@@ -9,14 +9,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Limits on the calls that run at a time, and on those that wait for their turn.
  *
- * @param reads reads of a few keys that run at a time
- * @param writes transactions of requests that run or wait for their sync at a time
- * @param scans pages that are under way at a time; varve.limits.threads.work says how many of them
- *     are read at the same moment
- * @param streams streamed scans that are open at a time
- * @param bulkLoads bulk loads that run at a time
- * @param waiting calls of each kind that may wait for their turn
- * @param maxWait how long they wait before they are refused
+ * @param reads maximum concurrent reads of keys
+ * @param writes maximum concurrent write requests, including those that await their sync
+ * @param scans maximum concurrent page requests
+ * @param streams maximum concurrent streamed scans
+ * @param bulkLoads maximum concurrent bulk loads
+ * @param waiting maximum queued requests of each kind
+ * @param maxWait how long a request may be queued before it gets 429
  */
 public record ConcurrencySettings(
     @Min(1) @DefaultValue("256") int reads,

@@ -51,7 +51,7 @@ import tools.jackson.databind.JsonNode;
     properties = {
       "varve.transaction.timeout=1s",
       "varve.transaction.max-timeout=2s",
-      "varve.transaction.expire-interval=100ms",
+      "varve.testing.expiry-interval=100ms",
       "varve.page.lease=1s",
       "varve.limits.value-bytes=32KB",
       "varve.limits.request-bytes=64KB"

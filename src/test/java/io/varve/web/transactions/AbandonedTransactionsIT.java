@@ -31,7 +31,7 @@ import tools.jackson.databind.JsonNode;
       "varve.transaction.max-active=" + AbandonedTransactionsIT.MAX_ACTIVE,
       "varve.transaction.max-open-bytes=" + AbandonedTransactionsIT.MAX_OPEN_BYTES + "B",
       "varve.transaction.timeout=1m",
-      "varve.transaction.expire-interval=50ms"
+      "varve.testing.expiry-interval=50ms"
     })
 final class AbandonedTransactionsIT {
   static final int MAX_ACTIVE = 500;

@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Settings of adaptive batching from environment variables. They have the names under which the
- * service takes {@code varve.batch.*}, with or without underscores between words, and the same
- * bounds. {@code VARVE_BATCH_INITIAL_CHUNK} is short for both bounds of the first chunk.
+ * Settings of adaptive batching from environment variables. They are named after the components of
+ * {@link AdaptiveBatchSettings}, with or without underscores between words. {@code
+ * VARVE_BATCH_INITIAL_CHUNK} is short for both bounds of the first chunk.
  */
 final class BatchVariables {
   private static final String PREFIX = "VARVE_BATCH_";

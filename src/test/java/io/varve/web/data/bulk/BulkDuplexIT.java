@@ -28,10 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
     properties = {
       "varve.wal.enabled=false",
       "server.tomcat.connection-timeout=1s",
-      "varve.batch.min-chunk=1",
-      "varve.batch.max-chunk=1",
-      "varve.batch.initial-min=1",
-      "varve.batch.initial-max=1"
+      "varve.batch.max-chunk=1"
     })
 @Timeout(120)
 final class BulkDuplexIT {

@@ -30,10 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 @VarveServer
 @TestPropertySource(
     properties = {
-      "varve.batch.min-chunk=2",
       "varve.batch.max-chunk=2",
-      "varve.batch.initial-min=2",
-      "varve.batch.initial-max=2",
       "varve.limits.key-bytes=16B",
       "varve.limits.value-bytes=100B",
       "varve.limits.request-bytes=400B"

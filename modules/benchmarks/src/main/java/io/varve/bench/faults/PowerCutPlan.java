@@ -62,6 +62,6 @@ public record PowerCutPlan(
         "--varve.log.segment-bytes=256KB",
         "--varve.log.keep-age=1s",
         "--varve.rocksdb.sst-target-size=1MB",
-        "--varve.revision-block=256");
+        "--varve.testing.revision-block=256");
   }
 }
