@@ -3,7 +3,7 @@ package io.varve;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.client.OneShotRequest;
+import io.varve.client.ConditionalTransaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
@@ -145,7 +145,7 @@ final class ExactlyOnceIT {
       return untilItMeetsNoOther(
           () ->
               client
-                  .run(OneShotRequest.of(VarveOperation.add(COUNTER, 1)).labelled(name))
+                  .run(ConditionalTransaction.of(VarveOperation.add(COUNTER, 1)).labelled(name))
                   .results()
                   .sum(0));
     }

@@ -6,8 +6,8 @@ import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.rpc.JsonRpc;
 import io.varve.evm.rpc.RpcListener;
+import io.varve.metrics.ChainGauges;
 import io.varve.metrics.EvmMeters;
-import io.varve.metrics.EvmReadings;
 import io.varve.metrics.RpcMeters;
 import io.varve.session.StoreManager;
 import io.varve.web.evm.EvmPools;
@@ -34,7 +34,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty("varve.evm.enabled")
 @EnableConfigurationProperties(EvmProperties.class)
-@Import({ChainLifecycle.class, EvmMeters.class, EvmReadings.class, RpcMeters.class})
+@Import({ChainLifecycle.class, EvmMeters.class, ChainGauges.class, RpcMeters.class})
 final class EvmConfiguration {
   private static final Duration READINGS = Duration.ofSeconds(1);
 
@@ -90,7 +90,7 @@ final class EvmConfiguration {
 
   @Bean
   ApplicationRunner evmReadingsTimer(
-      EvmReadings readings,
+      ChainGauges readings,
       @Qualifier(MetricsConfiguration.SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
       var _ = scheduler.scheduleWithFixedDelay(readings::read, READINGS);

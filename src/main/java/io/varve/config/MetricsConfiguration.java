@@ -9,18 +9,18 @@ import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobIntervals;
 import io.varve.jobs.ScrubJob;
 import io.varve.jobs.WriteMonitor;
-import io.varve.metrics.EngineMeters;
+import io.varve.metrics.CachedStoreStats;
+import io.varve.metrics.CommitLogMeters;
 import io.varve.metrics.JobMeters;
 import io.varve.metrics.MaintenanceMeters;
-import io.varve.metrics.MeteredListener;
 import io.varve.metrics.MirrorMeters;
-import io.varve.metrics.PeriodicReadings;
 import io.varve.metrics.ProcessMeters;
-import io.varve.metrics.RecentTransactions;
 import io.varve.metrics.RevisionMeters;
+import io.varve.metrics.RocksDbMeters;
 import io.varve.metrics.SlowTransactionLog;
 import io.varve.metrics.StoreMeters;
 import io.varve.metrics.TransactionMeters;
+import io.varve.metrics.TransactionRateWindow;
 import io.varve.security.IssuerMonitor;
 import io.varve.security.TokenReload;
 import io.varve.session.StoreManager;
@@ -44,7 +44,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @Configuration(proxyBeanMethods = false)
 @Import({
   TransactionMeters.class,
-  PeriodicReadings.class,
+  CachedStoreStats.class,
   StoreMeters.class,
   MaintenanceMeters.class,
   MirrorMeters.class
@@ -62,8 +62,8 @@ final class MetricsConfiguration {
   }
 
   @Bean
-  MeteredListener meteredListener(FlushSignal signal, MeterRegistry registry) {
-    return new MeteredListener(signal, registry);
+  CommitLogMeters meteredListener(FlushSignal signal, MeterRegistry registry) {
+    return new CommitLogMeters(signal, registry);
   }
 
   /** The keys of the map are the names of the jobs. */
@@ -87,24 +87,24 @@ final class MetricsConfiguration {
   }
 
   @Bean
-  RecentTransactions recentTransactions(TransactionMeters meters) {
-    return new RecentTransactions(meters, System::nanoTime);
+  TransactionRateWindow recentTransactions(TransactionMeters meters) {
+    return new TransactionRateWindow(meters, System::nanoTime);
   }
 
   @Bean
-  Supplier<TransactionRates> transactionRates(RecentTransactions recent) {
+  Supplier<TransactionRates> transactionRates(TransactionRateWindow recent) {
     return recent::rates;
   }
 
   @Bean
   MeterBinder revisionMeters(
-      StoreManager sessions, WriteMonitor watch, PeriodicReadings readings, StoreClock clock) {
+      StoreManager sessions, WriteMonitor watch, CachedStoreStats readings, StoreClock clock) {
     return new RevisionMeters(sessions, watch::lastStatus, readings, clock);
   }
 
   @Bean
   MeterBinder engineMeters(WriteMonitor watch) {
-    return new EngineMeters(watch::lastStatus);
+    return new RocksDbMeters(watch::lastStatus);
   }
 
   @Bean
@@ -156,8 +156,8 @@ final class MetricsConfiguration {
 
   @Bean
   ApplicationRunner metricsTimer(
-      RecentTransactions recent,
-      PeriodicReadings readings,
+      TransactionRateWindow recent,
+      CachedStoreStats readings,
       CertificateMonitor certificates,
       @Qualifier(SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {

@@ -6,7 +6,7 @@ import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedLimits;
 import io.varve.jobs.FlushSignal;
 import io.varve.log.LogReplication;
-import io.varve.metrics.MeteredListener;
+import io.varve.metrics.CommitLogMeters;
 import io.varve.metrics.TransactionMeters;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
@@ -96,7 +96,7 @@ final class StoreConfiguration {
       RocksDbSettings engine,
       MvccSettings settings,
       InstantSource clock,
-      MeteredListener events,
+      CommitLogMeters events,
       Function<MvccStore, StoreSession> factory,
       StoreProperties store,
       LogProperties log,

@@ -5,7 +5,7 @@ import static io.varve.evm.ChainException.Kind.UNSUPPORTED;
 
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Evm;
-import io.varve.evm.machine.Execution;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.BlockHeader;
@@ -32,7 +32,7 @@ final class BlockBuilder {
   private final OwnedRangeTransaction update;
   private final ChainView chain;
   private final Mempool mempool;
-  private final FlatLayout layout;
+  private final FlatStateLayout layout;
   private final ParallelExecutor executor;
   private final long nowMs;
   private final ChainWriteBatch writes = new ChainWriteBatch();
@@ -48,7 +48,7 @@ final class BlockBuilder {
       OwnedRangeTransaction update,
       ChainView chain,
       Mempool mempool,
-      FlatLayout layout,
+      FlatStateLayout layout,
       ParallelExecutor executor,
       long nowMs) {
     this.update = update;
@@ -130,8 +130,8 @@ final class BlockBuilder {
     return mempool.find(signed.sender(), account.nonce()) != null;
   }
 
-  private static void requireValid(@Nullable Execution execution) {
-    if (execution instanceof Execution.Invalid invalid) {
+  private static void requireValid(@Nullable ExecutionResult execution) {
+    if (execution instanceof ExecutionResult.Invalid invalid) {
       throw new ChainException(REFUSED, invalid.message());
     }
   }
@@ -169,11 +169,11 @@ final class BlockBuilder {
     return waits;
   }
 
-  private void leaveMempool(SignedTransaction signed, Execution execution) {
-    if (!(execution instanceof Execution.Invalid invalid)) {
+  private void leaveMempool(SignedTransaction signed, ExecutionResult execution) {
+    if (!(execution instanceof ExecutionResult.Invalid invalid)) {
       mempool.remove(signed, writes);
     } else if (invalid.reason()
-        != Execution.Reason.NONCE_TOO_HIGH) { // else it waits behind a new gap
+        != ExecutionResult.Reason.NONCE_TOO_HIGH) { // else it waits behind a new gap
       drop(signed, invalid.reason().name());
     }
   }
@@ -199,16 +199,16 @@ final class BlockBuilder {
   private int mine(
       List<SignedTransaction> transactions,
       boolean evenIfEmpty,
-      BiConsumer<SignedTransaction, Execution> executed) {
+      BiConsumer<SignedTransaction, ExecutionResult> executed) {
     BlockContext context = chain.nextContext(timestamp);
     long startNanos = System.nanoTime();
     ParallelExecutor.Result result = executor.execute(chain.accounts(), context, transactions);
     long nanos = System.nanoTime() - startNanos;
     BlockWriter block = new BlockWriter(chain, context, writes);
     for (int i = 0; i < result.executions().size(); i++) {
-      Execution execution = result.executions().get(i);
+      ExecutionResult execution = result.executions().get(i);
       executed.accept(transactions.get(i), execution);
-      if (execution instanceof Execution.Done done) {
+      if (execution instanceof ExecutionResult.Done done) {
         block.add(transactions.get(i), done);
       }
     }
@@ -226,10 +226,10 @@ final class BlockBuilder {
   void setTime(long newTimestamp, long newOffsetSeconds) {
     timestamp = newTimestamp;
     offsetSeconds = newOffsetSeconds;
-    Head head = chain.tip();
+    ChainHead head = chain.tip();
     writes.set(
         layout.keys().head(),
-        new Head(head.number(), head.hash(), head.timestamp(), offsetSeconds)
+        new ChainHead(head.number(), head.hash(), head.timestamp(), offsetSeconds)
             .encoded(chain.settings()));
   }
 }

@@ -4,9 +4,9 @@ import static io.varve.evm.ChainException.Kind.UNSUPPORTED;
 
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Evm;
-import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.State;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.machine.Tracer;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
@@ -38,7 +38,7 @@ public final class BlockState {
   private static final long STIPEND_GAS = 2300;
 
   private final ChainView chain;
-  private final State state;
+  private final WorldState state;
   private final BlockContext context;
   private final Runnable checkDeadline;
 
@@ -47,9 +47,9 @@ public final class BlockState {
    *
    * @param execution its result with the most gas; if that is no success, {@code gas} is that limit
    */
-  public record Estimate(long gas, Execution execution) {}
+  public record Estimate(long gas, ExecutionResult execution) {}
 
-  BlockState(ChainView chain, State state, BlockContext context, Runnable checkDeadline) {
+  BlockState(ChainView chain, WorldState state, BlockContext context, Runnable checkDeadline) {
     this.chain = chain;
     this.state = state;
     this.context = context;
@@ -111,7 +111,7 @@ public final class BlockState {
    * Simulates a transaction. A gas limit of 0 means all that the gas cap and the sender's balance
    * allow.
    */
-  public Execution call(Transaction transaction, Address from, @Nullable Tracer tracer) {
+  public ExecutionResult call(Transaction transaction, Address from, @Nullable Tracer tracer) {
     checkDeadline.run();
     return Evm.execute(
         state,
@@ -138,13 +138,13 @@ public final class BlockState {
   /** Searches for the least gas with which a transaction succeeds, to within 1.6 %. */
   public Estimate estimateGas(Transaction transaction, Address from) {
     long enough = Math.min(allowance(transaction, from), context.maxTransactionGas());
-    Execution execution = call(transaction.withGasLimit(enough), from, null);
-    if (!(execution instanceof Execution.Done done && done.succeeded())) {
+    ExecutionResult execution = call(transaction.withGasLimit(enough), from, null);
+    if (!(execution instanceof ExecutionResult.Done done && done.succeeded())) {
       return new Estimate(enough, execution);
     }
     LongPredicate suffices =
         gas ->
-            call(transaction.withGasLimit(gas), from, null) instanceof Execution.Done tried
+            call(transaction.withGasLimit(gas), from, null) instanceof ExecutionResult.Done tried
                 && tried.succeeded();
     long tooLittle = Math.min(enough, done.gasUsed() + done.gasRefunded());
     if (suffices.test(tooLittle)) {

@@ -1,7 +1,7 @@
 package io.varve.evm;
 
 import io.varve.evm.machine.BlockContext;
-import io.varve.evm.machine.Execution;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.model.BlockHeader;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Log;
@@ -9,7 +9,7 @@ import io.varve.evm.model.Rlp;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.StateChanges;
 import io.varve.evm.model.Word;
-import io.varve.evm.trie.Nodes;
+import io.varve.evm.trie.NodeStore;
 import io.varve.evm.trie.StateTrie;
 import io.varve.evm.trie.Trie;
 import io.varve.model.Invariant;
@@ -42,7 +42,7 @@ final class BlockWriter {
   }
 
   /** Adds the next transaction. */
-  void add(SignedTransaction signed, Execution.Done done) {
+  void add(SignedTransaction signed, ExecutionResult.Done done) {
     gasUsed += done.gasUsed();
     blobGasUsed += signed.transaction().blobGas();
     Receipt receipt =
@@ -78,9 +78,10 @@ final class BlockWriter {
   }
 
   /**
-   * Writes the state and the block, and makes it the head, with this {@link Head#offsetSeconds}.
+   * Writes the state and the block, and makes it the head, with this {@link
+   * ChainHead#offsetSeconds}.
    */
-  BlockHeader seal(FlatLayout layout, StateChanges changes, long offsetSeconds) {
+  BlockHeader seal(FlatStateLayout layout, StateChanges changes, long offsetSeconds) {
     Invariant.check(gasUsed <= context.gasLimit(), "a block keeps to its gas limit");
     Map<Word, Data> newCodes = new HashMap<>(changes.codes());
     newCodes.keySet().removeIf(hash -> chain.rows().get(keys.code(hash)) != null);
@@ -89,7 +90,8 @@ final class BlockWriter {
         header(
             chain.settings().stateRoot() ? StateTrie.update(new TrieNodes(), changes) : Word.ZERO);
     byte[] encoded = header.encoded();
-    Head head = new Head(header.number(), Word.keccak(encoded), header.timestamp(), offsetSeconds);
+    ChainHead head =
+        new ChainHead(header.number(), Word.keccak(encoded), header.timestamp(), offsetSeconds);
     long baseRevision = chain.rows().view().readRevision().value();
     writes.set(
         keys.block(head.number()),
@@ -118,7 +120,7 @@ final class BlockWriter {
         Data.wrap(bloom));
   }
 
-  private final class TrieNodes implements Nodes {
+  private final class TrieNodes implements NodeStore {
     @Override
     public byte @Nullable [] get(byte[] path) {
       return chain.rows().get(keys.trieNode(path));

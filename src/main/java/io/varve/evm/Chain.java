@@ -213,7 +213,7 @@ public final class Chain implements AutoCloseable {
   void mine() {
     sequencer.write(BlockBuilder::expire).await();
     int limit = minesAtOnce() ? 1 : settings.blocks().maxTransactions();
-    var request = new BlockRequest(limit, false, _ -> {});
+    var request = new MiningRequest(limit, false, _ -> {});
     while (!miner.isShutdown() && request.mine(sequencer)) {}
   }
 

@@ -5,9 +5,9 @@ import static io.varve.evm.ChainException.Kind.MISSING_STATE;
 
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Evm;
-import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.State;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.machine.Tracer;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.BlockHeader;
@@ -42,16 +42,16 @@ public final class ChainView {
   private static final int LOG_OVERHEAD_BYTES = 256;
 
   private final ChainSettings settings;
-  private final FlatLayout layout;
+  private final FlatStateLayout layout;
   private final InstantSource clock;
   private final StoreTransactionManager transactions;
   private final ChainKeys keys;
   private final ChainStorage rows;
-  private final Head head;
+  private final ChainHead head;
 
   ChainView(
       ChainSettings settings,
-      FlatLayout layout,
+      FlatStateLayout layout,
       InstantSource clock,
       StoreTransactionManager transactions,
       ReadView view) {
@@ -63,7 +63,7 @@ public final class ChainView {
     this.rows = new ChainStorage(keys, view);
     this.head =
         Objects.requireNonNullElse(
-            rows.get(keys.head(), item -> Head.decode(item, settings)), Head.NONE);
+            rows.get(keys.head(), item -> ChainHead.decode(item, settings)), ChainHead.NONE);
   }
 
   /** Returns the newest block. */
@@ -191,7 +191,7 @@ public final class ChainView {
   }
 
   /** Executes a transaction again, for {@code tracer}. Throws MISSING_STATE and LIMIT. */
-  public Execution trace(Receipt receipt, Tracer tracer) {
+  public ExecutionResult trace(Receipt receipt, Tracer tracer) {
     Block block = ChainStorage.required(block(receipt.blockNumber()));
     BlockContext context = context(block.header());
     Runnable deadline = deadline();
@@ -203,7 +203,8 @@ public final class ChainView {
             deadline.run();
             SignedTransaction earlier =
                 receiptAt(ChainKeys.position(block.number(), index)).transaction();
-            if (replay(state, context, earlier, null, deadline) instanceof Execution.Done done) {
+            if (replay(state, context, earlier, null, deadline)
+                instanceof ExecutionResult.Done done) {
               state.apply(done, context.coinbase());
             }
           }
@@ -211,8 +212,8 @@ public final class ChainView {
         });
   }
 
-  private static Execution replay(
-      State state,
+  private static ExecutionResult replay(
+      WorldState state,
       BlockContext context,
       SignedTransaction signed,
       @Nullable Tracer tracer,
@@ -347,10 +348,10 @@ public final class ChainView {
   }
 
   boolean exists() {
-    return !head.equals(Head.NONE);
+    return !head.equals(ChainHead.NONE);
   }
 
-  Head tip() {
+  ChainHead tip() {
     return head;
   }
 
@@ -362,7 +363,7 @@ public final class ChainView {
     return settings;
   }
 
-  State accounts() {
+  WorldState accounts() {
     return layout.state(rows.view());
   }
 

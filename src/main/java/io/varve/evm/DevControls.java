@@ -54,7 +54,7 @@ public final class DevControls {
    * for a time before the head.
    */
   public void mine(@Nullable Long timestamp) {
-    new BlockRequest(blockSize, true, turn -> setTime(turn, timestamp)).mine(sequencer);
+    new MiningRequest(blockSize, true, turn -> setTime(turn, timestamp)).mine(sequencer);
   }
 
   private static void setTime(BlockBuilder turn, @Nullable Long timestamp) {

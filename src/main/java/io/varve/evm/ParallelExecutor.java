@@ -2,8 +2,8 @@ package io.varve.evm;
 
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Evm;
-import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.State;
+import io.varve.evm.machine.ExecutionResult;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.StateChanges;
 import io.varve.evm.model.Transaction;
@@ -50,7 +50,7 @@ public final class ParallelExecutor implements AutoCloseable {
    * @param changes the changes of all that are valid, tips included
    * @param reexecuted how many ran again because their reads had changed
    */
-  public record Result(List<Execution> executions, StateChanges changes, int reexecuted) {}
+  public record Result(List<ExecutionResult> executions, StateChanges changes, int reexecuted) {}
 
   /** Creates an executor with so many threads, the caller's included; 1 executes serially. */
   public ParallelExecutor(int threads) {
@@ -65,7 +65,8 @@ public final class ParallelExecutor implements AutoCloseable {
    * Executes transactions in order until the block is full. {@code state} must be thread-safe; its
    * exceptions pass through.
    */
-  public Result execute(State state, BlockContext block, List<SignedTransaction> transactions) {
+  public Result execute(
+      WorldState state, BlockContext block, List<SignedTransaction> transactions) {
     Run run = new Run(new StateOverlay(state), block, transactions);
     List<CompletableFuture<Void>> helping = new ArrayList<>();
     try {
@@ -84,7 +85,7 @@ public final class ParallelExecutor implements AutoCloseable {
     workers.close();
   }
 
-  private record Speculation(Execution execution, ReadSet reads) {}
+  private record Speculation(ExecutionResult execution, ReadSet reads) {}
 
   /** The execution of one block. */
   private static final class Run {
@@ -111,7 +112,7 @@ public final class ParallelExecutor implements AutoCloseable {
     }
 
     Result inOrder() {
-      List<Execution> executions = new ArrayList<>(transactions.size());
+      List<ExecutionResult> executions = new ArrayList<>(transactions.size());
       long gas = block.gasLimit();
       long blobGas = block.maxBlobGas();
       for (int i = 0; i < transactions.size(); i++) {
@@ -120,9 +121,9 @@ public final class ParallelExecutor implements AutoCloseable {
         if (i > 0 && (next.gasLimit() > gas || next.blobGas() > blobGas)) {
           break;
         }
-        Execution execution = resultOf(i);
+        ExecutionResult execution = resultOf(i);
         executions.add(execution);
-        if (execution instanceof Execution.Done done) {
+        if (execution instanceof ExecutionResult.Done done) {
           state.apply(done, block.coinbase());
           gas -= done.gasUsed();
           blobGas -= next.blobGas();
@@ -131,7 +132,7 @@ public final class ParallelExecutor implements AutoCloseable {
       return new Result(executions, state.changes(), reexecuted);
     }
 
-    private Execution resultOf(int index) {
+    private ExecutionResult resultOf(int index) {
       boolean isTaken = !untaken.compareAndSet(index, index + 1);
       while (isTaken && speculations.get(index) == null) {
         if (!speculate()) {
@@ -167,8 +168,8 @@ public final class ParallelExecutor implements AutoCloseable {
       }
       ReadSet reads = new ReadSet(state);
       try {
-        Execution execution = execute(reads, index, cancellable);
-        if (execution instanceof Execution.Done done) {
+        ExecutionResult execution = execute(reads, index, cancellable);
+        if (execution instanceof ExecutionResult.Done done) {
           speculatedGas.addAndGet(done.gasUsed());
         }
         speculations.set(index, new Speculation(execution, reads));
@@ -178,7 +179,7 @@ public final class ParallelExecutor implements AutoCloseable {
       return true;
     }
 
-    private Execution execute(State from, int index, Evm.Options options) {
+    private ExecutionResult execute(WorldState from, int index, Evm.Options options) {
       SignedTransaction signed = transactions.get(index);
       return Evm.execute(from, block, signed.transaction(), signed.sender(), options);
     }

@@ -1,7 +1,7 @@
 package io.varve.evm;
 
 import io.varve.evm.machine.Code;
-import io.varve.evm.machine.State;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Word;
@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Records the values that one transaction reads from an overlay. Used by one thread at a time. */
-final class ReadSet implements State {
+final class ReadSet implements WorldState {
   private final StateOverlay state;
 
   /** For each read, whether it gives the same value now. An unchanged key needs no second read. */

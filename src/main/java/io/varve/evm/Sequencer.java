@@ -34,7 +34,7 @@ final class Sequencer implements AutoCloseable {
   private final Supplier<StoreTransactionManager> store;
   private final InstantSource clock;
   private final ChainListener listener;
-  private final FlatLayout layout;
+  private final FlatStateLayout layout;
   private final ParallelExecutor executor;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -58,7 +58,7 @@ final class Sequencer implements AutoCloseable {
     this.store = store;
     this.clock = clock;
     this.listener = listener;
-    this.layout = new FlatLayout(settings.prefix());
+    this.layout = new FlatStateLayout(settings.prefix());
     this.executor = new ParallelExecutor(settings.blocks().threads());
     this.mempool = new Mempool(layout.keys(), settings.mempool());
   }

@@ -1,8 +1,8 @@
 package io.varve.evm;
 
 import io.varve.evm.machine.Code;
-import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.State;
+import io.varve.evm.machine.ExecutionResult;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread applies changes. Others may read meanwhile, and then see parts of a change; a
  * {@link ReadSet} detects that.
  */
-final class StateOverlay implements State {
-  private final State base;
+final class StateOverlay implements WorldState {
+  private final WorldState base;
   private final Map<Address, AccountChange> accounts = new ConcurrentHashMap<>();
   private final Map<Word, Code> codes = new ConcurrentHashMap<>();
 
-  StateOverlay(State base) {
+  StateOverlay(WorldState base) {
     this.base = base;
   }
 
@@ -83,7 +83,7 @@ final class StateOverlay implements State {
   }
 
   /** Applies the changes of a transaction, and pays its tip. */
-  void apply(Execution.Done done, Address coinbase) {
+  void apply(ExecutionResult.Done done, Address coinbase) {
     done.changes().codes().forEach((hash, code) -> add(Code.of(hash, code.array())));
     done.changes().accounts().forEach(this::apply);
     credit(coinbase, done.tip());

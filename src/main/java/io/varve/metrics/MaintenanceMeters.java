@@ -24,10 +24,10 @@ public final class MaintenanceMeters implements MeterBinder {
   private final FlushJob flush;
   private final PruneJob prune;
   private final CheckpointService checkpoints;
-  private final PeriodicReadings readings;
+  private final CachedStoreStats readings;
 
   public MaintenanceMeters(
-      FlushJob flush, PruneJob prune, CheckpointService checkpoints, PeriodicReadings readings) {
+      FlushJob flush, PruneJob prune, CheckpointService checkpoints, CachedStoreStats readings) {
     this.flush = flush;
     this.prune = prune;
     this.checkpoints = checkpoints;
@@ -70,7 +70,7 @@ public final class MaintenanceMeters implements MeterBinder {
   }
 
   private void bindCheckpoints(MeterRegistry registry) {
-    Gauge.builder("varve.checkpoints", readings, PeriodicReadings::checkpointCount)
+    Gauge.builder("varve.checkpoints", readings, CachedStoreStats::checkpointCount)
         .description("Number of checkpoints, including corrupt ones")
         .register(registry);
     newest("varve.checkpoint", CheckpointManifest::bytes)

@@ -22,14 +22,14 @@ public final class RevisionMeters implements MeterBinder {
 
   private final StoreManager sessions;
   private final Supplier<@Nullable StoreStatus> status;
-  private final PeriodicReadings readings;
+  private final CachedStoreStats readings;
   private final StoreClock clock;
 
   /** Meters of the store in use; {@code status} returns its last known status. */
   public RevisionMeters(
       StoreManager sessions,
       Supplier<@Nullable StoreStatus> status,
-      PeriodicReadings readings,
+      CachedStoreStats readings,
       StoreClock clock) {
     this.sessions = sessions;
     this.status = status;
@@ -92,7 +92,7 @@ public final class RevisionMeters implements MeterBinder {
   }
 
   private void bindVersions(MeterRegistry registry) {
-    Gauge.builder("varve.keys.estimate", readings, PeriodicReadings::keys)
+    Gauge.builder("varve.keys.estimate", readings, CachedStoreStats::keys)
         .description("Keys in the store, estimated each minute")
         .register(registry);
     statusGauge(

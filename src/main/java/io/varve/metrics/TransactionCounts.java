@@ -8,7 +8,7 @@ import java.util.Map;
  * Counts of transactions that are over, since the start or between two moments, and the durations
  * of those that were timed.
  */
-record TransactionCounts(Map<TransactionOutcome, Long> byOutcome, BucketCounts durations) {
+record TransactionCounts(Map<TransactionOutcome, Long> byOutcome, HistogramSnapshot durations) {
   long of(TransactionOutcome outcome) {
     return byOutcome.getOrDefault(outcome, 0L);
   }

@@ -31,7 +31,7 @@ public final class TransactionMeters implements TransactionListener {
   private final Timer duration;
 
   /** The durations again, for percentiles that need no Prometheus. */
-  private final DurationBuckets durations = new DurationBuckets(HistogramBounds.ofRequests());
+  private final DurationHistogram durations = new DurationHistogram(HistogramBounds.ofRequests());
 
   private final DistributionSummary operations;
   private final Map<CommitPhase, Timer> phases = new EnumMap<>(CommitPhase.class);

@@ -21,7 +21,7 @@ record CommandLineRunner(Map<String, String> environment, boolean isTerminal) {
     var err = new ByteArrayOutputStream();
     int code =
         Cli.run(
-            new Shell(
+            new ShellEnvironment(
                 new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
                 out,
                 new PrintStream(err, true, StandardCharsets.UTF_8),

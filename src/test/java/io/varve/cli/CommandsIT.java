@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
+import io.varve.cli.output.CommandOutput;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
@@ -277,7 +278,7 @@ final class CommandsIT {
   private List<String> entries() {
     return client
         .scan(Scan.prefix("trip/"))
-        .map(entry -> Result.json(entry).without("revision").toString())
+        .map(entry -> CommandOutput.json(entry).without("revision").toString())
         .toList();
   }
 

@@ -9,6 +9,7 @@ import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.check.CheckCommand;
 import io.varve.cli.CommandLineRunner.Ended;
+import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
 import java.io.ByteArrayOutputStream;
@@ -85,7 +86,8 @@ final class NginxIT {
         var err = new ByteArrayOutputStream();
         var messages = new PrintStream(err, true, UTF_8);
         var shell =
-            new Shell(InputStream.nullInputStream(), killing(server), messages, false, environment);
+            new ShellEnvironment(
+                InputStream.nullInputStream(), killing(server), messages, false, environment);
         assertThat(Cli.run(shell, new CheckCommand(), "export"))
             .isEqualTo(ExitCode.UNAVAILABLE.code);
         assertThat(err.toString(UTF_8)).contains("is incomplete", "without its end mark");

@@ -131,7 +131,7 @@ final class ClientExamplesIT {
   @Test
   void mirror() {
     varve.put("config/limit", "10");
-    try (RangeCache config = varve.mirror(Scan.prefix("config/"))) {
+    try (RangeCache config = varve.cache(Scan.prefix("config/"))) {
       config.awaitCurrent(Duration.ofSeconds(10));
       Optional<VarveEntry> limit = config.get("config/limit");
       assertThat(limit.map(VarveEntry::text)).contains("10");

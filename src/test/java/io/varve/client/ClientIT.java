@@ -130,8 +130,8 @@ final class ClientIT {
   @Test
   void oneShot_doesOneOfTwoLists() {
     VarveEntry entry = written("shot/old", "0");
-    OneShotRequest transaction =
-        OneShotRequest.when(
+    ConditionalTransaction transaction =
+        ConditionalTransaction.when(
                 VarveCondition.unchanged(entry),
                 VarveCondition.absent("shot/new"),
                 VarveCondition.value("shot/old", VarveComparison.LT, "1"),
@@ -146,7 +146,7 @@ final class ClientIT {
                 VarveOperation.delete("shot/old"))
             .otherwise(VarveOperation.get("shot/new"))
             .labelled("billing");
-    OneShotResult done = client.run(transaction);
+    ConditionalTransactionResult done = client.run(transaction);
     assertThat(done.succeeded()).isTrue();
     OperationResults results = done.results();
     assertThat(results.entry(1))
@@ -157,7 +157,7 @@ final class ClientIT {
     assertThat(results.sum(3)).isEqualTo(5);
     assertThat(results.entries(4)).hasSize(2);
     assertThat(results.deleted(5)).isTrue();
-    OneShotResult again = client.run(transaction);
+    ConditionalTransactionResult again = client.run(transaction);
     assertThat(again.succeeded()).isFalse();
     assertThat(again.results().entry(0).map(VarveEntry::text)).contains("1");
   }
@@ -165,7 +165,7 @@ final class ClientIT {
   @Test
   void refusal_hasItsCode() {
     client.put("text", "no number");
-    assertThatThrownBy(() -> client.run(OneShotRequest.of(VarveOperation.add("text", 1))))
+    assertThatThrownBy(() -> client.run(ConditionalTransaction.of(VarveOperation.add("text", 1))))
         .isInstanceOfSatisfying(
             VarveException.class, e -> assertThat(e.code()).isEqualTo("NOT_A_NUMBER"))
         .hasMessageNotContaining("no number");
@@ -178,15 +178,21 @@ final class ClientIT {
 
     assertThat(
             client
-                .run(OneShotRequest.when(VarveCondition.number("balance", VarveComparison.GE, 100)))
+                .run(
+                    ConditionalTransaction.when(
+                        VarveCondition.number("balance", VarveComparison.GE, 100)))
                 .succeeded())
         .isFalse();
     for (VarveOperation bounded : List.of(withdraw.withMin(0), withdraw.withMax(-92))) {
-      assertThatThrownBy(() -> client.run(OneShotRequest.of(bounded)))
+      assertThatThrownBy(() -> client.run(ConditionalTransaction.of(bounded)))
           .isInstanceOfSatisfying(
               VarveException.class, e -> assertThat(e.code()).isEqualTo("NUMBER_OUT_OF_RANGE"));
     }
-    assertThat(client.run(OneShotRequest.of(withdraw.withMin(-91).withMax(-91))).results().sum(0))
+    assertThat(
+            client
+                .run(ConditionalTransaction.of(withdraw.withMin(-91).withMax(-91)))
+                .results()
+                .sum(0))
         .isEqualTo(-91);
   }
 
@@ -213,9 +219,9 @@ final class ClientIT {
     assertThat(client.at(before).count(jobs)).isEqualTo(4);
     assertThat(client.changedSince(jobs, before).map(ChangedEntry::deleted))
         .containsExactly(true, true, true);
-    OneShotResult result =
+    ConditionalTransactionResult result =
         client.run(
-            OneShotRequest.when(
+            ConditionalTransaction.when(
                     VarveCondition.count(jobs, VarveComparison.EQ, 1),
                     VarveCondition.unchangedSince(Scan.prefix("elsewhere"), before))
                 .then(VarveOperation.count(jobs), VarveOperation.pop(jobs)));

@@ -52,9 +52,9 @@ final class WatchIT {
     long before = client.put("watch/a", "1").revision();
     try (WatchStream events = client.watch(Scan.prefix("watch/")).previous(true).open()) {
       client.put("elsewhere", "1");
-      OneShotResult done =
+      ConditionalTransactionResult done =
           client.run(
-              OneShotRequest.of(
+              ConditionalTransaction.of(
                       VarveOperation.put("watch/a", "2"),
                       VarveOperation.put("elsewhere", "2"),
                       VarveOperation.put("watch/b", "1"))
@@ -106,7 +106,7 @@ final class WatchIT {
     client.batch(VarveOperation.put("ranges/a", "1"), VarveOperation.put("ranges/b", "1"));
     try (WatchStream events = client.watch(Scan.prefix("ranges/")).open()) {
       client.run(
-          OneShotRequest.of(
+          ConditionalTransaction.of(
               VarveOperation.deleteRange(Scan.prefix("ranges/")),
               VarveOperation.put("ranges/b", "2")));
 
@@ -122,7 +122,7 @@ final class WatchIT {
   void deletedRange_leavesTheMirror() {
     client.batch(VarveOperation.put("left/a", "1"), VarveOperation.put("left/b", "1"));
     client.put("left/c", "1");
-    try (RangeCache mirror = client.mirror(Scan.prefix("left/"))) {
+    try (RangeCache mirror = client.cache(Scan.prefix("left/"))) {
       mirror.awaitCurrent(PATIENCE);
       assertThat(client.deleteRange(Scan.range("left/b", "left0")))
           .isEqualTo(new OperationResult.RangeDeleted(2, false));
@@ -135,10 +135,10 @@ final class WatchIT {
   @Test
   void renewal_changesTheExpiryInTheMirror() {
     client.put("renewed/a", "x".repeat(2_000));
-    try (RangeCache mirror = client.mirror(Scan.prefix("renewed/"))) {
+    try (RangeCache mirror = client.cache(Scan.prefix("renewed/"))) {
       mirror.awaitCurrent(PATIENCE);
       var touch = VarveOperation.touch("renewed/a", Duration.ofHours(1));
-      mirror.await(client.run(OneShotRequest.of(touch)).revision(), PATIENCE);
+      mirror.await(client.run(ConditionalTransaction.of(touch)).revision(), PATIENCE);
       VarveEntry entry = mirror.get("renewed/a").orElseThrow();
       assertThat(entry.value().expiresAt()).isPresent();
       assertThat(client.scan(Scan.prefix("renewed/")).toList()).containsExactly(entry);
@@ -148,7 +148,7 @@ final class WatchIT {
   @Test
   void write_canBeReadFromTheMirror() {
     client.put("mirror/a", "1");
-    try (RangeCache mirror = client.mirror(Scan.prefix("mirror/"))) {
+    try (RangeCache mirror = client.cache(Scan.prefix("mirror/"))) {
       mirror.awaitCurrent(PATIENCE);
       assertThat(mirror.get("mirror/a").map(VarveEntry::text)).contains("1");
       mirror.await(client.put("mirror/a", "2").revision(), PATIENCE);
@@ -167,7 +167,7 @@ final class WatchIT {
     AtomicBoolean isDone = new AtomicBoolean();
     try (var network = new BreakingNetwork(port);
         var remote = VarveClient.connect(URI.create("http://127.0.0.1:" + network.port()));
-        RangeCache mirror = remote.mirror(Scan.prefix("transfer/"));
+        RangeCache mirror = remote.cache(Scan.prefix("transfer/"));
         ExecutorService reader = Executors.newSingleThreadExecutor()) {
       mirror.awaitCurrent(PATIENCE);
       Future<Long> views = reader.submit(() -> checkSums(mirror, isDone));
@@ -192,7 +192,9 @@ final class WatchIT {
       String to = "transfer/" + random.nextInt(ACCOUNTS);
       last =
           client
-              .run(OneShotRequest.of(VarveOperation.add(from, -1), VarveOperation.add(to, 1)))
+              .run(
+                  ConditionalTransaction.of(
+                      VarveOperation.add(from, -1), VarveOperation.add(to, 1)))
               .revision();
       if (i % 40 == 0) {
         network.breakAll();

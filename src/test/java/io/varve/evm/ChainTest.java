@@ -9,7 +9,7 @@ import static java.math.BigInteger.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.evm.machine.Execution;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Fork;
@@ -319,11 +319,11 @@ final class ChainTest {
     chain.dev().mine(null);
     Block head = test.head();
 
-    Execution.Done done =
+    ExecutionResult.Done done =
         test.at(
             head,
             state ->
-                (Execution.Done)
+                (ExecutionResult.Done)
                     running(state, Contracts.PARENT_HASH).call(free(), Address.ZERO, null));
 
     assertThat(Word.of(done.output().array())).isEqualTo(head.header().parentHash());
@@ -331,11 +331,11 @@ final class ChainTest {
 
   @Test
   void call_endsAtTheGasCapOrTheDeadline() {
-    Execution.Done done =
+    ExecutionResult.Done done =
         test.at(
             test.head(),
             state ->
-                (Execution.Done)
+                (ExecutionResult.Done)
                     running(state, Contracts.ENDLESS)
                         .call(free().withGasLimit(-1), Address.ZERO, null));
     assertThat(done.gasUsed()).isEqualTo(DEV.calls().gasCap());

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.evm.machine.Execution;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.machine.Tracer;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
@@ -166,8 +166,9 @@ final class MempoolTest {
     test.send(3, counter, 0, "");
     chain.mine();
 
-    Execution.Done done =
-        chain.read(view -> (Execution.Done) view.trace(test.receipt(second), new Tracer() {}));
+    ExecutionResult.Done done =
+        chain.read(
+            view -> (ExecutionResult.Done) view.trace(test.receipt(second), new Tracer() {}));
 
     assertThat(Word.of(done.output().array())).isEqualTo(Word.of(2));
   }

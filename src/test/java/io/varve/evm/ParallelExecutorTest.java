@@ -10,10 +10,10 @@ import static org.awaitility.Awaitility.await;
 import io.varve.evm.machine.BlockContext;
 import io.varve.evm.machine.Code;
 import io.varve.evm.machine.Evm;
-import io.varve.evm.machine.Execution;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.machine.MemoryState;
 import io.varve.evm.machine.RandomBytecode;
-import io.varve.evm.machine.State;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
@@ -104,7 +104,7 @@ final class ParallelExecutorTest {
           for (Receipt receipt : view.receipts(block)) {
             SignedTransaction signed = receipt.transaction();
             var serial =
-                (Execution.Done)
+                (ExecutionResult.Done)
                     Evm.execute(
                         model,
                         state.context(),
@@ -149,7 +149,7 @@ final class ParallelExecutorTest {
       ParallelExecutor.Result result = executor.execute(new FirstWaitsForLast(), context, block);
 
       assertThat(result.executions())
-          .map(execution -> Word.of(((Execution.Done) execution).output().array()).u0())
+          .map(execution -> Word.of(((ExecutionResult.Done) execution).output().array()).u0())
           .containsExactly(1L, 2L, 1L, 1L, 1L);
       assertThat(result.reexecuted()).as("for slot 7, and for the nonce of account 2").isEqualTo(2);
     }
@@ -163,7 +163,7 @@ final class ParallelExecutorTest {
    * Holds up the transaction of account 0 until that of account 3 begins, so those between run
    * ahead.
    */
-  private final class FirstWaitsForLast implements State {
+  private final class FirstWaitsForLast implements WorldState {
     private final AtomicBoolean lastHasBegun = new AtomicBoolean();
 
     @Override

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests for {@link EvmMeters}, {@link EvmReadings} and {@link RpcMeters}. */
+/** Tests for {@link EvmMeters}, {@link ChainGauges} and {@link RpcMeters}. */
 final class EvmMetersTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
@@ -36,7 +36,7 @@ final class EvmMetersTest {
   @Test
   void gauges_changeOnlyWithAReading(@TempDir Path directory) {
     try (TestChain test = new TestChain(directory)) {
-      EvmReadings readings = new EvmReadings(test.chain());
+      ChainGauges readings = new ChainGauges(test.chain());
       readings.bindTo(registry);
       SignedTransaction early =
           TestChain.sign(1, TestChain.transaction(5, null, BigInteger.ZERO, "0x", 1));

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests for {@link TransactionMeters} and {@link RecentTransactions}, over a store in the heap. */
+/**
+ * Tests for {@link TransactionMeters} and {@link TransactionRateWindow}, over a store in the heap.
+ */
 final class TransactionMetersTest {
   @TempDir private Path directory;
 
@@ -40,7 +42,7 @@ final class TransactionMetersTest {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final SlowTransactionLog slow = new SlowTransactionLog(Duration.ofSeconds(1), nanos::get);
   private final TransactionMeters meters = new TransactionMeters(registry, slow);
-  private final RecentTransactions recent = new RecentTransactions(meters, nanos::get);
+  private final TransactionRateWindow recent = new TransactionRateWindow(meters, nanos::get);
   private StoreTransactionManager manager;
 
   @BeforeEach

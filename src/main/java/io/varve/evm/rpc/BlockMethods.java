@@ -26,37 +26,39 @@ final class BlockMethods {
     this.chain = chain;
   }
 
-  List<Method> methods() {
+  List<RpcMethod> methods() {
     return List.of(
-        new Method(
+        new RpcMethod(
             "eth_blockNumber",
             MethodKind.LOOKUP,
             0,
             _ -> quantity(chain.read(ChainView::head).number())),
-        new Method(
+        new RpcMethod(
             "eth_getBlockByNumber", MethodKind.SCAN, 2, p -> block(byNumber(p), p.at(1).flag())),
-        new Method("eth_getBlockByHash", MethodKind.SCAN, 2, p -> block(byHash(p), p.at(1).flag())),
-        new Method("eth_getBlockReceipts", MethodKind.SCAN, 1, p -> receipts(BlockId.of(p.at(0)))),
-        new Method(
+        new RpcMethod(
+            "eth_getBlockByHash", MethodKind.SCAN, 2, p -> block(byHash(p), p.at(1).flag())),
+        new RpcMethod(
+            "eth_getBlockReceipts", MethodKind.SCAN, 1, p -> receipts(BlockId.of(p.at(0)))),
+        new RpcMethod(
             "eth_getBlockTransactionCountByNumber", MethodKind.LOOKUP, 1, p -> count(byNumber(p))),
-        new Method(
+        new RpcMethod(
             "eth_getBlockTransactionCountByHash", MethodKind.LOOKUP, 1, p -> count(byHash(p))),
-        new Method(
+        new RpcMethod(
             "eth_getUncleCountByBlockNumber", MethodKind.LOOKUP, 1, p -> uncles(byNumber(p))),
-        new Method("eth_getUncleCountByBlockHash", MethodKind.LOOKUP, 1, p -> uncles(byHash(p))),
-        new Method(
+        new RpcMethod("eth_getUncleCountByBlockHash", MethodKind.LOOKUP, 1, p -> uncles(byHash(p))),
+        new RpcMethod(
             "eth_getTransactionByBlockNumberAndIndex",
             MethodKind.LOOKUP,
             2,
             p -> transactionAt(byNumber(p), p.at(1).number())),
-        new Method(
+        new RpcMethod(
             "eth_getTransactionByBlockHashAndIndex",
             MethodKind.LOOKUP,
             2,
             p -> transactionAt(byHash(p), p.at(1).number())),
-        new Method(
+        new RpcMethod(
             "eth_getTransactionByHash", MethodKind.LOOKUP, 1, p -> transaction(p.at(0).hash())),
-        new Method(
+        new RpcMethod(
             "eth_getTransactionReceipt", MethodKind.LOOKUP, 1, p -> receipt(p.at(0).hash())));
   }
 

@@ -6,7 +6,7 @@ import io.varve.evm.BlockState;
 import io.varve.evm.Chain;
 import io.varve.evm.Receipt;
 import io.varve.evm.StateOverride;
-import io.varve.evm.machine.Execution;
+import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Transaction;
@@ -26,21 +26,21 @@ final class CallMethods {
     this.maxAnswerBytes = maxAnswerBytes;
   }
 
-  List<Method> methods() {
+  List<RpcMethod> methods() {
     return List.of(
         simulation("eth_call", BlockId.Tag.LATEST, CallMethods::call),
         simulation(
             "eth_estimateGas",
             BlockId.Tag.PENDING,
-            (state, request) -> quantity(Executions.estimateGas(state, request))),
+            (state, request) -> quantity(ExecutionErrors.estimateGas(state, request))),
         simulation("eth_createAccessList", BlockId.Tag.PENDING, CallMethods::accessList),
-        new Method("debug_traceCall", MethodKind.CALL, 3, this::traceCall),
-        new Method("debug_traceTransaction", MethodKind.CALL, 2, this::traceTransaction));
+        new RpcMethod("debug_traceCall", MethodKind.CALL, 3, this::traceCall),
+        new RpcMethod("debug_traceTransaction", MethodKind.CALL, 2, this::traceTransaction));
   }
 
-  private Method simulation(
+  private RpcMethod simulation(
       String name, BlockId fallback, BiFunction<BlockState, TransactionRequest, Object> work) {
-    return new Method(
+    return new RpcMethod(
         name, MethodKind.CALL, 3, params -> simulate(params, fallback, params.at(2), work));
   }
 
@@ -81,7 +81,8 @@ final class CallMethods {
   }
 
   private static Data call(BlockState state, TransactionRequest request) {
-    return Executions.requireSuccess(state.call(request.toSimulate(state), request.from(), null));
+    return ExecutionErrors.requireSuccess(
+        state.call(request.toSimulate(state), request.from(), null));
   }
 
   /** Repeats the call until its list stays the same, or the deadline of {@code state} passes. */
@@ -89,8 +90,8 @@ final class CallMethods {
     List<Transaction.Access> list = request.accessList();
     while (true) {
       var tracer = new AccessListTracer();
-      Execution.Done done =
-          Executions.requireValid(
+      ExecutionResult.Done done =
+          ExecutionErrors.requireValid(
               state.call(request.toSimulate(state, list), request.from(), tracer));
       if (tracer.accessList().equals(list)) {
         return new JsonObject()
@@ -111,7 +112,7 @@ final class CallMethods {
         BlockId.Tag.LATEST,
         options.get("stateOverrides"),
         (state, request) ->
-            Traces.record(
+            TraceJson.record(
                 options,
                 maxAnswerBytes,
                 tracer -> state.call(request.toSimulate(state), request.from(), tracer)));
@@ -125,7 +126,8 @@ final class CallMethods {
           if (receipt == null) {
             throw new RpcException(RpcException.NOT_FOUND, "transaction not found in any block");
           }
-          return Traces.record(params.at(1), maxAnswerBytes, tracer -> view.trace(receipt, tracer));
+          return TraceJson.record(
+              params.at(1), maxAnswerBytes, tracer -> view.trace(receipt, tracer));
         });
   }
 }

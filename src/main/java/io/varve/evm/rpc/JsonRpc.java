@@ -42,21 +42,22 @@ public final class JsonRpc {
                       .build())
               .build());
 
-  private final Map<String, Method> methods;
+  private final Map<String, RpcMethod> methods;
   private final RpcLimits limits;
-  private final Batch.Shared shared;
+  private final BatchExecutor.Shared shared;
 
-  private record Request(List<Call> calls, boolean isBatch) {
+  private record Request(List<RpcCall> calls, boolean isBatch) {
     static Request invalid(int code, String message) {
-      return new Request(List.of(Call.invalid(code, message)), false);
+      return new Request(List.of(RpcCall.invalid(code, message)), false);
     }
   }
 
-  JsonRpc(List<Method> methods, RpcLimits limits, LongSupplier nanoTime, RpcListener listener) {
+  JsonRpc(List<RpcMethod> methods, RpcLimits limits, LongSupplier nanoTime, RpcListener listener) {
     this.methods =
-        methods.stream().collect(Collectors.toUnmodifiableMap(Method::name, Function.identity()));
+        methods.stream()
+            .collect(Collectors.toUnmodifiableMap(RpcMethod::name, Function.identity()));
     this.limits = limits;
-    this.shared = new Batch.Shared(limits, new Semaphore(1, true), nanoTime, listener);
+    this.shared = new BatchExecutor.Shared(limits, new Semaphore(1, true), nanoTime, listener);
   }
 
   /**
@@ -72,13 +73,13 @@ public final class JsonRpc {
       LongSupplier nanoTime,
       RandomGenerator random,
       RpcListener listener) {
-    Stream<List<Method>> groups =
+    Stream<List<RpcMethod>> groups =
         Stream.of(
             new NodeMethods(chain, version).methods(),
             new BlockMethods(chain).methods(),
             new StateMethods(chain).methods(),
             new CallMethods(chain, limits.maxAnswerBytes()).methods(),
-            new LogMethods(chain, new Filters(limits, nanoTime, random)).methods(),
+            new LogMethods(chain, new FilterRegistry(limits, nanoTime, random)).methods(),
             new SendMethods(chain).methods());
     return new JsonRpc(groups.flatMap(List::stream).toList(), limits, nanoTime, listener);
   }
@@ -108,7 +109,7 @@ public final class JsonRpc {
       host.requireWriter();
     }
     host.hold((long) request.calls().size() * RpcResponseWriter.GRANTED_BYTES);
-    List<byte[]> answers = new Batch(request.calls(), host, shared).run();
+    List<byte[]> answers = new BatchExecutor(request.calls(), host, shared).run();
     return request.isBatch() && !answers.isEmpty() ? asArray(answers) : answers;
   }
 
@@ -116,7 +117,7 @@ public final class JsonRpc {
     try (JsonParser parser = JSON.createParser(body)) {
       JsonNode json = JSON.readValue(parser, JsonNode.class);
       host.hold(body.length + parser.currentTokenCount() * TOKEN_BYTES);
-      return json.isArray() ? batch(json) : new Request(List.of(Call.of(json, methods)), false);
+      return json.isArray() ? batch(json) : new Request(List.of(RpcCall.of(json, methods)), false);
     } catch (StreamConstraintsException _) {
       return Request.invalid(
           RpcException.LIMIT_EXCEEDED,
@@ -137,7 +138,7 @@ public final class JsonRpc {
           "The batch has %s calls; the limit is %s. None was run."
               .formatted(calls.size(), limits.maxBatch()));
     }
-    return new Request(calls.valueStream().map(call -> Call.of(call, methods)).toList(), true);
+    return new Request(calls.valueStream().map(call -> RpcCall.of(call, methods)).toList(), true);
   }
 
   private static List<byte[]> asArray(List<byte[]> answers) {

@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
 /** Searches logs, and follows logs and blocks with filters. */
 final class LogMethods {
   private final Chain chain;
-  private final Filters filters;
+  private final FilterRegistry filters;
 
-  LogMethods(Chain chain, Filters filters) {
+  LogMethods(Chain chain, FilterRegistry filters) {
     this.chain = chain;
     this.filters = filters;
   }
 
-  List<Method> methods() {
+  List<RpcMethod> methods() {
     return List.of(
-        new Method("eth_getLogs", MethodKind.CALL, 1, p -> logs(LogQuery.of(p.at(0)))),
-        new Method("eth_newFilter", MethodKind.LOOKUP, 1, p -> install(p, LogQuery.of(p.at(0)))),
-        new Method("eth_newBlockFilter", MethodKind.LOOKUP, 0, p -> install(p, null)),
-        new Method("eth_getFilterChanges", MethodKind.CALL, 1, p -> filter(p).poll(chain)),
-        new Method("eth_getFilterLogs", MethodKind.CALL, 1, this::filterLogs),
-        new Method(
+        new RpcMethod("eth_getLogs", MethodKind.CALL, 1, p -> logs(LogQuery.of(p.at(0)))),
+        new RpcMethod("eth_newFilter", MethodKind.LOOKUP, 1, p -> install(p, LogQuery.of(p.at(0)))),
+        new RpcMethod("eth_newBlockFilter", MethodKind.LOOKUP, 0, p -> install(p, null)),
+        new RpcMethod("eth_getFilterChanges", MethodKind.CALL, 1, p -> filter(p).poll(chain)),
+        new RpcMethod("eth_getFilterLogs", MethodKind.CALL, 1, this::filterLogs),
+        new RpcMethod(
             "eth_uninstallFilter",
             MethodKind.LOOKUP,
             1,
@@ -37,10 +37,11 @@ final class LogMethods {
   }
 
   private String install(Params params, @Nullable LogQuery query) {
-    return quantity(filters.add(params.caller(), new Filter(query, chain.read(ChainView::head))));
+    return quantity(
+        filters.add(params.caller(), new PollingFilter(query, chain.read(ChainView::head))));
   }
 
-  private Filter filter(Params params) {
+  private PollingFilter filter(Params params) {
     return filters.use(params.caller(), params.at(0).amount());
   }
 

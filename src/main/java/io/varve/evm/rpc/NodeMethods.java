@@ -35,7 +35,7 @@ final class NodeMethods {
     this.version = version;
   }
 
-  List<Method> methods() {
+  List<RpcMethod> methods() {
     ChainSettings settings = chain.settings();
     return List.of(
         constant("web3_clientVersion", "Varve/" + version),
@@ -50,12 +50,12 @@ final class NodeMethods {
         constant("eth_gasPrice", quantity(settings.blocks().baseFee())),
         constant("eth_maxPriorityFeePerGas", quantity(0)),
         constant("eth_blobBaseFee", ChainJson.BLOB_GAS_PRICE),
-        new Method("web3_sha3", MethodKind.SCAN, 1, p -> Word.keccak(p.at(0).data().array())),
-        new Method("eth_feeHistory", MethodKind.CALL, 3, this::feeHistory));
+        new RpcMethod("web3_sha3", MethodKind.SCAN, 1, p -> Word.keccak(p.at(0).data().array())),
+        new RpcMethod("eth_feeHistory", MethodKind.CALL, 3, this::feeHistory));
   }
 
-  private static Method constant(String name, Object result) {
-    return new Method(name, MethodKind.LOOKUP, 0, _ -> result);
+  private static RpcMethod constant(String name, Object result) {
+    return new RpcMethod(name, MethodKind.LOOKUP, 0, _ -> result);
   }
 
   private JsonObject feeHistory(Params params) {

@@ -31,21 +31,21 @@ final class SendMethods {
     this.chain = chain;
   }
 
-  List<Method> methods() {
+  List<RpcMethod> methods() {
     return List.of(
-        new Method("eth_sendRawTransaction", MethodKind.SEND, 1, p -> submit(decode(p.at(0)))),
-        new Method("eth_sendTransaction", MethodKind.DEV, 1, p -> submit(sign(p.at(0)))),
-        new Method("eth_sign", MethodKind.DEV, 2, p -> signMessage(p.at(0), p.at(1))),
-        new Method("personal_sign", MethodKind.DEV, 3, p -> signMessage(p.at(1), p.at(0))),
-        new Method("evm_mine", MethodKind.DEV, 1, this::mine),
-        new Method(
+        new RpcMethod("eth_sendRawTransaction", MethodKind.SEND, 1, p -> submit(decode(p.at(0)))),
+        new RpcMethod("eth_sendTransaction", MethodKind.DEV, 1, p -> submit(sign(p.at(0)))),
+        new RpcMethod("eth_sign", MethodKind.DEV, 2, p -> signMessage(p.at(0), p.at(1))),
+        new RpcMethod("personal_sign", MethodKind.DEV, 3, p -> signMessage(p.at(1), p.at(0))),
+        new RpcMethod("evm_mine", MethodKind.DEV, 1, this::mine),
+        new RpcMethod(
             "evm_increaseTime", MethodKind.DEV, 1, p -> chain.dev().increaseTime(seconds(p.at(0)))),
-        new Method("evm_snapshot", MethodKind.DEV, 0, _ -> quantity(chain.dev().snapshot())),
-        new Method("evm_revert", MethodKind.DEV, 1, p -> chain.dev().revert(p.at(0).number())));
+        new RpcMethod("evm_snapshot", MethodKind.DEV, 0, _ -> quantity(chain.dev().snapshot())),
+        new RpcMethod("evm_revert", MethodKind.DEV, 1, p -> chain.dev().revert(p.at(0).number())));
   }
 
-  private Method.Submitted submit(SignedTransaction transaction) {
-    return new Method.Submitted(transaction.hash(), chain.submit(transaction));
+  private RpcMethod.Submitted submit(SignedTransaction transaction) {
+    return new RpcMethod.Submitted(transaction.hash(), chain.submit(transaction));
   }
 
   private SignedTransaction decode(Param param) {
@@ -78,7 +78,7 @@ final class SendMethods {
     return transaction.gasLimit() != 0
         ? transaction
         : transaction.withGasLimit(
-            view.pendingState(state -> Executions.estimateGas(state, request)));
+            view.pendingState(state -> ExecutionErrors.estimateGas(state, request)));
   }
 
   /** Signs a message with the prefix of EIP-191, so that it cannot be a transaction. */

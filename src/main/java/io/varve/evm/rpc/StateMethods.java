@@ -22,14 +22,14 @@ final class StateMethods {
     this.chain = chain;
   }
 
-  List<Method> methods() {
+  List<RpcMethod> methods() {
     return List.of(
-        new Method("eth_getBalance", MethodKind.LOOKUP, 2, this::balance),
-        new Method("eth_getTransactionCount", MethodKind.LOOKUP, 2, this::nonce),
-        new Method("eth_getCode", MethodKind.LOOKUP, 2, this::code),
-        new Method("eth_getStorageAt", MethodKind.LOOKUP, 3, this::slot),
-        new Method("eth_getProof", MethodKind.SCAN, 3, this::proof),
-        new Method("varve_getStorage", MethodKind.SCAN, 4, this::storage));
+        new RpcMethod("eth_getBalance", MethodKind.LOOKUP, 2, this::balance),
+        new RpcMethod("eth_getTransactionCount", MethodKind.LOOKUP, 2, this::nonce),
+        new RpcMethod("eth_getCode", MethodKind.LOOKUP, 2, this::code),
+        new RpcMethod("eth_getStorageAt", MethodKind.LOOKUP, 3, this::slot),
+        new RpcMethod("eth_getProof", MethodKind.SCAN, 3, this::proof),
+        new RpcMethod("varve_getStorage", MethodKind.SCAN, 4, this::storage));
   }
 
   private String balance(Params params) {

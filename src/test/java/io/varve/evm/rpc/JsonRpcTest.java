@@ -39,22 +39,25 @@ final class JsonRpcTest {
 
   private RuntimeException failure = StoreErrors.shuttingDown();
 
-  private List<Method> methods() {
+  private List<RpcMethod> methods() {
     return List.of(
-        new Method("read", MethodKind.LOOKUP, 0, _ -> events.add("read")),
-        new Method("text", MethodKind.LOOKUP, 1, p -> "x".repeat((int) p.at(0).number())),
-        new Method(
+        new RpcMethod("read", MethodKind.LOOKUP, 0, _ -> events.add("read")),
+        new RpcMethod("text", MethodKind.LOOKUP, 1, p -> "x".repeat((int) p.at(0).number())),
+        new RpcMethod(
             "slow", MethodKind.CALL, 0, _ -> nanos.addAndGet(Duration.ofSeconds(16).toNanos())),
-        new Method("send", MethodKind.SEND, 0, _ -> submit()),
-        new Method("dev", MethodKind.DEV, 0, _ -> submit()),
-        new Method("failToSubmit", MethodKind.SEND, 0, _ -> fail()),
-        new Method(
-            "failToSync", MethodKind.SEND, 0, _ -> new Method.Submitted(Word.of(7), this::fail)));
+        new RpcMethod("send", MethodKind.SEND, 0, _ -> submit()),
+        new RpcMethod("dev", MethodKind.DEV, 0, _ -> submit()),
+        new RpcMethod("failToSubmit", MethodKind.SEND, 0, _ -> fail()),
+        new RpcMethod(
+            "failToSync",
+            MethodKind.SEND,
+            0,
+            _ -> new RpcMethod.Submitted(Word.of(7), this::fail)));
   }
 
-  private Method.Submitted submit() {
+  private RpcMethod.Submitted submit() {
     events.add("submit");
-    return new Method.Submitted(
+    return new RpcMethod.Submitted(
         Word.ZERO, () -> events.add(host.isInStep ? "wait in a pool" : "wait"));
   }
 

@@ -4,7 +4,7 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.client.OneShotRequest;
+import io.varve.client.ConditionalTransaction;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
@@ -194,7 +194,7 @@ final class ExpiryIT {
       var results =
           client
               .run(
-                  OneShotRequest.of(
+                  ConditionalTransaction.of(
                       VarveOperation.touch("expiry/client", Duration.ofHours(1)),
                       VarveOperation.put(
                           "expiry/soon", VarveValue.text("v").expiringAfter(Duration.ofMillis(1))),

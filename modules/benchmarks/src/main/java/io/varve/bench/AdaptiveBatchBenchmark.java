@@ -1,5 +1,6 @@
 package io.varve.bench;
 
+import io.varve.bench.measure.CsvFile;
 import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.StoreId;
@@ -138,7 +139,7 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
 
   private AdaptiveBatchSettings settings() {
     try {
-      return BatchVariables.settings(environment);
+      return BatchEnvironmentSettings.settings(environment);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }

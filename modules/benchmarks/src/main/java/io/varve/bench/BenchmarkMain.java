@@ -1,9 +1,15 @@
 package io.varve.bench;
 
+import io.varve.bench.compare.CompareCommand;
 import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.http.HttpLoad;
+import io.varve.bench.mixed.MixedCommand;
 import io.varve.bench.soak.SoakCommand;
+import io.varve.bench.stores.ContenderKind;
+import io.varve.bench.tuning.ScaleCommand;
+import io.varve.bench.tuning.TuningCommand;
 import io.varve.bench.watch.WatchLoad;
+import io.varve.bench.worker.WorkerCommand;
 import io.varve.log.segment.LogWritingBenchmark;
 import java.util.Arrays;
 import picocli.CommandLine;

@@ -1,5 +1,9 @@
 package io.varve.bench;
 
+import io.varve.bench.measure.RoundResult;
+import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.measure.RunOptions;
+import io.varve.bench.stores.Dataset;
 import io.varve.model.Durability;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
@@ -111,7 +115,7 @@ final class DeletesCommand implements Callable<Integer> {
   }
 
   private static Value value(int number) {
-    return Value.wrap(Data.counter(number), null);
+    return Value.wrap(Dataset.counter(number), null);
   }
 
   private void deleteRange(int round, BenchmarkStore store, KeyRange range) {
@@ -122,7 +126,7 @@ final class DeletesCommand implements Callable<Integer> {
     read(store, until(seconds)); // the caches fill
     String before = read(store, until(seconds));
     // Right before the delete: the first commit after a pause takes longer, whatever it does.
-    Round.Latency put = repeat(until(seconds), store::put).getFirst();
+    RoundResult.Latency put = repeat(until(seconds), store::put).getFirst();
     long deleted = RangesCommand.time(() -> deleteRange(store, range));
     String after = read(store, until(seconds));
     CompletableFuture<Long> flush =
@@ -154,7 +158,7 @@ final class DeletesCommand implements Callable<Integer> {
 
   /** Reads other keys, one and then a few at a time; the medians. */
   private String read(BenchmarkStore store, BooleanSupplier isOver) {
-    List<Round.Latency> found =
+    List<RoundResult.Latency> found =
         repeat(
             isOver,
             number ->
@@ -193,12 +197,12 @@ final class DeletesCommand implements Callable<Integer> {
   private void expire(int round, BenchmarkStore store) {
     long started = System.nanoTime();
     CompletableFuture<Integer> job = CompletableFuture.supplyAsync(() -> expireAll(store));
-    Round.Latency beside = repeat(job::isDone, store::put).getFirst();
+    RoundResult.Latency beside = repeat(job::isDone, store::put).getFirst();
     int runs = job.join();
     long took = System.nanoTime() - started;
     store.flush();
     store.store.compact();
-    Round.Latency alone = repeat(until(took / 1e9), store::put).getFirst();
+    RoundResult.Latency alone = repeat(until(took / 1e9), store::put).getFirst();
     RangesCommand.print(
         round,
         "keys expired in %.1f s, %d runs; put %.2f ms (worst %.0f), alone %.2f ms (worst %.0f)",
@@ -227,7 +231,7 @@ final class DeletesCommand implements Callable<Integer> {
   }
 
   /** Takes steps in turn, each with one of the other keys; how long each step took. */
-  private List<Round.Latency> repeat(BooleanSupplier isOver, LongConsumer... steps) {
+  private List<RoundResult.Latency> repeat(BooleanSupplier isOver, LongConsumer... steps) {
     List<Histogram> nanos = new ArrayList<>();
     for (LongConsumer _ : steps) {
       nanos.add(new Histogram(3));
@@ -240,6 +244,6 @@ final class DeletesCommand implements Callable<Integer> {
         nanos.get(i).recordValue(System.nanoTime() - began);
       }
     } while (!isOver.getAsBoolean());
-    return nanos.stream().map(Round.Latency::of).toList();
+    return nanos.stream().map(RoundResult.Latency::of).toList();
   }
 }

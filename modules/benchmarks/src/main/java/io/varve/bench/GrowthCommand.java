@@ -1,5 +1,17 @@
 package io.varve.bench;
 
+import io.varve.bench.measure.DiskWrites;
+import io.varve.bench.measure.MachineInfo;
+import io.varve.bench.measure.ProcessSuspender;
+import io.varve.bench.measure.RoundResult;
+import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.measure.RunOptions;
+import io.varve.bench.stores.ContenderKind;
+import io.varve.bench.stores.Dataset;
+import io.varve.bench.worker.KeyDistribution;
+import io.varve.bench.worker.WorkerProcess;
+import io.varve.bench.worker.WorkerRequest;
+import io.varve.bench.worker.WorkerResponse;
 import io.varve.model.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +69,7 @@ final class GrowthCommand implements Callable<Integer> {
     validate();
     options.requireWritableReport();
     RunDirectory directory = options.runDirectory();
-    Machine machine = Machine.describe(directory);
+    MachineInfo machine = MachineInfo.describe(directory);
     String started = RunOptions.now();
     List<GrowthReport.Run> runs = new ArrayList<>();
     for (ContenderKind kind : systems) {
@@ -84,9 +96,10 @@ final class GrowthCommand implements Callable<Integer> {
   private GrowthReport.Run run(ContenderKind kind, RunDirectory directory)
       throws IOException, InterruptedException {
     Path store = directory.next();
-    try (WorkerProcess worker = WorkerProcess.start(options.jvmOptions(), Freezer.none())) {
-      var open = new Command.Open(kind, store, Durability.SYNC_ON_INTERVAL);
-      Answer.Opened opened = worker.ask(open, Answer.Opened.class);
+    try (WorkerProcess worker =
+        WorkerProcess.start(options.jvmOptions(), ProcessSuspender.none())) {
+      var open = new WorkerRequest.Open(kind, store, Durability.SYNC_ON_INTERVAL);
+      WorkerResponse.Opened opened = worker.ask(open, WorkerResponse.Opened.class);
       printHead(kind, opened.budgetBytes());
       List<GrowthReport.Step> steps = new ArrayList<>();
       int keys = 0;
@@ -105,17 +118,19 @@ final class GrowthCommand implements Callable<Integer> {
   private GrowthReport.Step step(WorkerProcess worker, Path store, int from, int to)
       throws IOException {
     long started = System.nanoTime();
-    worker.ask(new Command.Load(from, to), Answer.Done.class);
+    worker.ask(new WorkerRequest.Load(from, to), WorkerResponse.Done.class);
     double loadSeconds = (System.nanoTime() - started) / 1e9;
-    KeyChoice keys = new KeyChoice(to, false);
+    KeyDistribution keys = new KeyDistribution(to, false);
     int warmUp = Math.max(1, seconds / WARM_UP_PART);
-    worker.ask(new Command.Increment(keys, THREADS, warmUp, 1), Round.class);
-    Answer.Figures before = worker.ask(new Command.Figures(), Answer.Figures.class);
-    Round round =
-        worker.run(new Command.Increment(keys, THREADS, seconds, 2), new DiskWrites(store));
+    worker.ask(new WorkerRequest.Increment(keys, THREADS, warmUp, 1), RoundResult.class);
+    WorkerResponse.Figures before =
+        worker.ask(new WorkerRequest.Figures(), WorkerResponse.Figures.class);
+    RoundResult round =
+        worker.run(new WorkerRequest.Increment(keys, THREADS, seconds, 2), new DiskWrites(store));
     long resident = worker.residentBytes();
     long disk = RunDirectory.bytes(store);
-    Answer.Figures after = worker.ask(new Command.Figures(), Answer.Figures.class);
+    WorkerResponse.Figures after =
+        worker.ask(new WorkerRequest.Figures(), WorkerResponse.Figures.class);
     return new GrowthReport.Step(
         to,
         loadSeconds,
@@ -126,7 +141,7 @@ final class GrowthCommand implements Callable<Integer> {
         after.maintenance().flushSeconds() - before.maintenance().flushSeconds(),
         after.maintenance().compactionSeconds() - before.maintenance().compactionSeconds(),
         disk,
-        to * (long) (Data.KEY_BYTES + Data.COUNTER_VALUE_BYTES));
+        to * (long) (Dataset.KEY_BYTES + Dataset.COUNTER_VALUE_BYTES));
   }
 
   private static void printHead(ContenderKind kind, long budgetBytes) {

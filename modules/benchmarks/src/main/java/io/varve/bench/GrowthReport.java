@@ -1,6 +1,8 @@
 package io.varve.bench;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.varve.bench.measure.MachineInfo;
+import io.varve.bench.measure.RoundResult;
 import java.util.List;
 import java.util.Map;
 
@@ -8,7 +10,7 @@ import java.util.Map;
 record GrowthReport(
     String date,
     String commandLine,
-    Machine machine,
+    MachineInfo machine,
     List<String> jvmOptions,
     int secondsPerStep,
     List<Run> systems) {
@@ -34,7 +36,7 @@ record GrowthReport(
   record Step(
       int keys,
       double loadSeconds,
-      Round round,
+      RoundResult round,
       long residentBytes,
       long heapUsedBytes,
       long flushes,

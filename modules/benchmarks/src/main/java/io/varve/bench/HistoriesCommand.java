@@ -1,7 +1,7 @@
 package io.varve.bench;
 
+import io.varve.bench.faults.FaultTarget;
 import io.varve.bench.faults.Sandbox;
-import io.varve.bench.faults.Target;
 import io.varve.bench.histories.HistoryRun;
 import io.varve.bench.histories.Verdict;
 import io.varve.bench.histories.Workload;
@@ -172,7 +172,7 @@ final class HistoriesCommand implements Callable<Integer> {
       throw refuse("--url must begin with http:// or https://.");
     }
     try {
-      HistoryRun.requireAccess(new Target.Running(source.urls), token());
+      HistoryRun.requireAccess(new FaultTarget.Running(source.urls), token());
     } catch (IllegalArgumentException e) {
       throw refuse(e.getMessage());
     }
@@ -197,7 +197,7 @@ final class HistoriesCommand implements Callable<Integer> {
   }
 
   private List<Path> record() throws IOException {
-    try (Target target = target()) {
+    try (FaultTarget target = target()) {
       List<String> possible = HistoryRun.faults(target);
       if (faults != null && !possible.containsAll(faults)) {
         throw refuse("The faults of this target are " + possible + ".");
@@ -218,13 +218,14 @@ final class HistoriesCommand implements Callable<Integer> {
     }
   }
 
-  private Target target() throws IOException {
+  private FaultTarget target() throws IOException {
     if (source.urls != null) {
-      return new Target.Running(source.urls);
+      return new FaultTarget.Running(source.urls);
     }
     List<String> server = ClusterFaultsCommand.server(source.jar, javaOptions);
     Path nodes = Files.createTempDirectory(Files.createDirectories(out), "nodes-");
-    Target target = isCluster ? Target.cluster(nodes, server) : Target.single(nodes, server);
+    FaultTarget target =
+        isCluster ? FaultTarget.cluster(nodes, server) : FaultTarget.single(nodes, server);
     ClusterFaultsCommand.killNodesOnExit();
     return target;
   }

@@ -1,5 +1,13 @@
 package io.varve.bench;
 
+import io.varve.bench.measure.MachineInfo;
+import io.varve.bench.measure.ProcessSuspender;
+import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.measure.RunOptions;
+import io.varve.bench.worker.OpeningTime;
+import io.varve.bench.worker.WorkerProcess;
+import io.varve.bench.worker.WorkerRequest;
+import io.varve.bench.worker.WorkerResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +43,7 @@ final class OpenCommand implements Callable<Integer> {
     options.requirePositive("--records", records);
     options.requireWritableReport();
     RunDirectory directory = options.runDirectory();
-    Machine machine = Machine.describe(directory);
+    MachineInfo machine = MachineInfo.describe(directory);
     String started = RunOptions.now();
     List<OpeningTime> unflushed = measure(directory, false);
     List<OpeningTime> flushed = measure(directory, true);
@@ -54,8 +62,9 @@ final class OpenCommand implements Callable<Integer> {
   private List<OpeningTime> measure(RunDirectory directory, boolean flushed)
       throws IOException, InterruptedException {
     Path store = directory.next();
-    try (WorkerProcess worker = WorkerProcess.start(options.jvmOptions(), Freezer.none())) {
-      worker.ask(new Command.FillLog(store, records, flushed), Answer.Done.class);
+    try (WorkerProcess worker =
+        WorkerProcess.start(options.jvmOptions(), ProcessSuspender.none())) {
+      worker.ask(new WorkerRequest.FillLog(store, records, flushed), WorkerResponse.Done.class);
       worker.kill();
     }
     System.out.printf(
@@ -73,8 +82,9 @@ final class OpenCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     Path copy = directory.next();
     RunDirectory.copy(store, copy);
-    try (WorkerProcess worker = WorkerProcess.start(options.jvmOptions(), Freezer.none())) {
-      OpeningTime time = worker.ask(new Command.TimeOpening(copy), OpeningTime.class);
+    try (WorkerProcess worker =
+        WorkerProcess.start(options.jvmOptions(), ProcessSuspender.none())) {
+      OpeningTime time = worker.ask(new WorkerRequest.TimeOpening(copy), OpeningTime.class);
       worker.kill();
       if (time.revision() < records) {
         throw new IllegalStateException(

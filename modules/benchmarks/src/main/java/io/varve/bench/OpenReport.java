@@ -1,5 +1,7 @@
 package io.varve.bench;
 
+import io.varve.bench.measure.MachineInfo;
+import io.varve.bench.worker.OpeningTime;
 import java.util.List;
 
 /**
@@ -12,7 +14,7 @@ import java.util.List;
 record OpenReport(
     String date,
     String commandLine,
-    Machine machine,
+    MachineInfo machine,
     List<String> jvmOptions,
     int records,
     List<OpeningTime> unflushed,

@@ -1,12 +1,12 @@
 package io.varve.bench;
 
-import io.varve.bench.faults.PowerCutPlan;
-import io.varve.bench.faults.PowerCutPlan.Control;
-import io.varve.bench.faults.PowerCutPlan.FileSystem;
-import io.varve.bench.faults.PowerCutPlan.Level;
-import io.varve.bench.faults.PowerCutReport;
-import io.varve.bench.faults.PowerCutRun;
 import io.varve.bench.faults.Sandbox;
+import io.varve.bench.faults.powercut.PowerCutPlan;
+import io.varve.bench.faults.powercut.PowerCutPlan.Control;
+import io.varve.bench.faults.powercut.PowerCutPlan.FileSystem;
+import io.varve.bench.faults.powercut.PowerCutPlan.Level;
+import io.varve.bench.faults.powercut.PowerCutReport;
+import io.varve.bench.faults.powercut.PowerCutRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.varve.bench;
 
+import io.varve.bench.measure.RunOptions;
+import io.varve.bench.stores.VarveContender;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;

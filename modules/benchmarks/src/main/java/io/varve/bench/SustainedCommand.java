@@ -1,5 +1,10 @@
 package io.varve.bench;
 
+import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.measure.RunOptions;
+import io.varve.bench.stores.VarveContender;
+import io.varve.bench.worker.IncrementWorkload;
+import io.varve.bench.worker.KeyDistribution;
 import io.varve.model.Durability;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -46,8 +51,9 @@ final class SustainedCommand implements Callable<Integer> {
     try (VarveContender store = VarveContender.open(directory, Durability.SYNC_ON_INTERVAL)) {
       store.load(0, keys);
       for (int minute = 1; minute <= minutes; minute++) {
-        Increments.Result result =
-            Increments.run(store, new KeyChoice(keys, false), THREADS, MINUTE_SECONDS, minute);
+        IncrementWorkload.Result result =
+            IncrementWorkload.run(
+                store, new KeyDistribution(keys, false), THREADS, MINUTE_SECONDS, minute);
         committed += result.committed();
         print(minute, result.committed() / MINUTE_SECONDS, directory);
       }

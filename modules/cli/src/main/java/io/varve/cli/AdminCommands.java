@@ -1,5 +1,9 @@
 package io.varve.cli;
 
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.Printer;
 import io.varve.client.CheckpointInfo;
 import io.varve.client.ForbiddenException;
 import io.varve.client.HoldInfo;
@@ -82,18 +86,18 @@ final class AdminCommands {
   }
 
   @Command(name = "status", description = "Shows how the store is.")
-  static void status(@Mixin Session session) {
+  static void status(@Mixin CommandContext session) {
     ObjectNode status = (ObjectNode) parse(session.admin().status().json());
     Printer printer = session.printer();
     if (printer.isText()) {
       status.remove("limits");
     }
-    printer.one(Result.of(status));
+    printer.one(CommandOutput.of(status));
   }
 
   @Command(name = "top", description = "Shows rates, lags and hot keys, again and again.")
   static void top(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Option(
               names = "--interval",
               paramLabel = "DURATION",
@@ -107,13 +111,13 @@ final class AdminCommands {
     long views = times == null ? Long.MAX_VALUE : times;
     for (long view = 1; view <= views; view++) {
       JsonNode status = parse(session.admin().status().json());
-      ObjectNode shown = Result.object();
+      ObjectNode shown = CommandOutput.object();
       TOP.forEach(pointer -> shown.set(pointer.substring(1).replace('/', '.'), status.at(pointer)));
       shown.set("conflicts", conflicts(session.admin()));
       if (printer.isText() && session.shell().showsProgress()) {
         printer.raw(CLEAR);
       }
-      printer.one(Result.of(shown));
+      printer.one(CommandOutput.of(shown));
       if (view < views) {
         Thread.sleep(interval);
       }
@@ -125,11 +129,11 @@ final class AdminCommands {
    */
   private static JsonNode conflicts(VarveAdmin admin) {
     try {
-      ArrayNode keys = Result.object().arrayNode();
+      ArrayNode keys = CommandOutput.object().arrayNode();
       admin.hotKeys(HOT_KEYS).forEach(key -> keys.add(parse(key.json())));
       return keys;
     } catch (ForbiddenException _) {
-      return Result.object();
+      return CommandOutput.object();
     }
   }
 
@@ -139,7 +143,7 @@ final class AdminCommands {
           "Runs a transaction, which is JSON as for POST /v1/txn. Ends with 3 if a"
               + " condition of it did not hold.")
   static ExitCode txn(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(arity = "0..1", paramLabel = "FILE", description = "Else standard input.")
           @Nullable Path file,
       @Option(
@@ -151,13 +155,13 @@ final class AdminCommands {
     byte[] json = file == null ? session.shell().in().readAllBytes() : Files.readAllBytes(file);
     String transaction = JsonMapper.shared().readTree(json).toString();
     JsonNode done = parse(session.client().runJson(transaction, key));
-    session.printer().one(new Result(done, done.toPrettyString()));
+    session.printer().one(new CommandOutput(done, done.toPrettyString()));
     return done.path("succeeded").asBoolean() ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   @Command(name = "checkpoint", description = "Lists, makes and deletes copies of the whole store.")
   static void checkpoint(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(
               arity = "0..1",
               paramLabel = "ACTION",
@@ -176,7 +180,7 @@ final class AdminCommands {
   @Command(
       name = "verify",
       description = "Reads all of a checkpoint. Ends with 3 if it is damaged.")
-  static ExitCode verify(@Mixin Session session, @Parameters(paramLabel = "ID") String id) {
+  static ExitCode verify(@Mixin CommandContext session, @Parameters(paramLabel = "ID") String id) {
     VerificationReport report = session.admin().verifyCheckpoint(required(id));
     print(session, report.json());
     return report.ok() ? ExitCode.OK : ExitCode.CONFLICT;
@@ -184,7 +188,7 @@ final class AdminCommands {
 
   @Command(name = "restore", description = "Puts a checkpoint in the place of the store.")
   static void restore(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(paramLabel = "ID") String id,
       @Option(
               names = "--replace",
@@ -202,7 +206,7 @@ final class AdminCommands {
       session.shell().err().flush();
       var in = new InputStreamReader(session.shell().in(), StandardCharsets.UTF_8);
       if (!open.equals(new BufferedReader(in).readLine())) {
-        throw new Failure(ExitCode.USAGE, "Nothing was done: this is not the id.");
+        throw new CommandException(ExitCode.USAGE, "Nothing was done: this is not the id.");
       }
       replaced = open;
     }
@@ -213,7 +217,7 @@ final class AdminCommands {
       name = "hold",
       description = "Lists, makes and ends holds, which keep a revision readable.")
   static void hold(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(
               arity = "0..1",
               paramLabel = "ACTION",
@@ -244,7 +248,7 @@ final class AdminCommands {
       aliases = "sync",
       description = "Lists and controls the mirrors of ranges of other stores.")
   static void mirrors(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(
               arity = "0..1",
               paramLabel = "ACTION",
@@ -262,16 +266,16 @@ final class AdminCommands {
       case DETACH -> admin.detachMirror(required(name));
     }
     if (action != MirrorAction.LS) {
-      session.printer().one(Result.of(Result.object()));
+      session.printer().one(CommandOutput.of(CommandOutput.object()));
     }
   }
 
-  private static void print(Session session, String json) {
-    session.printer().one(Result.of(parse(json)));
+  private static void print(CommandContext session, String json) {
+    session.printer().one(CommandOutput.of(parse(json)));
   }
 
-  private static void list(Session session, Stream<String> elements) {
-    session.printer().all(elements.map(AdminCommands::parse).map(Result::element));
+  private static void list(CommandContext session, Stream<String> elements) {
+    session.printer().all(elements.map(AdminCommands::parse).map(CommandOutput::element));
   }
 
   private static JsonNode parse(String json) {
@@ -280,7 +284,7 @@ final class AdminCommands {
 
   private static String required(@Nullable String id) {
     if (id == null || id.isEmpty()) {
-      throw new Failure(ExitCode.USAGE, "This action needs an id or a name.");
+      throw new CommandException(ExitCode.USAGE, "This action needs an id or a name.");
     }
     return id;
   }

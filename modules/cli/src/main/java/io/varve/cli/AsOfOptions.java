@@ -1,5 +1,7 @@
 package io.varve.cli;
 
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
 import io.varve.client.EntryReader;
 import io.varve.client.VarveClient;
 import java.time.Instant;
@@ -23,7 +25,7 @@ final class AsOfOptions {
 
   EntryReader of(VarveClient client) {
     if (revision != null && time != null) {
-      throw new Failure(ExitCode.USAGE, "Give --revision or --at, not both.");
+      throw new CommandException(ExitCode.USAGE, "Give --revision or --at, not both.");
     }
     return revision != null ? client.at(revision) : time != null ? client.at(time) : client;
   }

@@ -1,5 +1,7 @@
 package io.varve.cli;
 
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import java.io.Console;
@@ -54,10 +56,10 @@ public final class Cli {
 
   private static final Set<String> OPTIONS = Set.of("-h", "--help", "--version");
 
-  private final Session session;
+  private final CommandContext session;
   private final DirectoryCheck check;
 
-  private Cli(Session session, DirectoryCheck check) {
+  private Cli(CommandContext session, DirectoryCheck check) {
     this.session = session;
     this.check = check;
   }
@@ -77,7 +79,9 @@ public final class Cli {
     // System.out would hide that a pipe is closed.
     var out = new FileOutputStream(FileDescriptor.out);
     return run(
-        new Shell(System.in, out, System.err, isTerminal(), System.getenv()), check, arguments);
+        new ShellEnvironment(System.in, out, System.err, isTerminal(), System.getenv()),
+        check,
+        arguments);
   }
 
   /** Whether standard error is a terminal. The JDK can tell this only for input and output. */
@@ -91,7 +95,7 @@ public final class Cli {
     }
   }
 
-  static int run(Shell shell, DirectoryCheck check, String... arguments) {
+  static int run(ShellEnvironment shell, DirectoryCheck check, String... arguments) {
     if (String.join("", arguments).indexOf(UNREADABLE) >= 0) {
       shell
           .err()
@@ -101,7 +105,7 @@ public final class Cli {
       return ExitCode.USAGE.code;
     }
     String first = arguments.length == 0 ? "--help" : arguments[0];
-    try (Session session = new Session(shell)) {
+    try (CommandContext session = new CommandContext(shell)) {
       // Setting up all commands takes longer than running most of them.
       CommandLine root =
           commandLine(session, check, name -> first.startsWith("-") || name.equals(first));
@@ -117,12 +121,12 @@ public final class Cli {
   }
 
   private static CommandLine commandLine(
-      Session session, DirectoryCheck check, Predicate<String> names) {
+      CommandContext session, DirectoryCheck check, Predicate<String> names) {
     IFactory factory =
         new IFactory() {
           @Override
           public <K> K create(Class<K> type) throws Exception {
-            return type == Session.class
+            return type == CommandContext.class
                 ? type.cast(session)
                 : CommandLine.defaultFactory().create(type);
           }
@@ -134,7 +138,7 @@ public final class Cli {
         if (names.test(name)) {
           CommandLine command = new CommandLine(method, factory);
           root.addSubcommand(
-              name.equals(NewToken.COMMAND)
+              name.equals(NewTokenCommand.COMMAND)
                   ? command.setUnmatchedOptionsArePositionalParams(true) // it parses them itself
                   : withHelp(command));
         }
@@ -234,10 +238,10 @@ public final class Cli {
   }
 
   @Command(
-      name = NewToken.COMMAND,
+      name = NewTokenCommand.COMMAND,
       description = "Makes a token, and tells the settings that the server needs.")
   int newToken(@Parameters(arity = "0..*", paramLabel = "ARGUMENT") @Nullable List<String> words) {
     var out = new PrintStream(session.shell().out(), true, StandardCharsets.UTF_8);
-    return NewToken.run(words == null ? List.of() : words, out, session.shell().err());
+    return NewTokenCommand.run(words == null ? List.of() : words, out, session.shell().err());
   }
 }

@@ -1,8 +1,13 @@
 package io.varve.cli;
 
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.Printer;
+import io.varve.client.ConditionalTransaction;
+import io.varve.client.ConditionalTransactionResult;
 import io.varve.client.KeyHistory;
-import io.varve.client.OneShotRequest;
-import io.varve.client.OneShotResult;
 import io.varve.client.OperationResult.RangeDeleted;
 import io.varve.client.Scan;
 import io.varve.client.VarveComparison;
@@ -36,7 +41,7 @@ final class KeyCommands {
 
   @Command(name = "get", description = "Prints a value, byte for byte.")
   static void get(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Mixin AsOfOptions moment,
       @Parameters(paramLabel = "KEY") VarveKey key) {
     VarveEntry entry = moment.of(session.client()).get(key).orElseThrow(() -> missing(key));
@@ -44,18 +49,18 @@ final class KeyCommands {
     if (printer.isText()) {
       printer.raw(entry.value().bytes());
     } else {
-      printer.one(Result.entry(entry));
+      printer.one(CommandOutput.entry(entry));
     }
   }
 
-  private static Failure missing(VarveKey key) {
-    return new Failure(
+  private static CommandException missing(VarveKey key) {
+    return new CommandException(
         ExitCode.NOT_FOUND, "There is no key " + KeyEscaping.writeLine(key.bytes()) + '.');
   }
 
   @Command(name = "put", description = "Writes a key. Without VALUE, reads standard input.")
   static void put(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(paramLabel = "KEY") VarveKey key,
       @Parameters(arity = "0..1", paramLabel = "VALUE") @Nullable String text,
       @Option(names = "--file", paramLabel = "FILE", description = "Holds the value.")
@@ -75,7 +80,7 @@ final class KeyCommands {
               description = "Only where this revision wrote the key last.")
           @Nullable Long ifRevision) {
     if (text != null && file != null) {
-      throw new Failure(ExitCode.USAGE, "Give VALUE or --file, not both.");
+      throw new CommandException(ExitCode.USAGE, "Give VALUE or --file, not both.");
     }
     VarveValue value =
         text != null ? VarveValue.text(text) : VarveValue.of(read(session.shell().in(), file));
@@ -89,12 +94,12 @@ final class KeyCommands {
         conditions.isEmpty()
             ? session.client().put(key, value).revision()
             : run(session, conditions, List.of(new VarveOperation.Put(key, value))).revision();
-    session.printer().one(Result.of(Result.object().put("revision", revision)));
+    session.printer().one(CommandOutput.of(CommandOutput.object().put("revision", revision)));
   }
 
   @Command(name = "del", description = "Deletes a key, or all that begin with a prefix.")
   static ExitCode del(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(arity = "0..1", paramLabel = "KEY") @Nullable VarveKey key,
       @Option(names = "--prefix", paramLabel = "PREFIX", description = "All keys that begin so.")
           @Nullable VarveKey prefix,
@@ -104,35 +109,37 @@ final class KeyCommands {
               description = "Only where this revision wrote the key last.")
           @Nullable Long ifRevision) {
     if ((key == null) == (prefix == null) || (prefix != null && ifRevision != null)) {
-      throw new Failure(ExitCode.USAGE, "Give a key or --prefix; --if-revision goes with a key.");
+      throw new CommandException(
+          ExitCode.USAGE, "Give a key or --prefix; --if-revision goes with a key.");
     }
     List<VarveCondition> conditions = key == null ? List.of() : unchanged(key, ifRevision);
     VarveOperation delete =
         key == null
             ? new VarveOperation.DeleteRange(Scan.prefix(Objects.requireNonNull(prefix)))
             : new VarveOperation.Delete(key);
-    OneShotResult done = run(session, conditions, List.of(delete));
+    ConditionalTransactionResult done = run(session, conditions, List.of(delete));
     RangeDeleted deleted =
         key == null
             ? done.results().deletedRange(0)
             : new RangeDeleted(done.results().deleted(0) ? 1 : 0, false);
-    ObjectNode json = Result.object().put("revision", done.revision()).put("keys", deleted.keys());
+    ObjectNode json =
+        CommandOutput.object().put("revision", done.revision()).put("keys", deleted.keys());
     if (deleted.more()) {
       json.put("more", true);
       session.shell().err().println("All keys of the range are deleted; not all were counted.");
     }
-    session.printer().one(Result.of(json));
+    session.printer().one(CommandOutput.of(json));
     return deleted.keys() == 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
   }
 
   @Command(name = "history", description = "Lists the versions of a key, newest first.")
   static void history(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(paramLabel = "KEY") VarveKey key,
       @Option(names = "--limit", paramLabel = "N", description = "Versions at most.")
           @Nullable Integer limit) {
     KeyHistory history = session.client().history(key, limit);
-    long versions = session.printer().all(history.versions().stream().map(Result::version));
+    long versions = session.printer().all(history.versions().stream().map(CommandOutput::version));
     if (versions == 0) {
       throw missing(key);
     }
@@ -147,12 +154,12 @@ final class KeyCommands {
   }
 
   /** Runs a transaction whose conditions must hold. */
-  private static OneShotResult run(
-      Session session, List<VarveCondition> conditions, List<VarveOperation> operations) {
-    OneShotResult done =
-        session.client().run(new OneShotRequest(conditions, operations, List.of(), null));
+  private static ConditionalTransactionResult run(
+      CommandContext session, List<VarveCondition> conditions, List<VarveOperation> operations) {
+    ConditionalTransactionResult done =
+        session.client().run(new ConditionalTransaction(conditions, operations, List.of(), null));
     if (!done.succeeded()) {
-      throw new Failure(
+      throw new CommandException(
           ExitCode.CONFLICT, "Nothing was written: the key is not as the condition says.");
     }
     return done;
@@ -162,7 +169,7 @@ final class KeyCommands {
     try (InputStream in = file == null ? standardInput : Files.newInputStream(file)) {
       byte[] value = in.readNBytes(MAX_VALUE_BYTES + 1);
       if (value.length > MAX_VALUE_BYTES) {
-        throw new Failure(ExitCode.USAGE, "The value is larger than any server takes.");
+        throw new CommandException(ExitCode.USAGE, "The value is larger than any server takes.");
       }
       return value;
     } catch (IOException e) {

@@ -1,5 +1,10 @@
 package io.varve.cli;
 
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.Printer;
 import io.varve.client.EntryReader;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
@@ -24,22 +29,22 @@ final class RangeCommands {
 
   @Command(name = "ls", description = "Lists the keys and folders below a folder, one level deep.")
   static void ls(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Mixin AsOfOptions moment,
       @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "Such as users/.")
           @Nullable String folder) {
     byte[] path = KeyEscaping.read(folder == null ? "" : folder);
-    var level = new FolderLevel(moment.of(session.client()), path);
-    long found = session.printer().all(level.read().map(Result::key));
+    var level = new FolderLister(moment.of(session.client()), path);
+    long found = session.printer().all(level.read().map(CommandOutput::key));
     if (found == 0) {
-      throw new Failure(ExitCode.NOT_FOUND, "There is no key here.");
+      throw new CommandException(ExitCode.NOT_FOUND, "There is no key here.");
     }
   }
 
   @Command(name = "scan", description = "Prints the entries of a range, in the order of keys.")
   static void scan(
-      @Mixin Session session,
-      @Mixin Range range,
+      @Mixin CommandContext session,
+      @Mixin RangeOptions range,
       @Mixin AsOfOptions moment,
       @Option(names = "--reverse", description = "The last key first.") boolean reverse,
       @Option(names = "--limit", paramLabel = "N", description = "Entries at most.")
@@ -48,11 +53,11 @@ final class RangeCommands {
     Scan scan = reverse ? range.scan().reversed() : range.scan();
     scan = limit == null ? scan : scan.pageSize(Math.clamp(limit, 1, 10_000));
     EntryReader reader = moment.of(session.client());
-    Stream<Result> results =
+    Stream<CommandOutput> results =
         keysOnly
-            ? reader.keys(scan).map(Result::key)
+            ? reader.keys(scan).map(CommandOutput::key)
             : (limit == null ? entries(session.client(), moment, scan) : reader.scan(scan))
-                .map(Result::entry);
+                .map(CommandOutput::entry);
     session.printer().all(limit == null ? results : results.limit(limit));
   }
 
@@ -66,8 +71,8 @@ final class RangeCommands {
 
   @Command(name = "diff", description = "Shows what has changed between two revisions.")
   static void diff(
-      @Mixin Session session,
-      @Mixin Range range,
+      @Mixin CommandContext session,
+      @Mixin RangeOptions range,
       @Option(names = "--from", paramLabel = "N", required = true, description = "The older one.")
           long from,
       @Option(names = "--to", paramLabel = "N", description = "The newer one, else the newest.")
@@ -93,11 +98,11 @@ final class RangeCommands {
     return reader.get(key).map(VarveEntry::value).orElse(null);
   }
 
-  private static @Nullable Result difference(
+  private static @Nullable CommandOutput difference(
       VarveKey key, @Nullable VarveValue before, @Nullable VarveValue after) {
     return attributes(before).equals(attributes(after))
         ? null
-        : Result.difference(key, before, after);
+        : CommandOutput.difference(key, before, after);
   }
 
   /** Returns all that an entry has besides its key; the equality of values leaves some out. */
@@ -109,8 +114,8 @@ final class RangeCommands {
 
   @Command(name = "watch", description = "Prints the commits in a range as they come, without end.")
   static void watch(
-      @Mixin Session session,
-      @Mixin Range range,
+      @Mixin CommandContext session,
+      @Mixin RangeOptions range,
       @Option(
               names = "--after",
               paramLabel = "REVISION",
@@ -124,7 +129,7 @@ final class RangeCommands {
     try (WatchStream events = watch.open()) {
       for (long left = limit == null ? Long.MAX_VALUE : limit; left > 0 && events.hasNext(); ) {
         if (events.next() instanceof WatchEvent.Commit commit) {
-          printer.one(Result.commit(commit));
+          printer.one(CommandOutput.commit(commit));
           left--;
         }
       }

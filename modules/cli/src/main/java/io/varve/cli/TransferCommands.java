@@ -1,5 +1,11 @@
 package io.varve.cli;
 
+import io.varve.cli.formats.EntryFormat;
+import io.varve.cli.formats.EtcdGateway;
+import io.varve.cli.formats.SkippedEntries;
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
 import io.varve.client.BulkLoadException;
 import io.varve.client.NodeLimits;
 import io.varve.client.Scan;
@@ -45,24 +51,24 @@ final class TransferCommands {
       name = "export",
       description = "Writes the entries of one revision, as *.ndjson or *.csv, also with .gz.")
   static void exportEntries(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Mixin AsOfOptions moment,
       @Parameters(arity = "0..1", paramLabel = "FILE", description = "Else standard output.")
           @Nullable Path file,
       @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin so.")
           @Nullable VarveKey prefix,
-      @Mixin Bounds bounds,
+      @Mixin KeyBoundsOptions bounds,
       @Option(names = "--format", paramLabel = "FORMAT", description = "ndjson or csv.")
           @Nullable EntryFormat chosen)
       throws IOException {
     if (chosen == null && file != null && !file.toString().matches(".*\\.(ndjson|csv)(\\.gz)?")) {
-      throw new Failure(
+      throw new CommandException(
           ExitCode.USAGE,
           "The name must end with .ndjson or .csv, also with .gz, or give --format.");
     }
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
     if (format == EntryFormat.ETCD || format == EntryFormat.CONSUL) {
-      throw new Failure(ExitCode.USAGE, "The format must be ndjson or csv.");
+      throw new CommandException(ExitCode.USAGE, "The format must be ndjson or csv.");
     }
     Scan scan = bounds.scan(prefix);
     try (Stream<VarveEntry> found = RangeCommands.entries(session.client(), moment, scan)) {
@@ -74,14 +80,15 @@ final class TransferCommands {
         }
       } else {
         long entries = replace(file, found.iterator(), format, session.shell());
-        session.printer().one(Result.of(Result.object().put(ENTRIES, entries)));
+        session.printer().one(CommandOutput.of(CommandOutput.object().put(ENTRIES, entries)));
       }
     }
   }
 
   /** Writes a file under another name first, so that a failed export leaves the old one. */
   private static long replace(
-      Path file, Iterator<VarveEntry> entries, EntryFormat format, Shell shell) throws IOException {
+      Path file, Iterator<VarveEntry> entries, EntryFormat format, ShellEnvironment shell)
+      throws IOException {
     Path part = Path.of(file + ".part");
     try {
       long written;
@@ -101,9 +108,9 @@ final class TransferCommands {
   }
 
   private static long write(
-      Iterator<VarveEntry> entries, EntryFormat format, OutputStream out, Shell shell)
+      Iterator<VarveEntry> entries, EntryFormat format, OutputStream out, ShellEnvironment shell)
       throws IOException {
-    try (Progress progress = new Progress(shell)) {
+    try (ProgressMeter progress = new ProgressMeter(shell)) {
       var lines = new BufferedOutputStream(out, BUFFER_BYTES);
       lines.write(format.header().getBytes(StandardCharsets.UTF_8));
       while (entries.hasNext()) {
@@ -123,7 +130,7 @@ final class TransferCommands {
         "If the import of a file is stopped, the same command goes on where it was."
       })
   static ExitCode importEntries(
-      @Mixin Session session,
+      @Mixin CommandContext session,
       @Parameters(
               arity = "0..1",
               paramLabel = "FILE",
@@ -144,7 +151,7 @@ final class TransferCommands {
       throws IOException {
     boolean isAddress = source != null && source.matches("https?://.*");
     if (isAddress && chosen != EntryFormat.ETCD) {
-      throw new Failure(ExitCode.USAGE, "Only --from etcd takes an address.");
+      throw new CommandException(ExitCode.USAGE, "Only --from etcd takes an address.");
     }
     Path file = source == null || source.equals("-") || isAddress ? null : Path.of(source);
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
@@ -153,24 +160,26 @@ final class TransferCommands {
     Path regular = file != null && Files.isRegularFile(file) ? file.toRealPath() : null;
     String storeId = session.admin().storeId();
     String target = storeId + ' ' + format + ' ' + misfits.limits();
-    var position = new ImportPosition(regular, target + ' ' + noEndMark);
+    var position = new ImportResumeFile(regular, target + ' ' + noEndMark);
     long before = position.resume(session.client());
     long entries;
     if (isAddress) {
       try (EtcdGateway etcd = new EtcdGateway(URI.create(source), misfits)) {
-        entries = load(session, new ImportSource(etcd.read()), position);
+        entries = load(session, new CountingEntryIterator(etcd.read()), position);
       }
     } else {
       if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
         try (InputStream in = open(regular, session.shell())) {
-          new ImportSource(format.read(in, misfits.empty(), !noEndMark).stream())
+          new CountingEntryIterator(format.read(in, misfits.empty(), !noEndMark).stream())
               .skip(Long.MAX_VALUE);
         }
       }
       try (InputStream in = open(file, session.shell())) {
         entries =
             load(
-                session, new ImportSource(format.read(in, misfits, !noEndMark).stream()), position);
+                session,
+                new CountingEntryIterator(format.read(in, misfits, !noEndMark).stream()),
+                position);
       }
     }
     requireSameStore(session, storeId);
@@ -179,27 +188,27 @@ final class TransferCommands {
   }
 
   /** A restore between two requests of an import has taken back the earlier ones. */
-  private static void requireSameStore(Session session, String storeId) {
+  private static void requireSameStore(CommandContext session, String storeId) {
     if (!session.admin().storeId().equals(storeId)) {
-      throw new Failure(
+      throw new CommandException(
           ExitCode.CONFLICT, "Store " + storeId + " was replaced during the import. Import again.");
     }
   }
 
   private static ExitCode report(
-      Session session, long entries, long before, SkippedEntries misfits) {
+      CommandContext session, long entries, long before, SkippedEntries misfits) {
     misfits.report(session.shell().err());
     ObjectNode json =
-        Result.object()
+        CommandOutput.object()
             .put(ENTRIES, entries)
             .put("importedBefore", before)
             .put("leftOut", misfits.leftOut());
-    session.printer().one(Result.of(json));
+    session.printer().one(CommandOutput.of(json));
     return misfits.leftOut() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   /** Opens a file, a pipe or, for null, standard input; gzip is recognized by its first bytes. */
-  private static InputStream open(@Nullable Path file, Shell shell) throws IOException {
+  private static InputStream open(@Nullable Path file, ShellEnvironment shell) throws IOException {
     // The streams of Files seek, which a pipe cannot.
     var in =
         new BufferedInputStream(file == null ? shell.in() : new FileInputStream(file.toFile()));
@@ -210,11 +219,12 @@ final class TransferCommands {
   }
 
   /** Loads the rest of a source, in batches: at the end of each, the server reports what it has. */
-  private static long load(Session session, ImportSource source, ImportPosition position) {
+  private static long load(
+      CommandContext session, CountingEntryIterator source, ImportResumeFile position) {
     VarveClient client = session.client();
     long before = position.entries();
     source.skip(before);
-    try (Progress progress = new Progress(session.shell())) {
+    try (ProgressMeter progress = new ProgressMeter(session.shell())) {
       while (source.hasNext()) {
         long start = before + progress.done();
         var rest = Spliterators.spliteratorUnknownSize(source, Spliterator.ORDERED);
@@ -229,15 +239,15 @@ final class TransferCommands {
       }
       return progress.done();
     } catch (BulkLoadException e) {
-      throw e.getCause() instanceof Failure unreadable
+      throw e.getCause() instanceof CommandException unreadable
           ? stopped(position, unreadable.exitCode(), unreadable.getMessage())
           : stopped(position, e);
-    } catch (Failure unreadable) {
+    } catch (CommandException unreadable) {
       throw stopped(position, unreadable.exitCode(), unreadable.getMessage());
     }
   }
 
-  private static Failure stopped(ImportPosition position, BulkLoadException e) {
+  private static CommandException stopped(ImportResumeFile position, BulkLoadException e) {
     String where =
         e.line().isEmpty()
             ? ""
@@ -245,8 +255,9 @@ final class TransferCommands {
     return stopped(position, ExitCode.ofStatus(e.status()), e.getMessage() + where);
   }
 
-  private static Failure stopped(ImportPosition position, ExitCode code, @Nullable String why) {
-    return new Failure(code, why + " (" + position.entries() + " entries are imported)");
+  private static CommandException stopped(
+      ImportResumeFile position, ExitCode code, @Nullable String why) {
+    return new CommandException(code, why + " (" + position.entries() + " entries are imported)");
   }
 
   private static boolean isCompressed(Path file) {

@@ -1,17 +1,17 @@
 package io.varve.client;
 
-import static io.varve.client.Json.list;
-import static io.varve.client.Json.number;
-import static io.varve.client.Json.numberOrNull;
-import static io.varve.client.Json.text;
-import static io.varve.client.Json.textOrNull;
+import static io.varve.client.ResponseJson.list;
+import static io.varve.client.ResponseJson.number;
+import static io.varve.client.ResponseJson.numberOrNull;
+import static io.varve.client.ResponseJson.text;
+import static io.varve.client.ResponseJson.textOrNull;
 
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the responses to the calls of {@link VarveAdmin}, by the rules of {@link Json}. */
+/** Reads the responses to the calls of {@link VarveAdmin}, by the rules of {@link ResponseJson}. */
 final class AdminJson {
   private AdminJson() {}
 
@@ -39,7 +39,7 @@ final class AdminJson {
   }
 
   static HotKey hotKey(JsonNode json) {
-    return new HotKey(Json.key(json), number(json, "conflicts"), json.toString());
+    return new HotKey(ResponseJson.key(json), number(json, "conflicts"), json.toString());
   }
 
   static FlushReport flush(JsonNode json) {

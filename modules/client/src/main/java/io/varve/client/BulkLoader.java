@@ -56,7 +56,7 @@ final class BulkLoader {
     static final PartLimits DEFAULT = new PartLimits(250_000, 64L << 20);
   }
 
-  private final HttpCalls calls;
+  private final HttpTransport calls;
   private final Duration timeout;
   private final PartLimits limits;
   private final Consumer<? super BulkChunk> progress;
@@ -65,7 +65,7 @@ final class BulkLoader {
   /** Operations sent in earlier requests, to be added to the line numbers of this one. */
   private long sentBefore;
 
-  BulkLoader(HttpCalls calls, PartLimits limits, Consumer<? super BulkChunk> progress) {
+  BulkLoader(HttpTransport calls, PartLimits limits, Consumer<? super BulkChunk> progress) {
     this.calls = calls;
     this.timeout = calls.requestTimeout();
     this.limits = limits;
@@ -108,14 +108,14 @@ final class BulkLoader {
       var unused = answer.whenComplete((response, failure) -> pipe.abandon());
       Filled filled = fill(pipe, source);
       pipe.end();
-      HttpResponse<byte[]> response = HttpCalls.await(CALL.name(), answer, timeout);
+      HttpResponse<byte[]> response = HttpTransport.await(CALL.name(), answer, timeout);
       read(new Response(CALL, response, response.body()), filled);
       return filled;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw failed(HttpCalls.interrupted(CALL.name(), e));
+      throw failed(HttpTransport.interrupted(CALL.name(), e));
     } catch (TimeoutException e) {
-      throw failed(HttpCalls.lost(CALL.name(), e));
+      throw failed(HttpTransport.lost(CALL.name(), e));
     } catch (BulkLoadException e) {
       throw e;
     } catch (VarveException e) {
@@ -138,7 +138,8 @@ final class BulkLoader {
       var unreadable = new CompletableFuture<Response>();
       CompletableFuture<HttpResponse<byte[]>> answer = request(pipe, asked, unreadable);
       try {
-        HttpCalls.await(CALL.name(), CompletableFuture.anyOf(asked, unreadable, answer), timeout);
+        HttpTransport.await(
+            CALL.name(), CompletableFuture.anyOf(asked, unreadable, answer), timeout);
       } catch (VarveException e) {
         answer.cancel(true);
         throw e;
@@ -245,15 +246,15 @@ final class BulkLoader {
   private boolean readLine(String line) {
     BulkChunk chunk;
     try {
-      JsonNode node = Json.parse(line);
-      Problem problem = Json.problemInLine(node);
+      JsonNode node = ResponseJson.parse(line);
+      Problem problem = ResponseJson.problemInLine(node);
       if (problem != null) {
         throw ended(problem);
       }
-      if (Json.isTrue(node, "done")) {
+      if (ResponseJson.isTrue(node, "done")) {
         return true;
       }
-      chunk = Json.chunk(node, committed);
+      chunk = ResponseJson.chunk(node, committed);
     } catch (JacksonException | IllegalArgumentException e) {
       throw failed(VarveException.unexpected(0, CALL.name()));
     }

@@ -30,12 +30,12 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
           Problem.TRANSACTION_FINISHED,
           Problem.TRANSACTION_NOT_FOUND);
 
-  private final HttpCalls calls;
+  private final HttpTransport calls;
   private final String id;
   private final long snapshotRevision;
   private final Instant expiresAt;
   private final String path;
-  private final Reads reads;
+  private final HttpEntryReader reads;
 
   /** The failure that ended the transaction, or made its writes uncertain. */
   private @Nullable VarveException broken;
@@ -44,19 +44,19 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private boolean isInDoubt;
   private @Nullable CommitOutcome outcome;
 
-  private ClientTransaction(HttpCalls calls, JsonNode begun) {
+  private ClientTransaction(HttpTransport calls, JsonNode begun) {
     this.calls = calls;
-    this.id = Json.text(begun, "id");
-    this.snapshotRevision = Json.number(begun, "snapshotRevision");
-    this.expiresAt = Instant.parse(Json.text(begun, "expiresAt"));
+    this.id = ResponseJson.text(begun, "id");
+    this.snapshotRevision = ResponseJson.number(begun, "snapshotRevision");
+    this.expiresAt = Instant.parse(ResponseJson.text(begun, "expiresAt"));
     this.path = PATH + '/' + id;
-    this.reads = new Reads(this::observed, path, null);
+    this.reads = new HttpEntryReader(this::observed, path, null);
   }
 
   /**
    * Begins a transaction. If the answer is lost, the transaction that it names expires by itself.
    */
-  static ClientTransaction begin(HttpCalls calls, ClientTransactionOptions options) {
+  static ClientTransaction begin(HttpTransport calls, ClientTransactionOptions options) {
     Call call = Call.of("POST", PATH, Call.Kind.SAFE).json(RequestJson.of(options));
     return calls.send(call).read(begun -> new ClientTransaction(calls, begun));
   }
@@ -121,7 +121,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   public OperationResults run(List<VarveOperation> operations) {
     Call call = buffered("POST", path + "/operations").json(RequestJson.of(operations));
     Response answer = observed(call);
-    return answer.read(results -> Json.results(results, answer.storeId()));
+    return answer.read(results -> ResponseJson.results(results, answer.storeId()));
   }
 
   /**
@@ -192,7 +192,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     try {
       answer = calls.send(call);
       if (answer.isSuccess()) {
-        return answer.read(Json::committed);
+        return answer.read(ResponseJson::committed);
       }
     } catch (UnknownOutcomeException e) {
       return outcomeByState(e);
@@ -200,7 +200,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     Problem problem = answer.problem();
     return switch (problem.code()) {
       case Problem.TRANSACTION_CONFLICT ->
-          new CommitOutcome.Conflicted(answer.read(Json::conflicts), problem);
+          new CommitOutcome.Conflicted(answer.read(ResponseJson::conflicts), problem);
       case Problem.TRANSACTION_NOT_FOUND ->
           outcomeByState(new UnknownOutcomeException(call.name(), VarveException.of(answer)));
       default -> new CommitOutcome.RolledBack(problem);
@@ -223,7 +223,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     if (!answer.isSuccess()) {
       return new CommitOutcome.RolledBack(answer.problem());
     }
-    ClientTransactionStatus status = answer.read(Json::status);
+    ClientTransactionStatus status = answer.read(ResponseJson::status);
     return switch (status.state()) {
       case COMMITTED -> committed(status, answer);
       case CONFLICTED ->
@@ -260,7 +260,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
 
   /** Asks the server for the state of the transaction. */
   public ClientTransactionStatus status() {
-    return calls.send(Call.read(path)).read(Json::status);
+    return calls.send(Call.read(path)).read(ResponseJson::status);
   }
 
   /**

@@ -22,7 +22,7 @@ enum FailureKind {
       // A proxy's 503 may hide an answer that was lost behind it; the server's own says what it
       // means.
       case UNAVAILABLE ->
-          problem.code().equals(Problem.UNEXPECTED_ANSWER) || problem.member("outcome") != null
+          problem.code().equals(Problem.UNEXPECTED_RESPONSE) || problem.member("outcome") != null
               ? UNKNOWN
               : REFUSED_FOR_NOW;
       default ->

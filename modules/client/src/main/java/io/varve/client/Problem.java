@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 public record Problem(
     int status, String code, String detail, boolean retryable, Map<String, Object> members) {
   /** No answer came: the server cannot be reached, the connection broke, or it took too long. */
-  public static final String NO_ANSWER = "NO_ANSWER";
+  public static final String NO_RESPONSE = "NO_RESPONSE";
 
   /** The thread was interrupted while it waited for the answer. */
   public static final String INTERRUPTED = "INTERRUPTED";
 
   /** The answer does not fit this API. The address may belong to another service. */
-  public static final String UNEXPECTED_ANSWER = "UNEXPECTED_ANSWER";
+  public static final String UNEXPECTED_RESPONSE = "UNEXPECTED_RESPONSE";
 
   /** The source of a bulk load threw an exception, which is the cause. */
   public static final String SOURCE_FAILED = "SOURCE_FAILED";
@@ -42,7 +42,7 @@ public record Problem(
   /**
    * A {@link RangeCache} has not reached the awaited state in time. The cause says why, if known.
    */
-  public static final String MIRROR_BEHIND = "MIRROR_BEHIND";
+  public static final String CACHE_BEHIND = "CACHE_BEHIND";
 
   static final String STORE_UNAVAILABLE = "STORE_UNAVAILABLE";
   static final String SHUTTING_DOWN = "SHUTTING_DOWN";

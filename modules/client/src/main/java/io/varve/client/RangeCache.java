@@ -125,7 +125,7 @@ public final class RangeCache implements AutoCloseable {
   /**
    * Waits until the mirror {@linkplain #isCurrent is current}.
    *
-   * @throws VarveException with {@link Problem#MIRROR_BEHIND} if it takes longer than {@code
+   * @throws VarveException with {@link Problem#CACHE_BEHIND} if it takes longer than {@code
    *     timeout}; the cause is the failure of the connection, if there is one
    */
   public void awaitCurrent(Duration timeout) {
@@ -155,7 +155,7 @@ public final class RangeCache implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw HttpCalls.interrupted("Waiting for the mirror", e);
+      throw HttpTransport.interrupted("Waiting for the mirror", e);
     } finally {
       lock.writeLock().unlock();
     }
@@ -165,7 +165,7 @@ public final class RangeCache implements AutoCloseable {
     VarveException failure = events.failure();
     String reason = failure == null ? "." : ", since its watch failed: " + failure.getMessage();
     return new VarveException(
-        Problem.of(0, Problem.MIRROR_BEHIND, "The mirror " + complaint + reason, true),
+        Problem.of(0, Problem.CACHE_BEHIND, "The mirror " + complaint + reason, true),
         FailureKind.REFUSED_FOR_NOW,
         failure);
   }

@@ -22,7 +22,7 @@ final class RequestJson {
 
   private RequestJson() {}
 
-  static byte[] of(OneShotRequest transaction) {
+  static byte[] of(ConditionalTransaction transaction) {
     ObjectNode body =
         object()
             .set("compare", array(transaction.conditions(), RequestJson::condition))
@@ -78,7 +78,7 @@ final class RequestJson {
 
   /** Creates the generator for {@link #line}. */
   static JsonGenerator lines(OutputStream target) {
-    return Json.MAPPER.writer().with(new MinimalPrettyPrinter("")).createGenerator(target);
+    return ResponseJson.MAPPER.writer().with(new MinimalPrettyPrinter("")).createGenerator(target);
   }
 
   /** Writes an operation as a line, with its line end. A put needs no tree: imports have many. */
@@ -112,7 +112,7 @@ final class RequestJson {
   }
 
   private static byte[] bytes(ObjectNode body) {
-    return Json.MAPPER.writeValueAsBytes(body);
+    return ResponseJson.MAPPER.writeValueAsBytes(body);
   }
 
   private static ObjectNode object() {

@@ -68,7 +68,7 @@ final class Response {
   /** Parses the body as JSON, and converts it with {@code reader}. */
   <T> T read(Function<JsonNode, T> reader) {
     try {
-      return reader.apply(Json.parse(body));
+      return reader.apply(ResponseJson.parse(body));
     } catch (JacksonException | IllegalArgumentException e) {
       // Their messages may quote the body.
       VarveException unexpected = VarveException.unexpected(status(), call.name());
@@ -86,7 +86,7 @@ final class Response {
       return unknownProblem();
     }
     try {
-      return Json.problem(status(), Json.parse(body));
+      return ResponseJson.problem(status(), ResponseJson.parse(body));
     } catch (JacksonException | IllegalArgumentException e) {
       return unknownProblem();
     }
@@ -94,7 +94,10 @@ final class Response {
 
   private Problem unknownProblem() {
     return Problem.of(
-        status(), Problem.UNEXPECTED_ANSWER, call.name() + " got status " + status() + ".", false);
+        status(),
+        Problem.UNEXPECTED_RESPONSE,
+        call.name() + " got status " + status() + ".",
+        false);
   }
 
   /** How long the server asks to wait; zero if it does not ask. */

@@ -31,9 +31,9 @@ public final class VarveAdmin {
   private static final Call LIMITS = Call.read("/v1/limits");
   private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
-  private final HttpCalls calls;
+  private final HttpTransport calls;
 
-  VarveAdmin(HttpCalls calls) {
+  VarveAdmin(HttpTransport calls) {
     this.calls = calls;
   }
 
@@ -197,7 +197,9 @@ public final class VarveAdmin {
   }
 
   private <T> List<T> list(String target, String member, Function<JsonNode, T> element) {
-    return calls.send(Call.read(target)).read(json -> Json.list(json.required(member), element));
+    return calls
+        .send(Call.read(target))
+        .read(json -> ResponseJson.list(json.required(member), element));
   }
 
   private Response change(Call call) {

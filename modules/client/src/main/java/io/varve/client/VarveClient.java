@@ -41,12 +41,12 @@ import tools.jackson.databind.JsonNode;
 public final class VarveClient implements EntryReader, AutoCloseable {
   private static final String BASE = "/v1";
 
-  private final HttpCalls calls;
-  private final Reads newest;
+  private final HttpTransport calls;
+  private final HttpEntryReader newest;
 
   private VarveClient(HttpClient http, ClientSettings settings, ClientRuntime surroundings) {
-    this.calls = new HttpCalls(http, settings, surroundings);
-    this.newest = new Reads(calls::send, BASE, null);
+    this.calls = new HttpTransport(http, settings, surroundings);
+    this.newest = new HttpEntryReader(calls::send, BASE, null);
   }
 
   /** Creates a client of the server at {@code baseUri}, such as {@code http://localhost:8080}. */
@@ -92,12 +92,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Reads the store as it was at {@code revision}. */
   public EntryReader at(long revision) {
-    return new Reads(calls::send, BASE, "revision=" + revision);
+    return new HttpEntryReader(calls::send, BASE, "revision=" + revision);
   }
 
   /** Reads the store as it was at {@code time}. */
   public EntryReader at(Instant time) {
-    return new Reads(calls::send, BASE, "at=" + time);
+    return new HttpEntryReader(calls::send, BASE, "at=" + time);
   }
 
   /**
@@ -110,7 +110,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     Call call =
         Call.read(BASE + "/entries" + RequestPaths.scan(scan, null))
             .header("Accept", "application/x-ndjson");
-    return EntryLines.stream(calls.open(call));
+    return EntryStreamReader.stream(calls.open(call));
   }
 
   /** The newest versions of a key, as many as the server gives in one answer. */
@@ -125,7 +125,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
             .add("encoding", "base64url")
             .addKey("key", key)
             .add("limit", limit);
-    return calls.send(Call.read(BASE + "/history" + query)).read(Json::history);
+    return calls.send(Call.read(BASE + "/history" + query)).read(ResponseJson::history);
   }
 
   /** Writes a text. */
@@ -184,9 +184,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /** Runs a transaction in one request. The server itself retries it after conflicts. */
-  public OneShotResult run(OneShotRequest transaction) {
+  public ConditionalTransactionResult run(ConditionalTransaction transaction) {
     Response answer = calls.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
-    return answer.read(result -> Json.oneShot(result, answer.storeId()));
+    return answer.read(result -> ResponseJson.oneShot(result, answer.storeId()));
   }
 
   /**
@@ -217,7 +217,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   public List<VarveEntry> pop(Scan range) {
     Response answer =
         calls.send(write("POST", BASE + "/pop").json(RequestJson.of(VarveOperation.pop(range))));
-    return answer.read(popped -> Json.popped(popped, answer.storeId())).entries();
+    return answer.read(popped -> ResponseJson.popped(popped, answer.storeId())).entries();
   }
 
   /**
@@ -227,7 +227,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     VarveOperation#deleteAll}
    */
   public OperationResult.RangeDeleted deleteRange(Scan range) {
-    return run(OneShotRequest.of(VarveOperation.deleteRange(range))).results().deletedRange(0);
+    return run(ConditionalTransaction.of(VarveOperation.deleteRange(range)))
+        .results()
+        .deletedRange(0);
   }
 
   /** Runs several writes atomically. */
@@ -239,7 +241,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   public BatchResult batch(List<? extends VarveOperation.Write> writes) {
     return calls
         .send(write("POST", BASE + "/batch").json(RequestJson.of(writes)))
-        .read(Json::batch);
+        .read(ResponseJson::batch);
   }
 
   /** Begins a transaction. The caller must close it, which rolls it back unless it is committed. */
@@ -273,7 +275,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public <T extends @Nullable Object, E extends Exception> T transact(
       ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
-    return Transactor.run(calls, options, work);
+    return TransactionRunner.run(calls, options, work);
   }
 
   /** Loads many writes; see {@link #bulkLoad(Stream, Consumer)}. */
@@ -312,8 +314,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /** Keeps a copy of a range in memory, and follows the server until it is closed. */
-  public RangeCache mirror(Scan range) {
-    return watch(range).mirror();
+  public RangeCache cache(Scan range) {
+    return watch(range).cache();
   }
 
   /** Returns the calls that operate the server. They share the connections of this client. */
@@ -343,11 +345,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   private static PutResult putResult(Response answer) {
-    return answer.read(put -> Json.put(put, answer.storeId()));
+    return answer.read(put -> ResponseJson.put(put, answer.storeId()));
   }
 
   private static DeleteResult deleteResult(Response answer) {
-    return answer.read(Json::deleted);
+    return answer.read(ResponseJson::deleted);
   }
 
   private <T> Conditional<T> conditionally(Call call, Function<Response, T> result) {

@@ -1,7 +1,8 @@
 package io.varve.client;
 
 /**
- * A condition of a {@link OneShotRequest}. If all of them hold, its first list of operations runs.
+ * A condition of a {@link ConditionalTransaction}. If all of them hold, its first list of
+ * operations runs.
  */
 public sealed interface VarveCondition {
   /** The key exists. */

@@ -76,7 +76,10 @@ public class VarveException extends RuntimeException {
   static VarveException unexpected(int status, String what) {
     return new VarveException(
         Problem.of(
-            status, Problem.UNEXPECTED_ANSWER, what + " got an answer of an unknown form.", false),
+            status,
+            Problem.UNEXPECTED_RESPONSE,
+            what + " got an answer of an unknown form.",
+            false),
         FailureKind.UNKNOWN,
         null);
   }

@@ -28,7 +28,7 @@ public final class Watch {
   private static final Pattern POSITION = Pattern.compile("\\w+-\\d{1,19}");
   private static final long DEFAULT_MAX_COMMIT_BYTES = 64L << 20;
 
-  private final HttpCalls calls;
+  private final HttpTransport calls;
   private final Scan range;
   private @Nullable String after;
   private boolean snapshot;
@@ -38,7 +38,7 @@ public final class Watch {
   private long maxCommitBytes = DEFAULT_MAX_COMMIT_BYTES;
   private @Nullable String mirror;
 
-  Watch(HttpCalls calls, Scan range) {
+  Watch(HttpTransport calls, Scan range) {
     if (range.reverse()) {
       throw new IllegalArgumentException("A watch has no reverse order.");
     }
@@ -143,7 +143,7 @@ public final class Watch {
   }
 
   /** Keeps a copy of the range. */
-  RangeCache mirror() {
+  RangeCache cache() {
     return new RangeCache(new WatchStream(calls, snapshot().request(true)));
   }
 

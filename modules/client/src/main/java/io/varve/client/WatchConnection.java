@@ -19,7 +19,7 @@ final class WatchConnection implements AutoCloseable {
   private final String storeId;
   private final String startPosition;
   private final List<String> origins;
-  private final TimedBody body;
+  private final IdleTimeoutBody body;
   private final long maxCommitBytes;
   private @Nullable MappingIterator<JsonNode> lines;
   private boolean isBeforeSnapshot;
@@ -34,8 +34,8 @@ final class WatchConnection implements AutoCloseable {
   private long changedBytes;
 
   private WatchConnection(
-      Call call, HttpCalls.Endless stream, boolean hasSnapshot, long maxCommitBytes) {
-    HttpResponse<TimedBody> answer = stream.response();
+      Call call, HttpTransport.Endless stream, boolean hasSnapshot, long maxCommitBytes) {
+    HttpResponse<IdleTimeoutBody> answer = stream.response();
     this.name = call.name();
     this.node = stream.node();
     this.storeId = answer.headers().firstValue("Varve-Store-Id").orElse("");
@@ -53,9 +53,10 @@ final class WatchConnection implements AutoCloseable {
   }
 
   /** Requests the events after {@code position}, without retries. */
-  static WatchConnection open(HttpCalls calls, WatchParameters request, @Nullable String position) {
+  static WatchConnection open(
+      HttpTransport calls, WatchParameters request, @Nullable String position) {
     Call call = request.call(position);
-    HttpCalls.Endless stream = calls.openEndless(call, request.silence());
+    HttpTransport.Endless stream = calls.openEndless(call, request.silence());
     return new WatchConnection(
         call, stream, request.asksForSnapshot(position), request.maxCommitBytes());
   }
@@ -97,7 +98,7 @@ final class WatchConnection implements AutoCloseable {
 
   private JsonNode line() {
     if (lines == null) {
-      lines = Json.MAPPER.readerFor(JsonNode.class).readValues(body);
+      lines = ResponseJson.MAPPER.readerFor(JsonNode.class).readValues(body);
     }
     return lines.nextValue();
   }
@@ -107,47 +108,49 @@ final class WatchConnection implements AutoCloseable {
    * client.
    */
   private @Nullable WatchEvent event(JsonNode line) {
-    Problem problem = Json.problemInLine(line);
+    Problem problem = ResponseJson.problemInLine(line);
     if (problem != null) {
       throw new VarveException(problem, FailureKind.of(problem), null);
     }
     if (line.has("goaway")) {
-      throw ended(Json.text(line, "goaway"), Duration.ofMillis(Json.number(line, "retryMs")));
+      throw ended(
+          ResponseJson.text(line, "goaway"),
+          Duration.ofMillis(ResponseJson.number(line, "retryMs")));
     }
     if (line.has("changes")) {
       return commit(line);
     }
     if (line.has("progress")) {
-      return new WatchEvent.Progress(storeId, Json.number(line, "progress"));
+      return new WatchEvent.Progress(storeId, ResponseJson.number(line, "progress"));
     }
     if (line.has("entry")) {
       snapshotEntries++;
-      return new WatchEvent.SnapshotEntry(Json.entry(line.required("entry"), storeId));
+      return new WatchEvent.SnapshotEntry(ResponseJson.entry(line.required("entry"), storeId));
     }
     if (line.has("snapshotEnd")) {
       if (line.has("entries")) { // a server of version 0.2.0 does not count them
-        EntryLines.requireCount(name, Json.number(line, "entries"), snapshotEntries);
+        EntryStreamReader.requireCount(name, ResponseJson.number(line, "entries"), snapshotEntries);
       }
-      return new WatchEvent.SnapshotEnd(storeId, Json.number(line, "snapshotEnd"));
+      return new WatchEvent.SnapshotEnd(storeId, ResponseJson.number(line, "snapshotEnd"));
     }
     return null;
   }
 
   private WatchEvent.@Nullable Commit commit(JsonNode line) {
-    List<WatchEvent.Change> part = Json.changes(line);
+    List<WatchEvent.Change> part = ResponseJson.changes(line);
     changes.addAll(part);
-    renewals.addAll(Json.renewals(line));
-    deletedRanges.addAll(Json.deletedRanges(line));
+    renewals.addAll(ResponseJson.renewals(line));
+    deletedRanges.addAll(ResponseJson.deletedRanges(line));
     if (line.has("part")) {
       changedBytes += part.stream().mapToLong(WatchEvent.Change::bytes).sum();
       if (changedBytes > maxCommitBytes) {
-        throw tooLarge(Json.number(line, "revision"));
+        throw tooLarge(ResponseJson.number(line, "revision"));
       }
-      if (!Json.isTrue(line, "last")) {
+      if (!ResponseJson.isTrue(line, "last")) {
         return null;
       }
     }
-    WatchEvent.Commit commit = Json.commit(line, deletedRanges, changes, renewals, storeId);
+    WatchEvent.Commit commit = ResponseJson.commit(line, deletedRanges, changes, renewals, storeId);
     deletedRanges.clear();
     changes.clear();
     renewals.clear();

@@ -22,7 +22,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
   /** The pause after a refusal, which ends only when a token or a grant is renewed. */
   private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(10);
 
-  private final HttpCalls calls;
+  private final HttpTransport calls;
   private final WatchParameters request;
 
   private @Nullable String position;
@@ -36,7 +36,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
   private volatile boolean isClosed;
 
   /** Creates a stream that is not connected yet. */
-  WatchStream(HttpCalls calls, WatchParameters request) {
+  WatchStream(HttpTransport calls, WatchParameters request) {
     this.calls = calls;
     this.request = request;
     this.position = request.after();

@@ -97,7 +97,7 @@ final class AdminTest {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var impatient = impatient(URI.create("http://127.0.0.1:" + silent.getLocalPort()))) {
       assertThatThrownBy(() -> impatient.admin().status())
-          .hasMessageStartingWith("NO_ANSWER: GET /v1/status got no answer, or not in time");
+          .hasMessageStartingWith("NO_RESPONSE: GET /v1/status got no answer, or not in time");
     }
   }
 

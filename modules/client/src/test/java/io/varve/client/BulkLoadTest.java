@@ -187,7 +187,7 @@ final class BulkLoadTest {
         VarveClient.builder(server.uri()).requestTimeout(Duration.ofMillis(500)).build()) {
       BulkLoadException failure =
           catchThrowableOfType(BulkLoadException.class, () -> impatient.bulkLoad(writes));
-      assertThat(failure.code()).isEqualTo("NO_ANSWER");
+      assertThat(failure.code()).isEqualTo("NO_RESPONSE");
       assertThat(failure).hasRootCauseMessage("Nothing was read for PT0.5S");
       assertThat(failure.exact()).isFalse();
     } finally {
@@ -257,7 +257,7 @@ final class BulkLoadTest {
     server.lines("{'chunk':1,'operations':2,'revision':5}", "{'done':true}").lose();
     BulkLoadException failure =
         catchThrowableOfType(BulkLoadException.class, () -> load(puts(10), 2));
-    assertThat(failure.code()).isEqualTo("NO_ANSWER");
+    assertThat(failure.code()).isEqualTo("NO_RESPONSE");
     assertThat(failure.committedOperations()).isEqualTo(2);
     assertThat(failure.exact()).isFalse();
   }
@@ -276,9 +276,9 @@ final class BulkLoadTest {
   @Test
   void answerWithoutAnEnd_isNoSuccess() {
     server.lines("{'chunk':1,'operations':2,'revision':5}");
-    assertThatThrownBy(() -> load(puts(2), 2)).hasMessageContaining("UNEXPECTED_ANSWER");
+    assertThatThrownBy(() -> load(puts(2), 2)).hasMessageContaining("UNEXPECTED_RESPONSE");
     server.lines("{'chunk':1,'operations':1,'revision':5}", "{'done':true}");
-    assertThatThrownBy(() -> load(puts(2), 2)).hasMessageContaining("UNEXPECTED_ANSWER");
+    assertThatThrownBy(() -> load(puts(2), 2)).hasMessageContaining("UNEXPECTED_RESPONSE");
   }
 
   @Test
@@ -310,7 +310,7 @@ final class BulkLoadTest {
         });
     BulkLoadException failure =
         catchThrowableOfType(BulkLoadException.class, () -> load(puts(1_000_000), 1_000_000));
-    assertThat(failure.code()).isIn("MALFORMED_REQUEST", "NO_ANSWER");
+    assertThat(failure.code()).isIn("MALFORMED_REQUEST", "NO_RESPONSE");
     assertThat(failure.committedOperations()).isZero();
   }
 

@@ -97,7 +97,7 @@ final class ClientTransactionTest {
   void lostWrite_isNotSentAgain_andBreaksTheTransaction() {
     ClientTransaction transaction = begun();
     server.lose();
-    assertThatThrownBy(() -> transaction.put("k", "v")).hasMessageContaining("NO_ANSWER");
+    assertThatThrownBy(() -> transaction.put("k", "v")).hasMessageContaining("NO_RESPONSE");
     assertThat(server.asked()).hasSize(2);
     assertThat(transaction.broken()).isNotNull();
   }

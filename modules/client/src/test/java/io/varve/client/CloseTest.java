@@ -36,7 +36,7 @@ final class CloseTest {
     client.close();
     assertThatThrownBy(() -> client.put("k", "v"))
         .isExactlyInstanceOf(VarveException.class)
-        .hasMessage("NO_ANSWER: PUT /v1/kv/k was not sent: the client is closed.");
+        .hasMessage("NO_RESPONSE: PUT /v1/kv/k was not sent: the client is closed.");
     assertThat(time.pausesMs()).isEmpty();
   }
 }

@@ -52,7 +52,7 @@ final class RangeCacheTest {
         "{'revision':6,'time':'2026-12-18T12:00:00Z','changes':["
             + "{'key':'a','deleted':true},{'key':'b','value':'2'},{'key':'c','value':'1'}]}",
         "{'progress':9}");
-    try (RangeCache mirror = client.mirror(Scan.all())) {
+    try (RangeCache mirror = client.cache(Scan.all())) {
       mirror.await(9, PATIENCE);
       assertThat(mirror.isCurrent()).isTrue();
       assertThat(mirror.revision()).isEqualTo(9);
@@ -72,7 +72,7 @@ final class RangeCacheTest {
         new LinkedBlockingQueue<>();
     CountDownLatch isHalfReplaced = new CountDownLatch(1);
     server.stream(A1, B1, "{'snapshotEnd':5}", "{'goaway':'STORE_REPLACED','retryMs':0}");
-    try (RangeCache mirror = client.mirror(Scan.all())) {
+    try (RangeCache mirror = client.cache(Scan.all())) {
       mirror.await(5, PATIENCE);
       mirror.onChange(changes::add);
       server
@@ -106,7 +106,7 @@ final class RangeCacheTest {
   @Test
   void mirrorWithoutServer_saysWhy_andTriesOn() {
     server.problem(401, "UNAUTHENTICATED", "");
-    try (RangeCache mirror = client.mirror(Scan.all())) {
+    try (RangeCache mirror = client.cache(Scan.all())) {
       assertThatThrownBy(() -> mirror.get("a")).hasMessageContaining("awaitCurrent");
       assertThatThrownBy(mirror::snapshot).isInstanceOf(IllegalStateException.class);
       await()
@@ -114,7 +114,7 @@ final class RangeCacheTest {
           .untilAsserted(
               () ->
                   assertThatThrownBy(() -> mirror.awaitCurrent(Duration.ZERO))
-                      .hasMessageStartingWith(Problem.MIRROR_BEHIND)
+                      .hasMessageStartingWith(Problem.CACHE_BEHIND)
                       .hasCauseInstanceOf(VarveException.class));
       server.stream(A1, "{'snapshotEnd':5}");
       mirror.awaitCurrent(PATIENCE);
@@ -133,7 +133,7 @@ final class RangeCacheTest {
           return Map.of("X-Secret", "known");
         };
     try (VarveClient careful = VarveClient.builder(server.uri()).headers(headers).build(HASTY);
-        RangeCache mirror = careful.mirror(Scan.all())) {
+        RangeCache mirror = careful.cache(Scan.all())) {
       await()
           .atMost(PATIENCE)
           .untilAsserted(
@@ -152,7 +152,7 @@ final class RangeCacheTest {
   @Test
   void listenerThatThrows_stopsNothing() throws InterruptedException {
     BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
-    RangeCache mirror = client.mirror(Scan.all());
+    RangeCache mirror = client.cache(Scan.all());
     mirror.onChange(
         _ -> {
           throw new IllegalStateException("thrown by a listener, as the test wants");

@@ -138,7 +138,7 @@ final class ReadTest {
       server.lines(lines);
       try (Stream<VarveEntry> entries = client.scanAll(Scan.all())) {
         assertThatThrownBy(entries::toList)
-            .hasMessageStartingWith("NO_ANSWER: The response to GET /v1/entries is incomplete");
+            .hasMessageStartingWith("NO_RESPONSE: The response to GET /v1/entries is incomplete");
       }
     }
   }
@@ -179,7 +179,7 @@ final class ReadTest {
       assertThat(iterator.next().key()).isEqualTo(VarveKey.of("a"));
       assertThatThrownBy(iterator::hasNext)
           .isInstanceOf(VarveException.class)
-          .hasMessageContaining("NO_ANSWER");
+          .hasMessageContaining("NO_RESPONSE");
     }
   }
 
@@ -194,7 +194,7 @@ final class ReadTest {
       assertThat(iterator.next()).isEqualTo(entry("a", "x", 1));
       assertThatThrownBy(iterator::hasNext)
           .isInstanceOf(VarveException.class)
-          .hasMessageStartingWith("NO_ANSWER: The answer to GET /v1/entries is incomplete")
+          .hasMessageStartingWith("NO_RESPONSE: The answer to GET /v1/entries is incomplete")
           .hasMessageContaining("idleTimeout");
     }
   }
@@ -208,7 +208,7 @@ final class ReadTest {
           exchange.getResponseBody().flush();
         });
     try (VarveClient impatient = impatientClient()) {
-      assertThatThrownBy(() -> impatient.scanAll(Scan.all())).hasMessageContaining("NO_ANSWER");
+      assertThatThrownBy(() -> impatient.scanAll(Scan.all())).hasMessageContaining("NO_RESPONSE");
     }
   }
 
@@ -249,7 +249,8 @@ final class ReadTest {
             + "{'put':{'revision':10}},{'delete':{'deleted':true}},"
             + "{'scan':{'entries':[{'key':'b','value':'2','revision':4}],'more':true}},"
             + "{'add':{'value':5}}]}");
-    OneShotResult result = client.run(OneShotRequest.of(VarveOperation.get("a")));
+    ConditionalTransactionResult result =
+        client.run(ConditionalTransaction.of(VarveOperation.get("a")));
     assertThat(result.succeeded()).isTrue();
     assertThat(result.revision()).isEqualTo(10);
     assertThat(result.durableRevision()).isEqualTo(9);

@@ -21,8 +21,8 @@ final class RequestJsonTest {
   @Test
   void oneShot_hasAllItsParts() {
     VarveEntry entry = new VarveEntry(VarveKey.of("e"), VarveValue.text("1"), 7, "s");
-    OneShotRequest transaction =
-        OneShotRequest.when(
+    ConditionalTransaction transaction =
+        ConditionalTransaction.when(
                 VarveCondition.exists("a"),
                 VarveCondition.absent("b"),
                 VarveCondition.revision("c", VarveComparison.LE, 3),

@@ -104,7 +104,7 @@ final class RetryTest {
   @Test
   void lostAnswer_thenConflict_isNotUnknown() {
     server.lose().problem(409, "TRANSACTION_CONFLICT", "");
-    assertThatThrownBy(() -> client.run(OneShotRequest.of(VarveOperation.delete("k"))))
+    assertThatThrownBy(() -> client.run(ConditionalTransaction.of(VarveOperation.delete("k"))))
         .isInstanceOf(VarveException.class)
         .isNotInstanceOf(UnknownOutcomeException.class);
   }
@@ -126,7 +126,7 @@ final class RetryTest {
     assertThatThrownBy(() -> client.put("k", "v"))
         .isInstanceOf(UnknownOutcomeException.class)
         .hasMessageNotContaining("secret")
-        .hasStackTraceContaining("UNEXPECTED_ANSWER");
+        .hasStackTraceContaining("UNEXPECTED_RESPONSE");
   }
 
   @ParameterizedTest
@@ -171,7 +171,7 @@ final class RetryTest {
     server.close();
     assertThatThrownBy(() -> client.put("k", "v"))
         .isNotInstanceOf(UnknownOutcomeException.class)
-        .hasMessage("NO_ANSWER: PUT /v1/kv/k was not sent: the server cannot be reached.");
+        .hasMessage("NO_RESPONSE: PUT /v1/kv/k was not sent: the server cannot be reached.");
     assertThat(time.pausesMs()).containsExactly(100L, 200L);
   }
 

@@ -169,7 +169,7 @@ final class TokenTest {
       ForbiddenException refused =
           catchThrowableOfType(
               ForbiddenException.class,
-              () -> client.run(OneShotRequest.of(VarveOperation.delete("k"))));
+              () -> client.run(ConditionalTransaction.of(VarveOperation.delete("k"))));
       assertThat(refused.code()).isEqualTo("FORBIDDEN");
       assertThat(refused.status()).isEqualTo(403);
       assertThat(stackTrace(refused)).doesNotContain("token-1");

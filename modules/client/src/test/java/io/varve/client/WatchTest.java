@@ -207,7 +207,7 @@ final class WatchTest {
     try (WatchStream events = client.watch(Scan.all()).open()) {
       assertThat(events.next()).isEqualTo(new Progress(STORE, 6));
       assertThatThrownBy(events::next).isInstanceOf(UnauthenticatedException.class);
-      assertThatThrownBy(events::next).hasMessageContaining(Problem.UNEXPECTED_ANSWER);
+      assertThatThrownBy(events::next).hasMessageContaining(Problem.UNEXPECTED_RESPONSE);
       assertThat(events.next()).isEqualTo(new Progress(STORE, 7));
     }
   }

@@ -1,7 +1,7 @@
 package io.varve.bench.evm;
 
-import io.varve.evm.FlatLayout;
-import io.varve.evm.machine.State;
+import io.varve.evm.FlatStateLayout;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.StateChanges;
 import io.varve.log.WriteSet;
 import io.varve.model.Entry;
@@ -42,7 +42,7 @@ final class LaidOutState implements AutoCloseable {
 
   final Layout layout;
   final LocalStore store;
-  private final FlatLayout flat = new FlatLayout(Transfers.CHAIN.prefix());
+  private final FlatStateLayout flat = new FlatStateLayout(Transfers.CHAIN.prefix());
   private long reads;
   private long writes;
   private long bytes;
@@ -53,11 +53,11 @@ final class LaidOutState implements AutoCloseable {
   }
 
   /** Commits the changes that {@code block} makes of the state, and returns them once synced. */
-  StateChanges commit(Function<State, StateChanges> block) {
+  StateChanges commit(Function<WorldState, StateChanges> block) {
     try (OwnedRangeTransaction update =
         store.transactions().beginUpdate(KeyRange.prefix(Transfers.CHAIN.prefix()))) {
       ReadView view = new CountingView(update.view());
-      State keys = flat.state(view);
+      WorldState keys = flat.state(view);
       TrieState trie = new TrieState(view, keys);
       StateChanges changes = block.apply(layout == Layout.TRIE ? trie : keys);
       WriteSet all =

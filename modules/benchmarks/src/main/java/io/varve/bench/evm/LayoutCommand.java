@@ -2,14 +2,14 @@ package io.varve.bench.evm;
 
 import static io.varve.bench.evm.Transfers.CHAIN;
 
-import io.varve.bench.RunDirectory;
 import io.varve.bench.evm.LaidOutState.Layout;
+import io.varve.bench.measure.RunDirectory;
 import io.varve.evm.ParallelExecutor;
 import io.varve.evm.Token;
 import io.varve.evm.crypto.Secp256k1;
 import io.varve.evm.machine.BlockContext;
-import io.varve.evm.machine.Execution;
-import io.varve.evm.machine.State;
+import io.varve.evm.machine.ExecutionResult;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
@@ -163,7 +163,7 @@ final class LayoutCommand implements Callable<Integer> {
   }
 
   private static StateChanges execute(
-      ParallelExecutor executor, State state, List<SignedTransaction> block) {
+      ParallelExecutor executor, WorldState state, List<SignedTransaction> block) {
     var context =
         new BlockContext(
             CHAIN.fork(),
@@ -179,13 +179,13 @@ final class LayoutCommand implements Callable<Integer> {
     ParallelExecutor.Result result = executor.execute(state, context, block);
     long succeeded =
         result.executions().stream()
-            .filter(each -> each instanceof Execution.Done done && done.succeeded())
+            .filter(each -> each instanceof ExecutionResult.Done done && done.succeeded())
             .count();
     Invariant.check(succeeded == block.size(), "all transactions succeed in one block");
     return result.changes();
   }
 
-  private static StateChanges setSlots(State before, Map<Word, Word> slots) {
+  private static StateChanges setSlots(WorldState before, Map<Word, Word> slots) {
     return new StateChanges(
         Map.of(token(), new AccountChange(before.account(token()), false, slots)), Map.of());
   }

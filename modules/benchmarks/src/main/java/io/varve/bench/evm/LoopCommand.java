@@ -24,7 +24,7 @@ final class LoopCommand implements Callable<Integer> {
   /** Enough for millions of gas in a call, beside which HTTP takes little time. */
   private static final int TURNS = 30_000;
 
-  @Mixin private SideBySide comparison = new SideBySide();
+  @Mixin private AlternatingRounds comparison = new AlternatingRounds();
 
   @Option(
       names = "--rivals",

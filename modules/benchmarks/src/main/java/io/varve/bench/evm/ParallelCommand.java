@@ -4,7 +4,7 @@ import static io.varve.bench.evm.Transfers.BLOCKS_PER_ROUND;
 import static io.varve.bench.evm.Transfers.CHAIN;
 import static io.varve.bench.evm.Transfers.PER_BLOCK;
 
-import io.varve.bench.RunDirectory;
+import io.varve.bench.measure.RunDirectory;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;

@@ -37,7 +37,7 @@ final class TransfersCommand implements Callable<Integer> {
   private static final long FIRST_RECIPIENT = 0x10000;
   private static final Address TOKEN = Address.ofCreate(new DevWallet(ACCOUNTS).address(), 0);
 
-  @Mixin private SideBySide comparison = new SideBySide();
+  @Mixin private AlternatingRounds comparison = new AlternatingRounds();
 
   @Option(
       names = "--rivals",

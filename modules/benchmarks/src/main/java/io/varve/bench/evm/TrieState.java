@@ -1,12 +1,12 @@
 package io.varve.bench.evm;
 
 import io.varve.evm.machine.Code;
-import io.varve.evm.machine.State;
+import io.varve.evm.machine.WorldState;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.StateChanges;
 import io.varve.evm.model.Word;
-import io.varve.evm.trie.Nodes;
+import io.varve.evm.trie.NodeStore;
 import io.varve.evm.trie.StateTrie;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
@@ -27,17 +27,17 @@ import org.jspecify.annotations.Nullable;
  * The state as Merkle-Patricia tries alone, for one block. It reads each node from the store only
  * once, and collects the writes of an update. Not thread-safe.
  */
-final class TrieState implements State, Nodes {
+final class TrieState implements WorldState, NodeStore {
   private static final byte[] PREFIX = Key.of("evm/main/m").array();
 
   private final ReadView view;
-  private final State codes;
+  private final WorldState codes;
   private final Map<Key, Entry> read = new HashMap<>();
   private final List<Write> writes = new ArrayList<>();
   private final List<KeyRange> deletedRanges = new ArrayList<>();
 
   /** Code is no part of a trie: it comes from {@code codes}. */
-  TrieState(ReadView view, State codes) {
+  TrieState(ReadView view, WorldState codes) {
     this.view = view;
     this.codes = codes;
   }

@@ -1,6 +1,6 @@
 package io.varve.bench.faults;
 
-import io.varve.bench.faults.Work.Client;
+import io.varve.bench.faults.ClusterWorkload.Client;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;

@@ -33,9 +33,9 @@ final class Disk {
 
   private static void mount(Path image, String size, Path target) throws IOException {
     Files.createDirectories(target);
-    Programs.run("truncate", "--size", size, image);
-    Programs.run("mkfs.ext4", "-q", "-m0", image);
-    Programs.run("mount", "-o", "loop", image, target);
+    Subprocesses.run("truncate", "--size", size, image);
+    Subprocesses.run("mkfs.ext4", "-q", "-m0", image);
+    Subprocesses.run("mount", "-o", "loop", image, target);
     Files.writeString(Path.of(Sandbox.MOUNT_POINTS), target + "\n", APPEND);
     Files.delete(image); // the loop device keeps it for as long as it is mounted
   }
@@ -51,14 +51,14 @@ final class Disk {
   }
 
   private void freeze(Path fileSystem) throws IOException {
-    Programs.run("fsfreeze", "--freeze", fileSystem);
+    Subprocesses.run("fsfreeze", "--freeze", fileSystem);
     frozen = fileSystem;
   }
 
   /** Takes all free space, as another program might. */
   void fill() throws IOException {
     try {
-      Programs.run("fallocate", "--length", SIZE, filler);
+      Subprocesses.run("fallocate", "--length", SIZE, filler);
     } catch (IOException _) {
       // It cannot get that much, and keeps what it got.
     }
@@ -76,7 +76,7 @@ final class Disk {
   /** Ends any fault of this disk. */
   void repair() throws IOException {
     if (frozen != null) {
-      Programs.run("fsfreeze", "--unfreeze", frozen);
+      Subprocesses.run("fsfreeze", "--unfreeze", frozen);
       frozen = null;
     }
     if (Files.exists(filler)) {

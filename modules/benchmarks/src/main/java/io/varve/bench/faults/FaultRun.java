@@ -29,14 +29,15 @@ public final class FaultRun {
 
   private final Plan plan;
   private final Cluster cluster;
-  private final @Nullable Work work;
+  private final @Nullable ClusterWorkload work;
   private final Consumer<String> progress;
   private final SplittableRandom random;
   private final List<Round> rounds = new ArrayList<>();
   private final List<String> wrong = new ArrayList<>();
   private final List<String> outages = new ArrayList<>();
 
-  private FaultRun(Plan plan, Cluster cluster, @Nullable Work work, Consumer<String> progress) {
+  private FaultRun(
+      Plan plan, Cluster cluster, @Nullable ClusterWorkload work, Consumer<String> progress) {
     this.plan = plan;
     this.cluster = cluster;
     this.work = work;
@@ -55,9 +56,9 @@ public final class FaultRun {
       Plan plan, ClusterSetup setup, Path directory, Consumer<String> progress) throws IOException {
     try (Cluster cluster = new Cluster(directory, setup, plan.faults)) {
       cluster.awaitWhole();
-      try (Work work =
+      try (ClusterWorkload work =
           setup.product() == ClusterSetup.Product.VARVE
-              ? new Work(cluster, plan.pace, new SplittableRandom(plan.seed))
+              ? new ClusterWorkload(cluster, plan.pace, new SplittableRandom(plan.seed))
               : null) {
         return new FaultRun(plan, cluster, work, progress).runRounds();
       }
@@ -95,7 +96,7 @@ public final class FaultRun {
   private Round runRound(Fault fault, String stage) throws IOException {
     Leader before = cluster.awaitLeader();
     Nemesis nemesis = inject(fault, before.node(), stage);
-    try (Probes probes = new Probes(cluster)) {
+    try (AvailabilityProbes probes = new AvailabilityProbes(cluster)) {
       Waits.sleep(plan.hold);
       Duration writesBack = awaitWrites(probes, nemesis.soundNodes(), stage);
       Recovery recovery = repair(nemesis);
@@ -105,7 +106,8 @@ public final class FaultRun {
     }
   }
 
-  private @Nullable Duration awaitWrites(Probes probes, List<Node> sound, String stage) {
+  private @Nullable Duration awaitWrites(
+      AvailabilityProbes probes, List<Node> sound, String stage) {
     List<Duration> back = new ArrayList<>();
     if (!sound.isEmpty()
         && !Waits.holdsWithin(

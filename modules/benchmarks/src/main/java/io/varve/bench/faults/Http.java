@@ -12,21 +12,21 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Sends requests to nodes, and never retries them. Thread-safe. */
-final class Http implements AutoCloseable {
+public final class Http implements AutoCloseable {
   private final HttpClient client;
 
-  Http(@Nullable SSLContext tls) {
+  public Http(@Nullable SSLContext tls) {
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     client = (tls == null ? builder : builder.sslContext(tls)).build();
   }
 
-  static HttpRequest.Builder postOf(String json) {
+  public static HttpRequest.Builder postOf(String json) {
     return HttpRequest.newBuilder()
         .header("Content-Type", "application/json")
         .POST(HttpRequest.BodyPublishers.ofString(json));
   }
 
-  static JsonNode parse(String json) {
+  public static JsonNode parse(String json) {
     return JsonMapper.shared().readTree(json);
   }
 
@@ -34,8 +34,8 @@ final class Http implements AutoCloseable {
     return response.statusCode() / 100 == 2;
   }
 
-  HttpResponse<String> send(Node node, String path, HttpRequest.Builder request, Duration timeout)
-      throws IOException {
+  public HttpResponse<String> send(
+      Node node, String path, HttpRequest.Builder request, Duration timeout) throws IOException {
     try {
       return client.send(
           request.uri(node.uri(path)).timeout(timeout).build(),
@@ -47,12 +47,12 @@ final class Http implements AutoCloseable {
   }
 
   /** Returns the body of the response to a GET; empty after an error or without a response. */
-  Optional<String> get(Node node, String path, Duration timeout) {
+  public Optional<String> get(Node node, String path, Duration timeout) {
     return bodyOf(node, path, HttpRequest.newBuilder(), timeout);
   }
 
   /** Returns the body of the response to a POST; empty after an error or without a response. */
-  Optional<String> post(Node node, String path, String json, Duration timeout) {
+  public Optional<String> post(Node node, String path, String json, Duration timeout) {
     return bodyOf(node, path, postOf(json), timeout);
   }
 

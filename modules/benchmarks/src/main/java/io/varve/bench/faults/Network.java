@@ -38,18 +38,18 @@ final class Network {
     }
     this.hosts = List.copyOf(hosts);
     otherHosts = Files.readString(Path.of("/etc/hosts"));
-    Programs.run("mount", "--bind", Files.createFile(HOSTS), "/etc/hosts");
-    Programs.run("ip", "link", "set", "lo", "up");
+    Subprocesses.run("mount", "--bind", Files.createFile(HOSTS), "/etc/hosts");
+    Subprocesses.run("ip", "link", "set", "lo", "up");
     // Without an address of its own, a bridge takes one from its ports, and changes it with them.
-    Programs.run("ip", "link", "add", "br0", "address", "02:00:00:00:00:01", "type", "bridge");
-    Programs.run("ip", "address", "add", "10.77.0.1/16", "dev", "br0");
-    Programs.run("ip", "link", "set", "br0", "up");
+    Subprocesses.run("ip", "link", "add", "br0", "address", "02:00:00:00:00:01", "type", "bridge");
+    Subprocesses.run("ip", "address", "add", "10.77.0.1/16", "dev", "br0");
+    Subprocesses.run("ip", "link", "set", "br0", "up");
     for (String host : hosts) {
-      Programs.run("ip", "netns", "add", host);
-      Programs.run("ip", "link", "add", host, "type", "veth", "peer", "eth0", "netns", host);
-      Programs.run("ip", "link", "set", host, "master", "br0", "up");
-      Programs.run("ip", "-netns", host, "link", "set", "lo", "up");
-      Programs.run("ip", "-netns", host, "link", "set", "eth0", "up");
+      Subprocesses.run("ip", "netns", "add", host);
+      Subprocesses.run("ip", "link", "add", host, "type", "veth", "peer", "eth0", "netns", host);
+      Subprocesses.run("ip", "link", "set", host, "master", "br0", "up");
+      Subprocesses.run("ip", "-netns", host, "link", "set", "lo", "up");
+      Subprocesses.run("ip", "-netns", host, "link", "set", "eth0", "up");
       assignAddress(host);
     }
   }
@@ -61,14 +61,14 @@ final class Network {
 
   /** Replaces the address of a host with an unused one. Packets to the old one vanish. */
   void move(String host) throws IOException {
-    Programs.run("ip", "-netns", host, "-4", "address", "flush", "dev", "eth0");
+    Subprocesses.run("ip", "-netns", host, "-4", "address", "flush", "dev", "eth0");
     moves++;
     assignAddress(host);
   }
 
   private void assignAddress(String host) throws IOException {
     String address = "10.77." + (FIRST_SUBNET + moves % SUBNETS) + "." + (hosts.indexOf(host) + 1);
-    Programs.run("ip", "-netns", host, "address", "add", address + "/16", "dev", "eth0");
+    Subprocesses.run("ip", "-netns", host, "address", "add", address + "/16", "dev", "eth0");
     addresses.put(host, address);
     String lines =
         addresses.entrySet().stream()
@@ -108,6 +108,6 @@ final class Network {
   }
 
   private static void nft(String host, String script) throws IOException {
-    Programs.runWithInput(script, "ip", "netns", "exec", host, "nft", "--file", "-");
+    Subprocesses.runWithInput(script, "ip", "netns", "exec", host, "nft", "--file", "-");
   }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A server process that can be killed, paused and started again. One thread at a time may change
  * it; any thread may ask for its state.
  */
-final class Node implements AutoCloseable {
+public final class Node implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 1000;
 
   private final String id;
@@ -33,14 +33,14 @@ final class Node implements AutoCloseable {
    * @param peerPort where it listens for other nodes
    * @param directory receives its log, and its data unless that is on a {@link Disk}
    */
-  Node(String id, URI uri, int peerPort, Path directory) {
+  public Node(String id, URI uri, int peerPort, Path directory) {
     this.id = id;
     this.uri = uri;
     this.peerPort = peerPort;
     this.directory = directory;
   }
 
-  String id() {
+  public String id() {
     return id;
   }
 
@@ -62,7 +62,7 @@ final class Node implements AutoCloseable {
   }
 
   /** Returns the directory at which a {@link Disk} may be mounted. */
-  Path volume() {
+  public Path volume() {
     return directory.resolve("disk");
   }
 
@@ -75,7 +75,7 @@ final class Node implements AutoCloseable {
     return directory.resolve("tmp");
   }
 
-  void start(List<String> command) throws IOException {
+  public void start(List<String> command) throws IOException {
     deleteRecursively(temporaryDirectory());
     Files.createDirectories(temporaryDirectory());
     isPaused = false;
@@ -100,7 +100,7 @@ final class Node implements AutoCloseable {
     }
   }
 
-  boolean isListening() {
+  public boolean isListening() {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_TIMEOUT_MS);
       return true;
@@ -113,7 +113,7 @@ final class Node implements AutoCloseable {
     return Objects.requireNonNull(process, "the node was never started");
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     Process started = process;
     return started != null && started.isAlive();
   }
@@ -124,12 +124,12 @@ final class Node implements AutoCloseable {
   }
 
   /** Sends {@code SIGKILL}, and waits for the end of the process. */
-  void kill() {
+  public void kill() {
     process().destroyForcibly().onExit().join();
   }
 
   /** Sends {@code SIGKILL}, and returns at once: the process may be waiting for its disk. */
-  void killWithoutWaiting() {
+  public void killWithoutWaiting() {
     var _ = process().toHandle().destroyForcibly();
   }
 
@@ -142,13 +142,13 @@ final class Node implements AutoCloseable {
   /** Sends {@code SIGSTOP}. */
   void pause() throws IOException {
     isPaused = true;
-    Programs.run("kill", "-STOP", process().pid());
+    Subprocesses.run("kill", "-STOP", process().pid());
   }
 
   /** Continues the process if it is paused. */
   void resume() throws IOException {
     if (isPaused) {
-      Programs.run("kill", "-CONT", process().pid());
+      Subprocesses.run("kill", "-CONT", process().pid());
       isPaused = false;
     }
   }
@@ -156,7 +156,7 @@ final class Node implements AutoCloseable {
   /** Makes each write beyond an offset in any file fail; null removes the limit. */
   void limitFiles(@Nullable Long maxBytes) throws IOException {
     String limit = maxBytes == null ? "unlimited" : maxBytes.toString();
-    Programs.run("prlimit", "--pid=" + process().pid(), "--fsize=" + limit + ":");
+    Subprocesses.run("prlimit", "--pid=" + process().pid(), "--fsize=" + limit + ":");
   }
 
   void deleteData() throws IOException {

@@ -24,8 +24,8 @@ record NodeKeyStore(Path file, SSLContext clientContext) {
   /** Generates a key and a certificate for the loopback address and the given host names. */
   static NodeKeyStore generate(Path file, List<String> hosts) throws IOException {
     String names = hosts.stream().map(host -> ",dns:" + host).collect(joining());
-    Programs.run(
-        Programs.ofJdk("keytool"),
+    Subprocesses.run(
+        Subprocesses.ofJdk("keytool"),
         "-genkeypair",
         "-alias",
         ALIAS,

@@ -66,7 +66,7 @@ public final class Sandbox {
   public static int run(Class<?> main, List<String> arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of("setsid", "--wait", "unshare"));
     command.addAll(List.of("--net", "--mount", "--pid", "--fork", "--mount-proc"));
-    command.addAll(List.of("sh", "-c", INIT, "sandbox", Programs.ofJdk("java")));
+    command.addAll(List.of("sh", "-c", INIT, "sandbox", Subprocesses.ofJdk("java")));
     command.addAll(JAVA_OPTIONS);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(arguments);

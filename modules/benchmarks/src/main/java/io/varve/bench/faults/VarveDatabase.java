@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Starts and calls the nodes of a Varve cluster. */
-record VarveDatabase(
+public record VarveDatabase(
     List<String> server, List<Node> nodes, Http http, @Nullable NodeKeyStore keyStore)
     implements Database {
   private static final String WRITE =
       "{\"success\":[{\"put\":{\"key\":\"probe\",\"value\":\"" + PROBE_VALUE + "\"}}]}";
 
   /** Returns the command that starts a node as a single store. */
-  static List<String> singleCommand(List<String> server, Node node) {
+  public static List<String> singleCommand(List<String> server, Node node) {
     List<String> command = new ArrayList<>(server);
     command.addAll(1, List.of("-Djava.io.tmpdir=" + node.temporaryDirectory(), "-XX:-UsePerfData"));
     command.add("--server.port=" + node.httpPort());

@@ -4,23 +4,23 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** Waits for times and conditions. An interrupt becomes an {@link IllegalStateException}. */
-final class Waits {
+public final class Waits {
   /** Longer than a slow machine takes to start a node. */
-  static final Duration PATIENCE = Duration.ofMinutes(4);
+  public static final Duration PATIENCE = Duration.ofMinutes(4);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private Waits() {}
 
   /** Polls a condition; throws {@link IllegalStateException} after {@link #PATIENCE}. */
-  static void await(String what, BooleanSupplier condition) {
+  public static void await(String what, BooleanSupplier condition) {
     if (!holdsWithin(PATIENCE, condition)) {
       throw new IllegalStateException("Waited " + PATIENCE.toSeconds() + " s for " + what + ".");
     }
   }
 
   /** Polls a condition, and returns whether it came true in time. */
-  static boolean holdsWithin(Duration limit, BooleanSupplier condition) {
+  public static boolean holdsWithin(Duration limit, BooleanSupplier condition) {
     long beganNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (since(beganNanos).compareTo(limit) > 0) {
@@ -31,11 +31,11 @@ final class Waits {
     return true;
   }
 
-  static Duration since(long nanoTime) {
+  public static Duration since(long nanoTime) {
     return Duration.ofNanos(System.nanoTime() - nanoTime);
   }
 
-  static void sleep(Duration time) {
+  public static void sleep(Duration time) {
     try {
       Thread.sleep(time);
     } catch (InterruptedException e) {

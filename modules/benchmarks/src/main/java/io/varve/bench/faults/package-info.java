@@ -2,7 +2,7 @@
  * Runs the nodes of a cluster as processes, injects faults into their network, disks and processes,
  * and checks the responses that clients get meanwhile. See {@code
  * docs/internals/cluster-faults.md}, and {@code docs/internals/power-cuts.md} for {@link
- * io.varve.bench.faults.PowerCutRun}.
+ * io.varve.bench.faults.powercut.PowerCutRun}.
  */
 @NullMarked
 package io.varve.bench.faults;

@@ -86,10 +86,10 @@ record Api(HttpClient client, URI node, String token, Duration timeout) {
     } catch (ConnectException _) {
       throw new Failure("NOT_CONNECTED", false);
     } catch (IOException | JacksonException _) {
-      throw new Failure("NO_ANSWER", true);
+      throw new Failure("NO_RESPONSE", true);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new Failure("NO_ANSWER", true);
+      throw new Failure("NO_RESPONSE", true);
     }
   }
 

@@ -1,6 +1,6 @@
 package io.varve.bench.histories;
 
-import io.varve.bench.faults.Target;
+import io.varve.bench.faults.FaultTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ public final class HistoryRun {
       long seed) {}
 
   private final Plan plan;
-  private final Target target;
+  private final FaultTarget target;
   private final Servers servers;
   private final Path directory;
   private final SplittableRandom random;
@@ -59,7 +59,7 @@ public final class HistoryRun {
   private final List<Clients> running = new ArrayList<>();
   private final List<Path> files = new ArrayList<>();
 
-  private HistoryRun(Plan plan, Target target, Servers servers, Path directory) {
+  private HistoryRun(Plan plan, FaultTarget target, Servers servers, Path directory) {
     this.plan = plan;
     this.target = target;
     this.servers = servers;
@@ -68,7 +68,7 @@ public final class HistoryRun {
   }
 
   /** Returns the faults that can happen to a target. A running service gets none. */
-  public static List<String> faults(Target target) {
+  public static List<String> faults(FaultTarget target) {
     List<String> faults = new ArrayList<>(target.faults());
     if (!faults.isEmpty()) {
       faults.addAll(List.of("flush", "prune"));
@@ -80,7 +80,7 @@ public final class HistoryRun {
   }
 
   /** Throws {@link IllegalArgumentException} unless a running service lets the token read. */
-  public static void requireAccess(Target target, String token) {
+  public static void requireAccess(FaultTarget target, String token) {
     try (Servers servers = new Servers(target, token)) {
       servers.nodes().getFirst().withTimeout(Duration.ofMinutes(1)).get("/v1/kv/histories/none");
     } catch (Api.Failure e) {
@@ -94,7 +94,7 @@ public final class HistoryRun {
    * IllegalArgumentException} if the plan has a fault that the target lacks.
    */
   public static List<Path> record(
-      Plan plan, Target target, Path directory, Consumer<String> progress) throws IOException {
+      Plan plan, FaultTarget target, Path directory, Consumer<String> progress) throws IOException {
     if (!faults(target).containsAll(plan.faults)) {
       throw new IllegalArgumentException("The faults of this target are " + faults(target) + ".");
     }

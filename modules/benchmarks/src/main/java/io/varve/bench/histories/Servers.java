@@ -1,6 +1,6 @@
 package io.varve.bench.histories;
 
-import io.varve.bench.faults.Target;
+import io.varve.bench.faults.FaultTarget;
 import io.varve.bench.histories.Api.Failure;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class Servers implements AutoCloseable {
     T on(Api api) throws Failure;
   }
 
-  Servers(Target target, String token) {
+  Servers(FaultTarget target, String token) {
     nodes = target.uris().stream().map(uri -> new Api(client, uri, token, CLIENT_TIMEOUT)).toList();
   }
 

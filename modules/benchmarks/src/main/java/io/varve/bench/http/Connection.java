@@ -21,14 +21,18 @@ final class Connection implements AutoCloseable {
   private final InetSocketAddress address;
   private final Request request;
   private final ExpectedResponse expected;
-  private final Tally tally;
+  private final ConnectionStatistics tally;
   private final ResponseReader response = new ResponseReader();
   private @Nullable SocketChannel channel;
   private ByteBuffer unsent = ByteBuffer.allocate(0);
   private boolean waiting;
   private long sentNanos;
 
-  Connection(InetSocketAddress address, Request request, ExpectedResponse expected, Tally tally) {
+  Connection(
+      InetSocketAddress address,
+      Request request,
+      ExpectedResponse expected,
+      ConnectionStatistics tally) {
     this.address = address;
     this.request = request;
     this.expected = expected;

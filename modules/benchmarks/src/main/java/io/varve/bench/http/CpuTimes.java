@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param serverSeconds of the server; null where its process was not named
  */
 record CpuTimes(double clientSeconds, @Nullable Double serverSeconds) {
-  private static final double NANOS_PER_SECOND = Window.NANOS_PER_SECOND;
+  private static final double NANOS_PER_SECOND = MeasurementWindow.NANOS_PER_SECOND;
 
   /** Up to now. Throws {@link IllegalStateException} where the system does not tell. */
   static CpuTimes now(@Nullable Long serverPid) {

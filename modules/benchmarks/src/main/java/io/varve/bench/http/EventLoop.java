@@ -22,21 +22,21 @@ final class EventLoop {
 
   private final Selector selector;
   private final List<Connection> connections;
-  private final Window window;
+  private final MeasurementWindow window;
 
   /** Connections to be opened again, the first to come first. */
   private final Deque<Retry> retries = new ArrayDeque<>();
 
   private record Retry(Connection connection, long dueNanos) {}
 
-  private EventLoop(Selector selector, List<Connection> connections, Window window) {
+  private EventLoop(Selector selector, List<Connection> connections, MeasurementWindow window) {
     this.selector = selector;
     this.connections = connections;
     this.window = window;
   }
 
   /** Runs until the last answer has come, or ten seconds passed without it; then closes all. */
-  static void run(List<Connection> connections, Window window) throws IOException {
+  static void run(List<Connection> connections, MeasurementWindow window) throws IOException {
     try (Selector selector = Selector.open()) {
       new EventLoop(selector, connections, window).run();
     } finally {

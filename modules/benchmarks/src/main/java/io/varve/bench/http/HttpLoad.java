@@ -1,7 +1,7 @@
 package io.varve.bench.http;
 
-import io.varve.bench.CsvFile;
-import io.varve.bench.RunEnvironment;
+import io.varve.bench.measure.CsvFile;
+import io.varve.bench.measure.RunEnvironment;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
@@ -135,7 +135,7 @@ public final class HttpLoad implements Callable<Integer> {
     if (!skipLoad) {
       long started = System.nanoTime();
       load.preload();
-      double took = (System.nanoTime() - started) / (double) Window.NANOS_PER_SECOND;
+      double took = (System.nanoTime() - started) / (double) MeasurementWindow.NANOS_PER_SECOND;
       out.printf("%,d keys written in %.1f s%n", keys, took);
     }
     out.printf(

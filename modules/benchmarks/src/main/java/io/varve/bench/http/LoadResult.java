@@ -44,14 +44,18 @@ record LoadResult(
    */
 
   static LoadResult of(
-      int round, Window window, int entriesPerRequest, List<Tally> tallies, CpuTimes used) {
-    Histogram service = Tally.newHistogram();
-    Histogram corrected = Tally.newHistogram();
+      int round,
+      MeasurementWindow window,
+      int entriesPerRequest,
+      List<ConnectionStatistics> tallies,
+      CpuTimes used) {
+    Histogram service = ConnectionStatistics.newHistogram();
+    Histogram corrected = ConnectionStatistics.newHistogram();
     Map<String, Long> failures = new TreeMap<>();
     long good = 0;
     long conflicts = 0;
     long closedByServer = 0;
-    for (Tally tally : tallies) {
+    for (ConnectionStatistics tally : tallies) {
       service.add(tally.serviceTimes());
       corrected.add(corrected(tally, window));
       tally.failures().forEach((how, count) -> failures.merge(how, count, Long::sum));
@@ -59,7 +63,7 @@ record LoadResult(
       conflicts += tally.conflicts();
       closedByServer += tally.closedByServer();
     }
-    double seconds = window.lengthNanos() / (double) Window.NANOS_PER_SECOND;
+    double seconds = window.lengthNanos() / (double) MeasurementWindow.NANOS_PER_SECOND;
     return new LoadResult(
         tallies.size(),
         round,
@@ -75,7 +79,7 @@ record LoadResult(
         used.serverSeconds());
   }
 
-  private static Histogram corrected(Tally tally, Window window) {
+  private static Histogram corrected(ConnectionStatistics tally, MeasurementWindow window) {
     long intervalNanos = window.lengthNanos() / Math.max(1, tally.goodInTime());
     return tally.serviceTimes().copyCorrectedForCoordinatedOmission(intervalNanos);
   }

@@ -48,7 +48,7 @@ final class LoadRun {
 
   /** Writes all keys. */
   void preload() throws IOException {
-    Tally tally = new Tally(Window.of(0, PRELOAD_SECONDS));
+    ConnectionStatistics tally = new ConnectionStatistics(MeasurementWindow.of(0, PRELOAD_SECONDS));
     Connection connection =
         connection(LoadWorkload.BULK, template(LoadWorkload.BULK), new SplittableRandom(0), tally);
     new Preload(connection, tally).run(entries.keys(), batchEntries);
@@ -58,12 +58,12 @@ final class LoadRun {
   LoadResult run(LoadWorkload workload, int count, int round, int warmupSeconds, int seconds)
       throws IOException, InterruptedException {
     RequestTemplate template = template(workload);
-    Window window = Window.of(warmupSeconds, seconds);
+    MeasurementWindow window = MeasurementWindow.of(warmupSeconds, seconds);
     SplittableRandom random = new SplittableRandom(1_000L * count + round);
-    List<Tally> tallies = new ArrayList<>();
+    List<ConnectionStatistics> tallies = new ArrayList<>();
     List<Connection> connections = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Tally tally = new Tally(window);
+      ConnectionStatistics tally = new ConnectionStatistics(window);
       tallies.add(tally);
       connections.add(connection(workload, template, random.split(), tally));
     }
@@ -86,7 +86,10 @@ final class LoadRun {
   }
 
   private Connection connection(
-      LoadWorkload workload, RequestTemplate template, SplittableRandom random, Tally tally) {
+      LoadWorkload workload,
+      RequestTemplate template,
+      SplittableRandom random,
+      ConnectionStatistics tally) {
     return new Connection(
         address,
         new Request(template, entries, random),
@@ -95,7 +98,7 @@ final class LoadRun {
   }
 
   /** What the processes use from the window's start to its end. */
-  private CompletableFuture<CpuTimes> measureCpu(Window window) {
+  private CompletableFuture<CpuTimes> measureCpu(MeasurementWindow window) {
     CompletableFuture<CpuTimes> used = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()

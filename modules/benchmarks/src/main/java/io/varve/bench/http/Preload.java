@@ -11,10 +11,10 @@ final class Preload {
   private static final long ANSWER_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(60);
 
   private final Connection connection;
-  private final Tally tally;
+  private final ConnectionStatistics tally;
 
   /** {@code connection} counts in {@code tally}. */
-  Preload(Connection connection, Tally tally) {
+  Preload(Connection connection, ConnectionStatistics tally) {
     this.connection = connection;
     this.tally = tally;
   }

@@ -1,5 +1,11 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.invariants.SharedKeys;
+import io.varve.bench.soak.store.KeySpan;
+import io.varve.bench.soak.store.Snapshot;
+import io.varve.bench.soak.store.SoakCopy;
+import io.varve.bench.soak.store.SoakTarget;
+import io.varve.bench.soak.store.StoredEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,13 +24,17 @@ final class CopyAudit {
   private final SoakTarget target;
   private final String prefix;
   private final SharedKeys shared;
-  private final Tally tally;
+  private final WorkStatistics tally;
   private final List<SoakCopy> copies;
   private final Map<String, Long> audits = new ConcurrentHashMap<>();
   private long marks;
 
   CopyAudit(
-      SoakTarget target, List<SoakCopy> copies, String prefix, SharedKeys shared, Tally tally) {
+      SoakTarget target,
+      List<SoakCopy> copies,
+      String prefix,
+      SharedKeys shared,
+      WorkStatistics tally) {
     this.target = target;
     this.prefix = prefix;
     this.shared = shared;
@@ -40,7 +50,7 @@ final class CopyAudit {
 
   /** Once nobody writes, each copy has exactly the keys and values of the source. */
   void atRest() {
-    Span all = Span.below(prefix);
+    KeySpan all = KeySpan.below(prefix);
     audit(
         copy -> {
           if (!values(copy.read().apply(all)).equals(values(target.store().scan(all)))) {
@@ -63,7 +73,7 @@ final class CopyAudit {
 
   /** Writes a mark and waits until the copy has it: a mirror has revisions of its own. */
   private void catchUp(SoakCopy copy) {
-    Span key = new Span(prefix + "mark", prefix + "mark!");
+    KeySpan key = new KeySpan(prefix + "mark", prefix + "mark!");
     String mark = Long.toString(++marks);
     var _ = target.store().put(key.start(), mark);
     long deadline = System.nanoTime() + LONGEST_LAG.toNanos();
@@ -76,7 +86,8 @@ final class CopyAudit {
   }
 
   private static Map<String, String> values(Snapshot snapshot) {
-    return snapshot.entries().stream().collect(Collectors.toMap(Stored::key, Stored::value));
+    return snapshot.entries().stream()
+        .collect(Collectors.toMap(StoredEntry::key, StoredEntry::value));
   }
 
   /** How often each copy was checked. Thread-safe. */

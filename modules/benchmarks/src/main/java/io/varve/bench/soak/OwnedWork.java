@@ -1,5 +1,16 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.invariants.BulkRegion;
+import io.varve.bench.soak.invariants.OwnedKeys;
+import io.varve.bench.soak.invariants.RevisionOrder;
+import io.varve.bench.soak.invariants.WrongResponses;
+import io.varve.bench.soak.store.Change;
+import io.varve.bench.soak.store.KeySpan;
+import io.varve.bench.soak.store.Snapshot;
+import io.varve.bench.soak.store.SoakStore;
+import io.varve.bench.soak.store.SoakTarget;
+import io.varve.bench.soak.store.StoredEntry;
+import io.varve.bench.soak.store.Version;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +34,7 @@ final class OwnedWork {
   private final RevisionOrder order;
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
-  private final Span span;
+  private final KeySpan span;
   private final OwnedKeys keys;
   private final List<String> names;
   private final BulkRegion bulk;
@@ -41,7 +52,7 @@ final class OwnedWork {
     this.random = random;
     this.nanoTime = nanoTime;
     String own = prefix + "own/";
-    this.span = Span.below(own);
+    this.span = KeySpan.below(own);
     this.names = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       names.add(String.format(Locale.ROOT, "%s%04d", own, i));
@@ -101,12 +112,12 @@ final class OwnedWork {
   /** A key must hold what was written last. */
   void check() {
     String key = pick();
-    @Nullable Stored found = target.store().get(key);
+    @Nullable StoredEntry found = target.store().get(key);
     keys.check(key, found, nanoTime.getAsLong());
   }
 
   /** The same of a key that a transaction has read. */
-  void check(String key, @Nullable Stored found) {
+  void check(String key, @Nullable StoredEntry found) {
     keys.check(key, found, nanoTime.getAsLong());
   }
 

@@ -1,5 +1,7 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.store.ResourceUsage;
+
 /**
  * What was measured over one interval.
  *
@@ -20,7 +22,7 @@ record Sample(
     long errors,
     long wrongAnswers,
     Latency latency,
-    Figures figures) {
+    ResourceUsage figures) {
   /** This sample in a run that began earlier. */
   Sample after(double earlierSeconds) {
     return new Sample(

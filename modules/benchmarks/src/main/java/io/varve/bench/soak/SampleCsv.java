@@ -1,5 +1,6 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.store.ResourceUsage;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -20,7 +21,7 @@ final class SampleCsv {
 
   static String line(Sample sample) {
     Latency latency = sample.latency();
-    Figures figures = sample.figures();
+    ResourceUsage figures = sample.figures();
     return String.format(
         Locale.ROOT,
         "%.1f,%.2f,%d,%.1f,%d,%d,%d,%d,%d,%d,%d,%s,%s,%s,%s,%s,%s\n",

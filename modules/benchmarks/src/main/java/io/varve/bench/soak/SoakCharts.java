@@ -1,5 +1,7 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.store.MemoryPart;
+import io.varve.bench.soak.store.ResourceUsage;
 import io.varve.chart.LineChart;
 import io.varve.chart.Point;
 import java.util.ArrayList;
@@ -35,8 +37,8 @@ final class SoakCharts {
     charts.put(
         "soak-memory.svg",
         new LineChart("Memory of the process", "MiB")
-            .line("resident (RSS)", figure(samples, Figures::residentBytes, MEBIBYTE))
-            .line("heap in use", figure(samples, Figures::heapUsedBytes, MEBIBYTE))
+            .line("resident (RSS)", figure(samples, ResourceUsage::residentBytes, MEBIBYTE))
+            .line("heap in use", figure(samples, ResourceUsage::heapUsedBytes, MEBIBYTE))
             .line(
                 "block cache",
                 figure(samples, each -> each.memory().get(MemoryPart.BLOCK_CACHE), MEBIBYTE))
@@ -44,13 +46,13 @@ final class SoakCharts {
     charts.put(
         "soak-disk.svg",
         new LineChart("SST files on disk", "MiB")
-            .line("bytes of all SST files", figure(samples, Figures::sstBytes, MEBIBYTE))
+            .line("bytes of all SST files", figure(samples, ResourceUsage::sstBytes, MEBIBYTE))
             .svg());
     charts.put(
         "soak-handles.svg",
         new LineChart("Open handles", "count")
-            .line("native objects", figure(samples, Figures::openHandles, 1))
-            .line("file descriptors", figure(samples, Figures::fileDescriptors, 1))
+            .line("native objects", figure(samples, ResourceUsage::openHandles, 1))
+            .line("file descriptors", figure(samples, ResourceUsage::fileDescriptors, 1))
             .svg());
     return charts;
   }
@@ -66,7 +68,7 @@ final class SoakCharts {
   }
 
   private static List<Point> figure(
-      List<Sample> samples, Function<Figures, @Nullable Long> figure, double unit) {
+      List<Sample> samples, Function<ResourceUsage, @Nullable Long> figure, double unit) {
     List<Point> points = new ArrayList<>();
     for (Sample sample : samples) {
       Long value = figure.apply(sample.figures());

@@ -1,7 +1,13 @@
 package io.varve.bench.soak;
 
-import io.varve.bench.RunDirectory;
-import io.varve.bench.RunEnvironment;
+import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.measure.RunEnvironment;
+import io.varve.bench.soak.store.EmbeddedTarget;
+import io.varve.bench.soak.store.HttpTarget;
+import io.varve.bench.soak.store.RetentionGuarantee;
+import io.varve.bench.soak.store.ServiceCalls;
+import io.varve.bench.soak.store.SoakPlan;
+import io.varve.bench.soak.store.SoakTarget;
 import io.varve.model.Durability;
 import java.io.IOException;
 import java.net.URI;
@@ -282,7 +288,8 @@ public final class SoakCommand implements Callable<Integer> {
     if (url != null) {
       try {
         String token = System.getenv().getOrDefault("VARVE_TOKEN", "");
-        return HttpTarget.connect(url, token, !noFeed, mirrors, new Promise(keepVersions, keepAge));
+        return HttpTarget.connect(
+            url, token, !noFeed, mirrors, new RetentionGuarantee(keepVersions, keepAge));
       } catch (IllegalArgumentException | ServiceCalls.RefusedException e) {
         throw refuse("The service at --url cannot be used: " + e.getMessage());
       }

@@ -1,6 +1,9 @@
 package io.varve.bench.soak;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.varve.bench.soak.store.MaintenanceCounts;
+import io.varve.bench.soak.store.MemoryPart;
+import io.varve.bench.soak.store.ResourceUsage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -140,16 +143,17 @@ final class SoakReport {
     add(
         "%s Memory\n\n| Median in MiB, by quarter | 1 | 2 | 3 | 4 |\n|---|---:|---:|---:|---:|\n",
         section);
-    appendMemory("resident (RSS)", samples, Figures::residentBytes);
+    appendMemory("resident (RSS)", samples, ResourceUsage::residentBytes);
     for (MemoryPart part : MemoryPart.values()) {
       appendMemory(part.title(), samples, figures -> figures.memory().get(part));
     }
-    appendMemory("the rest: libraries, threads, collector, allocator", samples, Figures::restBytes);
+    appendMemory(
+        "the rest: libraries, threads, collector, allocator", samples, ResourceUsage::restBytes);
     add("\n");
   }
 
   private void appendMemory(
-      String name, List<Sample> samples, Function<Figures, @Nullable Long> figure) {
+      String name, List<Sample> samples, Function<ResourceUsage, @Nullable Long> figure) {
     add("| %s |", name);
     for (int quarter = 1; quarter <= 4; quarter++) {
       var points =
@@ -200,7 +204,7 @@ final class SoakReport {
     add("\n");
   }
 
-  private void appendKind(Kind kind, Latency latency) {
+  private void appendKind(WorkKind kind, Latency latency) {
     add(
         "| %s | %s | %.3f | %.3f | %.3f | %.1f |\n",
         kind.title(),

@@ -1,5 +1,6 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.store.MaintenanceCounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ record SoakResult(
     String target,
     SoakSettings settings,
     List<Sample> samples,
-    Map<Kind, Latency> kinds,
+    Map<WorkKind, Latency> kinds,
     long conflicts,
     long refusals,
     SortedMap<String, Long> errors,

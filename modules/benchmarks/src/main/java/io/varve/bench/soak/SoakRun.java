@@ -1,5 +1,9 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.invariants.SharedKeys;
+import io.varve.bench.soak.store.CallFailure;
+import io.varve.bench.soak.store.MaintenanceCounts;
+import io.varve.bench.soak.store.SoakTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,10 +26,10 @@ final class SoakRun {
   private final SoakTarget target;
   private final Consumer<String> progress;
   private final Consumer<SoakResult> onSample;
-  private final Tally tally = new Tally();
+  private final WorkStatistics tally = new WorkStatistics();
   private final SharedKeys shared;
   private final List<SoakWorker> workers = new ArrayList<>();
-  private final SoakChores chores;
+  private final RestartsAndCheckpoints chores;
   private final CopyAudit copies;
   private final List<Sample> samples = new ArrayList<>();
   private final AtomicReference<@Nullable Throwable> fatal = new AtomicReference<>();
@@ -49,12 +53,12 @@ final class SoakRun {
     this.progress = progress;
     this.onSample = onSample;
     this.shared = new SharedKeys(settings.prefix(), settings.keys(), tally.wrong());
-    this.chores = new SoakChores(settings.plan(), target, tally, over::countDown);
+    this.chores = new RestartsAndCheckpoints(settings.plan(), target, tally, over::countDown);
     this.copies =
         new CopyAudit(target, target.copies(settings.prefix()), settings.prefix(), shared, tally);
     long now = System.nanoTime();
     for (int i = 0; i < settings.threads(); i++) {
-      Pace pace = new Pace(settings.pace() / settings.threads(), now);
+      RatePacer pace = new RatePacer(settings.pace() / settings.threads(), now);
       workers.add(
           new SoakWorker(
               i,
@@ -151,7 +155,7 @@ final class SoakRun {
   /** A worker has died, of which the report must tell. */
   private void fail(Throwable e) {
     fatal.compareAndSet(null, e);
-    tally.error("worker", new Trouble(e.getClass().getSimpleName(), true, e.toString()));
+    tally.error("worker", new CallFailure(e.getClass().getSimpleName(), true, e.toString()));
     over.countDown();
   }
 
@@ -186,7 +190,7 @@ final class SoakRun {
 
   private void takeSample() {
     long now = System.nanoTime();
-    Tally.Interval interval = tally.takeInterval();
+    WorkStatistics.Interval interval = tally.takeInterval();
     long conflicts = tally.conflicts();
     long errors = tally.errors();
     Sample sample =
@@ -232,7 +236,8 @@ final class SoakRun {
     for (Thread thread : threads) {
       if (!thread.join(LONGEST_END)) {
         thread.interrupt();
-        tally.error(thread.getName(), new Trouble("STUCK", true, "did not end in " + LONGEST_END));
+        tally.error(
+            thread.getName(), new CallFailure("STUCK", true, "did not end in " + LONGEST_END));
       }
     }
   }
@@ -250,7 +255,7 @@ final class SoakRun {
     maintenance = maintenanceOrError();
     if (maintenance.failures() > 0) {
       String what = maintenance.failures() + " jobs failed";
-      tally.error("maintenance", new Trouble("JOB_FAILED", false, what));
+      tally.error("maintenance", new CallFailure("JOB_FAILED", false, what));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.store.SoakPlan;
 import java.time.Duration;
 
 /**

@@ -1,5 +1,19 @@
 package io.varve.bench.soak;
 
+import io.varve.bench.soak.invariants.Counters;
+import io.varve.bench.soak.invariants.PastSnapshots;
+import io.varve.bench.soak.invariants.RevisionOrder;
+import io.varve.bench.soak.invariants.SharedKeys;
+import io.varve.bench.soak.invariants.WrongResponses;
+import io.varve.bench.soak.store.CallFailure;
+import io.varve.bench.soak.store.Change;
+import io.varve.bench.soak.store.CommitResult;
+import io.varve.bench.soak.store.KeySpan;
+import io.varve.bench.soak.store.Snapshot;
+import io.varve.bench.soak.store.SoakTarget;
+import io.varve.bench.soak.store.SoakTransaction;
+import io.varve.bench.soak.store.SoakView;
+import io.varve.bench.soak.store.StoredEntry;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -15,7 +29,7 @@ final class SoakWorker implements Runnable {
 
   private final SoakTarget target;
   private final SharedKeys shared;
-  private final Tally tally;
+  private final WorkStatistics tally;
   private final BooleanSupplier isOver;
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
@@ -40,7 +54,7 @@ final class SoakWorker implements Runnable {
       String prefix,
       SoakTarget target,
       SharedKeys shared,
-      Tally tally,
+      WorkStatistics tally,
       BooleanSupplier isOver,
       LongSupplier nanoTime) {
     this.target = target;
@@ -67,7 +81,7 @@ final class SoakWorker implements Runnable {
   }
 
   private void runOnce() throws InterruptedException {
-    Kind kind = Kind.pick(random);
+    WorkKind kind = WorkKind.pick(random);
     long epoch = target.epoch();
     long started = nanoTime.getAsLong();
     try {
@@ -84,8 +98,9 @@ final class SoakWorker implements Runnable {
   }
 
   /** A conflict is normal; a refusal is, if the store was restarted meanwhile. */
-  private void failed(Kind kind, long epoch, RuntimeException failure) throws InterruptedException {
-    Trouble trouble = target.explain(failure);
+  private void failed(WorkKind kind, long epoch, RuntimeException failure)
+      throws InterruptedException {
+    CallFailure trouble = target.explain(failure);
     boolean wasRestarted = epoch % 2 != 0 || target.epoch() != epoch;
     if (trouble.isConflict()) {
       tally.conflicts(1);
@@ -97,7 +112,7 @@ final class SoakWorker implements Runnable {
     }
   }
 
-  private void work(Kind kind) {
+  private void work(WorkKind kind) {
     switch (kind) {
       case TRANSFER -> execute(view -> shared.bank().transfer(view, random));
       case INCREMENT -> increment();
@@ -124,7 +139,7 @@ final class SoakWorker implements Runnable {
   }
 
   private void execute(Work work) {
-    Done<Boolean> done = target.store().execute(work::run);
+    CommitResult<Boolean> done = target.store().execute(work::run);
     tally.conflicts(done.conflicts());
     order.acknowledged(done.revision());
   }
@@ -166,7 +181,7 @@ final class SoakWorker implements Runnable {
   }
 
   private void get() {
-    Stored found = target.store().get(shared.blindKey(random));
+    StoredEntry found = target.store().get(shared.blindKey(random));
     if (found != null) {
       order.found(found);
     }
@@ -182,7 +197,7 @@ final class SoakWorker implements Runnable {
   }
 
   private void scan() {
-    Span span = shared.blindSpan(random);
+    KeySpan span = shared.blindSpan(random);
     order.foundAll(span, target.store().scan(span));
   }
 
@@ -217,7 +232,7 @@ final class SoakWorker implements Runnable {
     String key = own.pick();
     try (SoakTransaction transaction = target.store().begin()) {
       order.readNewest(transaction.snapshotRevision());
-      Stored before = transaction.get(key);
+      StoredEntry before = transaction.get(key);
       own.check(key, before);
       List<Change> changes = List.of(new Change.Put(key, own.value()));
       transaction.put(key, ((Change.Put) changes.getFirst()).value());
@@ -234,9 +249,9 @@ final class SoakWorker implements Runnable {
   }
 
   private void requireOwnWrite(SoakTransaction transaction, Change.Put written) {
-    Stored found = transaction.get(written.key());
-    List<Stored> scanned = transaction.scan(new Span(written.key(), written.key() + "!"));
-    Stored expected = new Stored(written.key(), written.value(), 0);
+    StoredEntry found = transaction.get(written.key());
+    List<StoredEntry> scanned = transaction.scan(new KeySpan(written.key(), written.key() + "!"));
+    StoredEntry expected = new StoredEntry(written.key(), written.value(), 0);
     if (!expected.equals(found) || !scanned.equals(List.of(expected))) {
       wrong.add("own write not read in the transaction", Objects.toString(found) + scanned);
     }

@@ -52,14 +52,14 @@ final class FrozenDiskLabIT {
     private InSandbox() {}
 
     public static void main(String[] arguments) throws IOException {
-      Programs.run("ip", "link", "set", "lo", "up");
+      Subprocesses.run("ip", "link", "set", "lo", "up");
       Path directory = Files.createDirectories(Path.of(arguments[1]));
       try (Http http = new Http(null);
           Node node = new Node("n1", URI.create("http://127.0.0.1:8080"), 9001, directory)) {
         Disk disk = new Disk(node.volume());
         List<String> command =
             VarveDatabase.singleCommand(
-                List.of(Programs.ofJdk("java"), HEAP, "-jar", arguments[0]), node);
+                List.of(Subprocesses.ofJdk("java"), HEAP, "-jar", arguments[0]), node);
         command.addAll(List.of(arguments[2].split(" ", -1)));
         node.start(command);
         node.awaitListening();

@@ -20,7 +20,7 @@ final class LabCommand implements AutoCloseable {
 
   Process start(String... options) throws IOException {
     List<String> command = new ArrayList<>();
-    command.addAll(List.of(Programs.ofJdk("java"), "-jar", "target/benchmarks.jar"));
+    command.addAll(List.of(Subprocesses.ofJdk("java"), "-jar", "target/benchmarks.jar"));
     command.addAll(List.of(name, "--out=" + directory));
     command.add("--jar=" + System.getProperty("varve.server.jar"));
     command.addAll(List.of(options));

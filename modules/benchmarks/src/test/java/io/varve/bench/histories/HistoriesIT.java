@@ -3,7 +3,7 @@ package io.varve.bench.histories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.ServerProcess;
-import io.varve.bench.faults.Target;
+import io.varve.bench.faults.FaultTarget;
 import io.varve.bench.histories.HistoryRun.Plan;
 import io.varve.bench.histories.Txn.Outcome;
 import java.io.IOException;
@@ -25,14 +25,14 @@ final class HistoriesIT {
   private static final int TRANSACTIONS = 25;
   private static final int MOST_RUNS = 50;
 
-  private static Target node;
+  private static FaultTarget node;
 
   @TempDir private Path directory;
   private long seed;
 
   @BeforeAll
   static void start(@TempDir Path data) throws IOException {
-    node = Target.single(data, ServerProcess.command("-Xmx256m"));
+    node = FaultTarget.single(data, ServerProcess.command("-Xmx256m"));
   }
 
   @AfterAll
@@ -64,8 +64,8 @@ final class HistoriesIT {
   void snapshotIsolation_showsItsAnomaliesAndNoOthers() throws IOException {
     Set<String> missing = new HashSet<>(Set.of("G2-item", "write-skew", "phantom"));
     for (int i = 0; i < MOST_RUNS && !missing.isEmpty(); i++) {
-      HistoryRun.requireAccess(new Target.Running(node.uris()), "");
-      for (Verdict verdict : run(new Target.Running(node.uris()), List.of(), "SNAPSHOT")) {
+      HistoryRun.requireAccess(new FaultTarget.Running(node.uris()), "");
+      for (Verdict verdict : run(new FaultTarget.Running(node.uris()), List.of(), "SNAPSHOT")) {
         assertThat(verdict.isValid(true)).as(verdict.summary()).isTrue();
         verdict.anomalies().forEach(anomaly -> missing.remove(anomaly.name()));
       }
@@ -73,7 +73,7 @@ final class HistoriesIT {
     assertThat(missing).isEmpty();
   }
 
-  private List<Verdict> run(Target target, List<String> faults, String isolation)
+  private List<Verdict> run(FaultTarget target, List<String> faults, String isolation)
       throws IOException {
     Plan plan =
         new Plan(

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.varve.bench.soak.invariants.WrongResponses;
+import io.varve.bench.soak.store.MaintenanceCounts;
+import io.varve.bench.soak.store.ServiceCalls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -97,7 +100,7 @@ final class ServiceCallsTest {
     answer("/v1/admin/checkpoints/c1/verify", 200, "{\"ok\":true}");
     answer("/v1/admin/checkpoints/c1", 200, "");
     WrongResponses wrong = new WrongResponses();
-    CheckpointKeeper keeper = new CheckpointKeeper(calls, wrong);
+    CheckpointRotation keeper = new CheckpointRotation(calls, wrong);
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       keeper.runOnce();
@@ -115,7 +118,7 @@ final class ServiceCallsTest {
     answer("/v1/admin/checkpoints", 201, "{\"id\":\"c1\",\"revision\":7}");
     answer("/v1/admin/checkpoints/c1/verify", 200, "{\"ok\":false}");
     WrongResponses wrong = new WrongResponses();
-    CheckpointKeeper keeper = new CheckpointKeeper(calls, wrong);
+    CheckpointRotation keeper = new CheckpointRotation(calls, wrong);
     keeper.runOnce();
     assertThat(wrong.first()).singleElement().asString().startsWith("checkpoint");
     assertThat(keeper.counts()).isEqualTo(new CheckpointCounts(1, 0, 0));

@@ -2,6 +2,13 @@ package io.varve.bench.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.bench.soak.store.EmbeddedTarget;
+import io.varve.bench.soak.store.Snapshot;
+import io.varve.bench.soak.store.SoakPlan;
+import io.varve.bench.soak.store.SoakStore;
+import io.varve.bench.soak.store.SoakTarget;
+import io.varve.bench.soak.store.SoakView;
+import io.varve.bench.soak.store.StoredEntry;
 import io.varve.model.Durability;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -51,8 +58,8 @@ final class SoakFaultsIT {
     STALE_READ("revision of a key went back") {
       @Override
       @Nullable Object spoiltAnswer(@Nullable Object answer, @Nullable Object before) {
-        return before instanceof Stored old
-                && answer instanceof Stored now
+        return before instanceof StoredEntry old
+                && answer instanceof StoredEntry now
                 && old.key().equals(now.key())
             ? old
             : answer;
@@ -67,8 +74,8 @@ final class SoakFaultsIT {
     REVISION_BACK("revision of a key went back") {
       @Override
       @Nullable Object spoiltAnswer(@Nullable Object answer, @Nullable Object before) {
-        return answer instanceof Stored now && now.key().contains("/blind/")
-            ? new Stored(now.key(), now.value(), 1)
+        return answer instanceof StoredEntry now && now.key().contains("/blind/")
+            ? new StoredEntry(now.key(), now.value(), 1)
             : answer;
       }
     },
@@ -81,7 +88,7 @@ final class SoakFaultsIT {
             : answer;
       }
 
-      private static boolean isLost(Stored entry) {
+      private static boolean isLost(StoredEntry entry) {
         return entry.key().contains("/own/") && entry.key().endsWith("7");
       }
     };
@@ -159,7 +166,7 @@ final class SoakFaultsIT {
         (_, method, arguments) -> {
           Object answer = invoke(store, method, fault.spoiltRequest(method, arguments));
           return switch (answer) {
-            case Stored entry -> fault.spoiltAnswer(entry, first(entry.key(), entry));
+            case StoredEntry entry -> fault.spoiltAnswer(entry, first(entry.key(), entry));
             case Snapshot snapshot ->
                 fault.spoiltAnswer(snapshot, first(spanOf(snapshot), snapshot));
             case null, default -> answer;

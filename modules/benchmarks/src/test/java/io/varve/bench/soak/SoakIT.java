@@ -2,6 +2,13 @@ package io.varve.bench.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.bench.soak.invariants.SharedKeys;
+import io.varve.bench.soak.store.EmbeddedTarget;
+import io.varve.bench.soak.store.Snapshot;
+import io.varve.bench.soak.store.SoakCopy;
+import io.varve.bench.soak.store.SoakPlan;
+import io.varve.bench.soak.store.SoakStore;
+import io.varve.bench.soak.store.SoakTarget;
 import io.varve.model.Durability;
 import io.varve.storage.rocksdb.NoLeaks;
 import java.nio.file.Path;
@@ -94,7 +101,7 @@ final class SoakIT {
   void copyThatLacksAKey_isAWrongAnswer() {
     try (SoakTarget target =
         EmbeddedTarget.open(directory, Durability.SYNC_ON_COMMIT, SoakPlan.of(DURATION))) {
-      Tally tally = new Tally();
+      WorkStatistics tally = new WorkStatistics();
       SharedKeys shared = new SharedKeys("soak/", 1, tally.wrong());
       SoakStore store = target.store();
       var _ = store.batch(shared.opening());

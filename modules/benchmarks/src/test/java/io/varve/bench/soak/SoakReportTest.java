@@ -2,6 +2,10 @@ package io.varve.bench.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.bench.soak.store.MaintenanceCounts;
+import io.varve.bench.soak.store.MemoryPart;
+import io.varve.bench.soak.store.ResourceUsage;
+import io.varve.bench.soak.store.SoakPlan;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,8 +23,9 @@ import org.xml.sax.InputSource;
 /** What a run leaves for its readers. */
 final class SoakReportTest {
   private static final Latency LATENCY = new Latency(1_000, 100, 2_000, 30_000, 40_000);
-  private static final Figures FIGURES =
-      new Figures(1L << 20, 2L << 20, 30L, null, 5L, 60L, Map.of(MemoryPart.BLOCK_CACHE, 1L << 19));
+  private static final ResourceUsage FIGURES =
+      new ResourceUsage(
+          1L << 20, 2L << 20, 30L, null, 5L, 60L, Map.of(MemoryPart.BLOCK_CACHE, 1L << 19));
 
   private static Sample sample(int second) {
     return new Sample(second, 1, 500, 2, 0, 0, LATENCY, FIGURES);
@@ -44,7 +49,7 @@ final class SoakReportTest {
             "a store",
             settings,
             samples,
-            Map.of(Kind.PUT, LATENCY),
+            Map.of(WorkKind.PUT, LATENCY),
             12,
             3,
             new TreeMap<>(Map.of()),

@@ -3,6 +3,7 @@ package io.varve.bench.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.bench.soak.Finding.Judgement;
+import io.varve.bench.soak.store.ResourceUsage;
 import io.varve.chart.Point;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,9 @@ final class SoakVerdictTest {
       int count, IntToLongFunction rssMebibytes, IntToLongFunction p99Micros) {
     List<Sample> samples = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Figures figures =
-          new Figures(1L, rssMebibytes.applyAsLong(i) * MEBIBYTE, 10L, 50L, 1L, (long) i, Map.of());
+      ResourceUsage figures =
+          new ResourceUsage(
+              1L, rssMebibytes.applyAsLong(i) * MEBIBYTE, 10L, 50L, 1L, (long) i, Map.of());
       Latency latency = new Latency(100, 10, p99Micros.applyAsLong(i), 500, 900);
       samples.add(new Sample((i + 1) * 60.0, 60, 100, 0, 0, 0, latency, figures));
     }
@@ -174,7 +176,7 @@ final class SoakVerdictTest {
     List<Sample> samples = new ArrayList<>();
     for (Sample each : steady(MINUTES)) {
       long handles = 50 + 2L * samples.size();
-      Figures figures = new Figures(1L, 800 * MEBIBYTE, 10L, handles, 1L, 1L, Map.of());
+      ResourceUsage figures = new ResourceUsage(1L, 800 * MEBIBYTE, 10L, handles, 1L, 1L, Map.of());
       samples.add(new Sample(each.elapsedSeconds(), 60, 100, 0, 0, 0, each.latency(), figures));
     }
     assertThat(finding(judge(samples), "growth of native handles").judgement())

@@ -70,7 +70,7 @@ public final class Bn254 {
     return point;
   }
 
-  private static <F extends Coordinate<F>> Point<F> point(F x, F y, F b, F one)
+  private static <F extends FieldElement<F>> Point<F> point(F x, F y, F b, F one)
       throws MalformedInputException {
     if (x.isZero() && y.isZero()) {
       return new Point<>(x, y, x);

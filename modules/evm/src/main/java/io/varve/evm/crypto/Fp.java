@@ -10,7 +10,7 @@ import org.bouncycastle.util.BigIntegers;
  * reduced. The limbs have 52 bits, least significant first. Java has no addition with carry, and
  * the spare bits let carries wait until the end of an operation.
  */
-record Fp(long l0, long l1, long l2, long l3, long l4) implements Coordinate<Fp> {
+record Fp(long l0, long l1, long l2, long l3, long l4) implements FieldElement<Fp> {
   static final BigInteger MODULUS =
       new BigInteger("30644e72e131a029b85045b68181585d97816a916871ca8d3c208c16d87cfd47", 16);
 

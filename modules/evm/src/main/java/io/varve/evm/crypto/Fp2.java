@@ -3,7 +3,7 @@ package io.varve.evm.crypto;
 import java.math.BigInteger;
 
 /** The number {@code re + im * i} over {@link Fp}, where i^2 = -1. */
-record Fp2(Fp re, Fp im) implements Coordinate<Fp2> {
+record Fp2(Fp re, Fp im) implements FieldElement<Fp2> {
   static final Fp2 ZERO = new Fp2(Fp.ZERO, Fp.ZERO);
   static final Fp2 ONE = new Fp2(Fp.ONE, Fp.ZERO);
 

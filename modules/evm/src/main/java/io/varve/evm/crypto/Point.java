@@ -7,7 +7,7 @@ import java.math.BigInteger;
  * those of Cohen, Miyaji and Ono, "Efficient Elliptic Curve Exponentiation Using Mixed Coordinates"
  * (1998). Not in constant time.
  */
-record Point<F extends Coordinate<F>>(F x, F y, F z) {
+record Point<F extends FieldElement<F>>(F x, F y, F z) {
   boolean isInfinity() {
     return z.isZero();
   }

@@ -44,7 +44,7 @@ public final class Secp256k1 {
     if (signature.yParity() >>> 1 != 0 || !isScalar(signature.r()) || !isScalar(signature.s())) {
       return null;
     }
-    NativeRecovery library = NativeRecovery.INSTANCE;
+    NativeSecp256k1 library = NativeSecp256k1.INSTANCE;
     return library == null ? recoverInJava(hash, signature) : library.recover(hash, signature);
   }
 

@@ -1,7 +1,7 @@
 package io.varve.evm.machine;
 
 import io.varve.evm.crypto.Keccak;
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.machine.Message.Kind;
 import io.varve.evm.machine.MutableAccount.Flag;
 import io.varve.evm.model.Address;
@@ -25,7 +25,7 @@ final class CallInstructions {
   }
 
   void execute(int opcode, Frame frame) {
-    frame.returnData = Slice.EMPTY;
+    frame.returnData = ByteSlice.EMPTY;
     switch (opcode) {
       case Opcodes.CREATE -> create(frame, Kind.CREATE);
       case Opcodes.CREATE2 -> create(frame, Kind.CREATE2);
@@ -36,7 +36,7 @@ final class CallInstructions {
       case Opcodes.RETURN -> frame.end(Status.SUCCESS, frame.popArea());
       case Opcodes.REVERT -> frame.end(Status.REVERT, frame.popArea());
       case Opcodes.SELFDESTRUCT -> selfDestruct(frame);
-      default -> throw new Halt(Status.INVALID_OPCODE);
+      default -> throw new ExceptionalHalt(Status.INVALID_OPCODE);
     }
   }
 
@@ -46,12 +46,12 @@ final class CallInstructions {
     frame.awaited = null;
     frame.gas += callee.gas;
     if (callee.message.kind().creates()) {
-      frame.returnData = succeeded ? Slice.EMPTY : callee.output;
+      frame.returnData = succeeded ? ByteSlice.EMPTY : callee.output;
       frame.stack.push(succeeded ? callee.message.address() : Address.ZERO);
     } else {
       int length = Math.min(callee.output.length(), frame.returnArea.length());
       callee.output.copyTo(0, frame.memory.slice(frame.returnArea.offset, length));
-      frame.returnArea = Slice.EMPTY;
+      frame.returnArea = ByteSlice.EMPTY;
       frame.returnData = callee.output;
       frame.stack.push(succeeded ? 1 : 0);
     }
@@ -62,10 +62,10 @@ final class CallInstructions {
     long requestedGas = stack.popLong();
     Address target = stack.popAddress();
     Word value = kind == Kind.CALL || kind == Kind.CALLCODE ? stack.popWord() : Word.ZERO;
-    Slice input = frame.popArea();
+    ByteSlice input = frame.popArea();
     frame.returnArea = frame.popArea();
     chargeCall(frame, kind, world.account(target), value);
-    long gas = Math.min(requestedGas, Gas.forwardable(frame.gas));
+    long gas = Math.min(requestedGas, GasCosts.forwardable(frame.gas));
     frame.charge(gas);
     Message own = frame.message;
     frame.awaited =
@@ -76,16 +76,16 @@ final class CallInstructions {
             target,
             kind == Kind.DELEGATECALL ? own.value() : value,
             frame.memory.slice(input.offset, input.length()), // the memory may have grown
-            value.isZero() ? gas : gas + Gas.CALL_STIPEND,
+            value.isZero() ? gas : gas + GasCosts.CALL_STIPEND,
             own.depth() + 1,
             own.isStatic() || kind == Kind.STATICCALL);
   }
 
   private void chargeCall(Frame frame, Kind kind, MutableAccount target, Word value) {
-    frame.charge(target.access() + (value.isZero() ? 0 : Gas.CALL_VALUE));
+    frame.charge(target.access() + (value.isZero() ? 0 : GasCosts.CALL_VALUE));
     if (kind == Kind.CALL && !value.isZero()) {
       frame.requireWritable();
-      frame.charge(target.get().isEmpty() ? Gas.NEW_ACCOUNT : 0);
+      frame.charge(target.get().isEmpty() ? GasCosts.NEW_ACCOUNT : 0);
     }
     MutableAccount delegate = world.delegate(target);
     if (delegate != null) {
@@ -96,18 +96,18 @@ final class CallInstructions {
   private static void create(Frame frame, Kind kind) {
     frame.requireWritable();
     Word value = frame.stack.popWord();
-    Slice initCode = frame.popArea();
+    ByteSlice initCode = frame.popArea();
     if (initCode.length() > Code.MAX_INIT_BYTES) {
-      throw new Halt(Status.INIT_CODE_TOO_LARGE);
+      throw new ExceptionalHalt(Status.INIT_CODE_TOO_LARGE);
     }
-    long wordGas = Gas.INIT_CODE_WORD + (kind == Kind.CREATE2 ? Gas.KECCAK_WORD : 0);
-    frame.charge(wordGas * Gas.words(initCode.length()));
+    long wordGas = GasCosts.INIT_CODE_WORD + (kind == Kind.CREATE2 ? GasCosts.KECCAK_WORD : 0);
+    frame.charge(wordGas * GasCosts.words(initCode.length()));
     Address creator = frame.account.address;
     Address address =
         kind == Kind.CREATE2
             ? saltedAddress(creator, frame.stack.popWord(), initCode)
             : Address.ofCreate(creator, frame.account.get().nonce());
-    long gas = Gas.forwardable(frame.gas);
+    long gas = GasCosts.forwardable(frame.gas);
     frame.charge(gas);
     int depth = frame.message.depth() + 1;
     frame.awaited =
@@ -115,7 +115,7 @@ final class CallInstructions {
   }
 
   /** Returns the address that CREATE2 gives (EIP-1014). */
-  private static Address saltedAddress(Address creator, Word salt, Slice initCode) {
+  private static Address saltedAddress(Address creator, Word salt, ByteSlice initCode) {
     ByteBuffer preimage = ByteBuffer.allocate(1 + 20 + 32 + 32);
     byte[] codeHash = initCode.hash(new Keccak());
     preimage.put((byte) 0xff).put(creator.toBytes()).put(salt.toBytes()).put(codeHash);
@@ -127,8 +127,8 @@ final class CallInstructions {
     MutableAccount self = frame.account;
     MutableAccount heir = world.account(frame.stack.popAddress());
     BigInteger balance = self.get().balance();
-    frame.charge(heir.mark(Flag.WARM) ? Gas.COLD_ACCOUNT : 0);
-    frame.charge(balance.signum() > 0 && heir.get().isEmpty() ? Gas.NEW_ACCOUNT : 0);
+    frame.charge(heir.mark(Flag.WARM) ? GasCosts.COLD_ACCOUNT : 0);
+    frame.charge(balance.signum() > 0 && heir.get().isEmpty() ? GasCosts.NEW_ACCOUNT : 0);
     self.debit(balance);
     heir.credit(balance);
     if (self.is(Flag.CREATED) || !fork.isAtLeast(Fork.CANCUN)) {
@@ -143,7 +143,7 @@ final class CallInstructions {
               heir.address,
               heir.address,
               Word.of(balance),
-              Slice.EMPTY,
+              ByteSlice.EMPTY,
               0,
               frame.message.depth() + 1,
               false));

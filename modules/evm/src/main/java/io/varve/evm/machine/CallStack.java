@@ -2,11 +2,11 @@ package io.varve.evm.machine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.machine.Message.Kind;
 import io.varve.evm.machine.MutableAccount.Flag;
-import io.varve.evm.precompile.Input;
 import io.varve.evm.precompile.Precompile;
+import io.varve.evm.precompile.PrecompileInput;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ final class CallStack {
   private final @Nullable Tracer tracer;
   private final Runnable checkDeadline;
 
-  CallStack(JournaledState world, Environment environment, Evm.Options options) {
+  CallStack(JournaledState world, ExecutionEnvironment environment, Evm.Options options) {
     this.world = world;
     this.interpreter = new Interpreter(world, environment, options);
     this.tracer = options.tracer();
@@ -75,7 +75,7 @@ final class CallStack {
   }
 
   private void beginCreation(Frame frame, MutableAccount creator, BigInteger wei) {
-    if (creator.get().nonce() == Validation.MAX_NONCE) {
+    if (creator.get().nonce() == TransactionValidator.MAX_NONCE) {
       frame.end(Status.NONCE_OVERFLOW);
       return;
     }
@@ -119,8 +119,8 @@ final class CallStack {
   }
 
   private void runPrecompile(Frame frame, Precompile precompile) {
-    Slice data = frame.message.input();
-    var input = new Input(data.array, data.offset, data.length());
+    ByteSlice data = frame.message.input();
+    var input = new PrecompileInput(data.array, data.offset, data.length());
     long price = precompile.gas(input);
     if (price > frame.gas) {
       frame.end(Status.OUT_OF_GAS);
@@ -131,7 +131,7 @@ final class CallStack {
     if (output == null) {
       frame.end(Status.PRECOMPILE_FAILED);
     } else {
-      frame.end(Status.SUCCESS, Slice.of(output));
+      frame.end(Status.SUCCESS, ByteSlice.of(output));
     }
   }
 
@@ -149,8 +149,8 @@ final class CallStack {
   }
 
   private void deploy(Frame frame) {
-    Slice code = frame.output;
-    long price = Gas.CODE_BYTE * code.length();
+    ByteSlice code = frame.output;
+    long price = GasCosts.CODE_BYTE * code.length();
     if (code.length() > Code.MAX_BYTES) {
       frame.end(Status.CODE_TOO_LARGE);
     } else if (code.length() > 0 && code.array[code.offset] == RESERVED_PREFIX) {

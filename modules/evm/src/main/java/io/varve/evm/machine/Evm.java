@@ -1,7 +1,7 @@
 package io.varve.evm.machine;
 
 import io.varve.evm.crypto.MissingLibraryException;
-import io.varve.evm.machine.Execution.Invalid;
+import io.varve.evm.machine.ExecutionResult.Invalid;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Transaction;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +37,13 @@ public final class Evm {
    * Executes a transaction of {@code sender}, and returns its changes without applying them.
    * Exceptions of the state, the tracer and the deadline check pass through.
    */
-  public static Execution execute(
-      State state, BlockContext block, Transaction transaction, Address sender, Options options) {
-    var validation = new Validation(block, transaction, options.simulated());
+  public static ExecutionResult execute(
+      WorldState state,
+      BlockContext block,
+      Transaction transaction,
+      Address sender,
+      Options options) {
+    var validation = new TransactionValidator(block, transaction, options.simulated());
     var world = new JournaledState(state, block);
     MutableAccount account = world.account(sender);
     validation.checkWithoutState();
@@ -52,13 +56,13 @@ public final class Evm {
           .apply(validation.intrinsicGas, options);
     } catch (MissingLibraryException e) {
       // A failed call would be a wrong result, which the contract could act on.
-      return Execution.Reason.PRECOMPILE_UNAVAILABLE.because(String.valueOf(e.getMessage()));
+      return ExecutionResult.Reason.PRECOMPILE_UNAVAILABLE.because(String.valueOf(e.getMessage()));
     }
   }
 
   /** Runs the checks that need no state, and returns null if the transaction passes them. */
   public static @Nullable Invalid check(BlockContext block, Transaction transaction) {
-    var validation = new Validation(block, transaction, false);
+    var validation = new TransactionValidator(block, transaction, false);
     validation.checkWithoutState();
     return validation.faults().isEmpty() ? null : validation.faults().getFirst();
   }

@@ -1,6 +1,6 @@
 package io.varve.evm.machine;
 
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Status;
 import org.jspecify.annotations.Nullable;
 
 /** The registers of a message that has begun. */
@@ -17,7 +17,7 @@ final class Frame {
   long[] destinations = code.destinations();
   int pc;
   long gas;
-  Slice returnData = Slice.EMPTY;
+  ByteSlice returnData = ByteSlice.EMPTY;
 
   /** The mark to which the journal returns if the message fails. */
   int journalMark;
@@ -26,12 +26,12 @@ final class Frame {
   @Nullable Message awaited;
 
   /** The part of the memory that takes the output of the awaited call. */
-  Slice returnArea = Slice.EMPTY;
+  ByteSlice returnArea = ByteSlice.EMPTY;
 
   /** The way in which the message ended, or null until then. */
   @Nullable Status status;
 
-  Slice output = Slice.EMPTY;
+  ByteSlice output = ByteSlice.EMPTY;
 
   Frame(Message message, MutableAccount account, int journalMark) {
     this.message = message;
@@ -48,19 +48,19 @@ final class Frame {
     return offset < code.bytes().length ? code.bytes()[offset] & 0xff : Opcodes.STOP;
   }
 
-  Slice callData() {
-    return message.kind().creates() ? Slice.EMPTY : message.input();
+  ByteSlice callData() {
+    return message.kind().creates() ? ByteSlice.EMPTY : message.input();
   }
 
   void charge(long price) {
     gas -= price;
     if (gas < 0) {
-      throw new Halt(Status.OUT_OF_GAS);
+      throw new ExceptionalHalt(Status.OUT_OF_GAS);
     }
   }
 
   /** Pays for a part of the memory, and returns a view that is valid until the memory grows. */
-  Slice area(int offset, int length) {
+  ByteSlice area(int offset, int length) {
     if (length > 0) {
       gas -= memory.expand((long) offset + length, gas);
     }
@@ -68,21 +68,21 @@ final class Frame {
   }
 
   /** Returns the {@link #area} whose offset and length it takes from the stack. */
-  Slice popArea() {
+  ByteSlice popArea() {
     return area(stack.popInt(), stack.popInt());
   }
 
   void requireWritable() {
     if (message.isStatic()) {
-      throw new Halt(Status.WRITE_PROTECTION);
+      throw new ExceptionalHalt(Status.WRITE_PROTECTION);
     }
   }
 
   void end(Status status) {
-    end(status, Slice.EMPTY);
+    end(status, ByteSlice.EMPTY);
   }
 
-  void end(Status status, Slice output) {
+  void end(Status status, ByteSlice output) {
     this.status = status;
     this.output = output;
     if (!status.returnsGas()) {

@@ -1,6 +1,9 @@
 package io.varve.evm.machine;
 
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Status;
+import io.varve.evm.machine.uint256.Arithmetic;
+import io.varve.evm.machine.uint256.BitOperations;
+import io.varve.evm.machine.uint256.Limbs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The instructions have two tiers. {@link #compute} has the frequent ones that need only the
  * stack and the memory, and keeps the registers in local variables. It leaves the others to {@link
- * Instructions}. HotSpot stops inlining into a method after 8000 bytes of bytecode, so a single
- * switch would spend that budget on rare instructions.
+ * SlowPathInstructions}. HotSpot stops inlining into a method after 8000 bytes of bytecode, so a
+ * single switch would spend that budget on rare instructions.
  */
 final class Interpreter {
   /** The most instructions in one call of {@link #compute}. */
@@ -24,16 +27,16 @@ final class Interpreter {
 
   private final int[] rules;
   private final JournaledState world;
-  private final Instructions instructions;
+  private final SlowPathInstructions instructions;
   private final @Nullable Tracer stepTracer;
   private final Runnable checkDeadline;
   private long gasSinceDeadlineCheck;
 
-  Interpreter(JournaledState world, Environment environment, Evm.Options options) {
+  Interpreter(JournaledState world, ExecutionEnvironment environment, Evm.Options options) {
     Tracer tracer = options.tracer();
     this.rules = InstructionSet.of(environment.block.fork()).rules();
     this.world = world;
-    this.instructions = new Instructions(world, environment, tracer);
+    this.instructions = new SlowPathInstructions(world, environment, tracer);
     this.stepTracer = tracer != null && tracer.wantsSteps() ? tracer : null;
     this.checkDeadline = options.checkDeadline();
   }
@@ -54,7 +57,7 @@ final class Interpreter {
           checkDeadline.run();
         }
       }
-    } catch (Halt halt) {
+    } catch (ExceptionalHalt halt) {
       frame.end(halt.status);
     }
   }
@@ -62,10 +65,10 @@ final class Interpreter {
   private void trace(Frame frame, Tracer tracer) {
     long gasBefore = frame.gas;
     int fixedGas = InstructionSet.fixedGas(rules[frame.opcodeAt(frame.pc)]);
-    tracer.beforeStep(new Step(frame, world));
+    tracer.beforeStep(new TraceStep(frame, world));
     try {
       advance(frame, 1);
-    } catch (Halt halt) {
+    } catch (ExceptionalHalt halt) {
       tracer.afterStep(Math.max(fixedGas, gasBefore - frame.gas), halt.status);
       throw halt;
     }
@@ -100,17 +103,17 @@ final class Interpreter {
       int rule = rules[opcode];
       int nextTop = top + InstructionSet.growth(rule) * WORD;
       if (top < InstructionSet.inputs(rule) * WORD) {
-        throw new Halt(Status.STACK_UNDERFLOW);
+        throw new ExceptionalHalt(Status.STACK_UNDERFLOW);
       }
       if (nextTop > s.length) {
         if (nextTop > OperandStack.MAX_LIMBS) {
-          throw new Halt(Status.STACK_OVERFLOW);
+          throw new ExceptionalHalt(Status.STACK_OVERFLOW);
         }
         break; // to grow the stack
       }
       gas -= InstructionSet.fixedGas(rule);
       if (gas < 0) {
-        throw new Halt(Status.OUT_OF_GAS);
+        throw new ExceptionalHalt(Status.OUT_OF_GAS);
       }
       pc++;
       int a = top - WORD;
@@ -140,12 +143,12 @@ final class Interpreter {
           case Opcodes.SGT -> Limbs.set(s, b, Arithmetic.lessSigned(s, b, a));
           case Opcodes.EQ -> Limbs.set(s, b, Arithmetic.equal(s, a, b));
           case Opcodes.ISZERO -> Limbs.set(s, a, Limbs.isZero(s, a));
-          case Opcodes.AND -> Bits.and(s, a, b);
-          case Opcodes.OR -> Bits.or(s, a, b);
-          case Opcodes.XOR -> Bits.xor(s, a, b);
-          case Opcodes.NOT -> Bits.not(s, a);
-          case Opcodes.SHL -> Bits.shiftLeft(s, a, b);
-          case Opcodes.SHR -> Bits.shiftRight(s, a, b, 0);
+          case Opcodes.AND -> BitOperations.and(s, a, b);
+          case Opcodes.OR -> BitOperations.or(s, a, b);
+          case Opcodes.XOR -> BitOperations.xor(s, a, b);
+          case Opcodes.NOT -> BitOperations.not(s, a);
+          case Opcodes.SHL -> BitOperations.shiftLeft(s, a, b);
+          case Opcodes.SHR -> BitOperations.shiftRight(s, a, b, 0);
           case Opcodes.MLOAD -> gas -= frame.memory.load(s, a, gas);
           case Opcodes.MSTORE -> gas -= frame.memory.store(s, a, b, gas);
           case Opcodes.PUSH0 -> Limbs.set(s, top, 0);
@@ -179,7 +182,7 @@ final class Interpreter {
     int target = Limbs.toInt(s, a);
     int index = target >>> 6;
     if (index >= destinations.length || ((destinations[index] >>> target) & 1) == 0) {
-      throw new Halt(Status.INVALID_JUMP);
+      throw new ExceptionalHalt(Status.INVALID_JUMP);
     }
     return target;
   }

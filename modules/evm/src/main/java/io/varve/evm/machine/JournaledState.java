@@ -21,7 +21,7 @@ final class JournaledState {
   private static final long MAX_KEPT_CODE_BYTES = 8 << 20;
 
   final Journal journal = new Journal();
-  private final State state;
+  private final WorldState state;
   private final BlockContext block;
   private final Map<Address, Precompile> precompiles;
   private final Map<Address, MutableAccount> accounts = new HashMap<>();
@@ -31,7 +31,7 @@ final class JournaledState {
   private long readCodeBytes;
   private long refund;
 
-  JournaledState(State state, BlockContext block) {
+  JournaledState(WorldState state, BlockContext block) {
     this.state = state;
     this.block = block;
     this.precompiles = Precompiles.of(block.fork());

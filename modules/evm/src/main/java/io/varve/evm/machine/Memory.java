@@ -1,6 +1,7 @@
 package io.varve.evm.machine;
 
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Status;
+import io.varve.evm.machine.uint256.Limbs;
 import java.util.Arrays;
 
 /** The memory of a message, which grows in words of 32 bytes for a quadratic price. */
@@ -10,7 +11,7 @@ final class Memory {
 
   private static final int SPARE_BYTES = 256;
 
-  private byte[] bytes = Slice.EMPTY.array;
+  private byte[] bytes = ByteSlice.EMPTY.array;
   private int sizeBytes;
 
   int sizeBytes() {
@@ -23,10 +24,10 @@ final class Memory {
   }
 
   private long grow(long end, long gas) {
-    long words = Gas.words(end);
-    long price = Gas.memory(words) - Gas.memory(sizeBytes / 32);
+    long words = GasCosts.words(end);
+    long price = GasCosts.memory(words) - GasCosts.memory(sizeBytes / 32);
     if (end > MAX_BYTES || price > gas) {
-      throw new Halt(Status.OUT_OF_GAS);
+      throw new ExceptionalHalt(Status.OUT_OF_GAS);
     }
     sizeBytes = (int) (words * 32);
     if (sizeBytes > bytes.length) {
@@ -56,7 +57,7 @@ final class Memory {
   }
 
   /** Returns a view of bytes that are paid for. It is valid until the memory grows. */
-  Slice slice(int offset, int length) {
-    return length == 0 ? Slice.EMPTY : new Slice(bytes, offset, length);
+  ByteSlice slice(int offset, int length) {
+    return length == 0 ? ByteSlice.EMPTY : new ByteSlice(bytes, offset, length);
   }
 }

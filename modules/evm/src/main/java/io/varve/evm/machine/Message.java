@@ -21,7 +21,7 @@ public record Message(
     Address address,
     Address codeAddress,
     Word value,
-    Slice input,
+    ByteSlice input,
     long gas,
     int depth,
     boolean isStatic) {

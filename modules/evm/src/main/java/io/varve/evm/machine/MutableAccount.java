@@ -30,7 +30,7 @@ final class MutableAccount {
   private static final Address RIPEMD_160 = Address.of(3);
 
   final Address address;
-  private final State state;
+  private final WorldState state;
   private final Journal journal;
   private final Map<Word, Slot> slots = new HashMap<>();
   private final Map<Word, Word> transientSlots = new HashMap<>();
@@ -41,7 +41,7 @@ final class MutableAccount {
 
   private @Nullable Account current;
 
-  MutableAccount(Address address, State state, Journal journal, boolean alwaysWarm) {
+  MutableAccount(Address address, WorldState state, Journal journal, boolean alwaysWarm) {
     this.address = address;
     this.state = state;
     this.journal = journal;
@@ -79,7 +79,7 @@ final class MutableAccount {
 
   /** Makes the account warm, and returns the price of this access. */
   long access() {
-    return mark(Flag.WARM) ? Gas.COLD_ACCOUNT : Gas.WARM_ACCESS;
+    return mark(Flag.WARM) ? GasCosts.COLD_ACCOUNT : GasCosts.WARM_ACCESS;
   }
 
   void incrementNonce() {

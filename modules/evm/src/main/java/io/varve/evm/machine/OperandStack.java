@@ -1,5 +1,6 @@
 package io.varve.evm.machine;
 
+import io.varve.evm.machine.uint256.Limbs;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Word;
 import java.util.Arrays;
@@ -61,7 +62,7 @@ final class OperandStack {
   }
 
   /** Pushes the 32 bytes of {@code source} that begin at {@code from}, with zeros after its end. */
-  void push(Slice source, int from) {
+  void push(ByteSlice source, int from) {
     int start = source.offset + Math.min(from, source.length());
     Limbs.readPadded(limbs, top, source.array, start, 32, source.offset + source.length());
     top += Limbs.WORD;

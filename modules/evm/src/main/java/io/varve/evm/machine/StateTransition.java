@@ -2,7 +2,7 @@ package io.varve.evm.machine;
 
 import static java.util.Objects.requireNonNull;
 
-import io.varve.evm.machine.Execution.Done;
+import io.varve.evm.machine.ExecutionResult.Done;
 import io.varve.evm.machine.Message.Kind;
 import io.varve.evm.machine.MutableAccount.Flag;
 import io.varve.evm.model.Address;
@@ -33,7 +33,7 @@ final class StateTransition {
     this.gasPrice = transaction.gasPrice(block.baseFee());
   }
 
-  Done apply(Gas.Intrinsic intrinsicGas, Evm.Options options) {
+  Done apply(GasCosts.Intrinsic intrinsicGas, Evm.Options options) {
     Tracer tracer = options.tracer();
     if (tracer != null) {
       tracer.begin(block, transaction);
@@ -41,7 +41,8 @@ final class StateTransition {
     buyGas();
     warmUp();
     Message message = prepareMessage(transaction.gasLimit() - intrinsicGas.upfront());
-    var environment = new Environment(block, sender.address, gasPrice, transaction.blobHashes());
+    var environment =
+        new ExecutionEnvironment(block, sender.address, gasPrice, transaction.blobHashes());
     Done done =
         settle(new CallStack(world, environment, options).run(message), intrinsicGas.floor());
     if (tracer != null) {
@@ -70,7 +71,7 @@ final class StateTransition {
 
   private Message prepareMessage(long gas) {
     Word value = Word.of(transaction.value());
-    Slice data = Slice.of(transaction.data().array());
+    ByteSlice data = ByteSlice.of(transaction.data().array());
     Address to = transaction.to();
     if (to == null) {
       // The creation increments the nonce of the sender.
@@ -93,7 +94,7 @@ final class StateTransition {
     BigInteger chainId = authorization.chainId();
     boolean forThisChain =
         chainId.signum() == 0 || chainId.equals(BigInteger.valueOf(block.chainId()));
-    if (!forThisChain || authorization.nonce() == Validation.MAX_NONCE) {
+    if (!forThisChain || authorization.nonce() == TransactionValidator.MAX_NONCE) {
       return;
     }
     Address signer = authorization.authority();
@@ -106,7 +107,7 @@ final class StateTransition {
       return;
     }
     if (authority.exists()) {
-      world.addRefund(Gas.EXISTING_AUTHORITY_REFUND);
+      world.addRefund(GasCosts.EXISTING_AUTHORITY_REFUND);
     }
     Address target = authorization.address();
     world.setCode(authority, target.equals(Address.ZERO) ? Code.EMPTY : Code.delegatingTo(target));

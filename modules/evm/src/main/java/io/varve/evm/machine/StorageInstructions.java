@@ -1,6 +1,6 @@
 package io.varve.evm.machine;
 
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.model.Log;
 import io.varve.evm.model.Word;
 import java.util.List;
@@ -19,7 +19,7 @@ final class StorageInstructions {
   void load(Frame frame) {
     Word key = frame.stack.popWord();
     MutableAccount.Slot slot = frame.account.slot(key);
-    frame.charge(slot.warmUp() ? Gas.COLD_SLOT : Gas.WARM_ACCESS);
+    frame.charge(slot.warmUp() ? GasCosts.COLD_SLOT : GasCosts.WARM_ACCESS);
     frame.stack.push(slot.read());
     if (tracer != null) {
       tracer.storage(frame.account.address, key, slot.read());
@@ -28,19 +28,19 @@ final class StorageInstructions {
 
   void store(Frame frame) {
     frame.requireWritable();
-    if (frame.gas <= Gas.CALL_STIPEND) {
-      throw new Halt(Status.OUT_OF_GAS);
+    if (frame.gas <= GasCosts.CALL_STIPEND) {
+      throw new ExceptionalHalt(Status.OUT_OF_GAS);
     }
     Word key = frame.stack.popWord();
     Word next = frame.stack.popWord();
     MutableAccount.Slot slot = frame.account.slot(key);
-    frame.charge(slot.warmUp() ? Gas.COLD_SLOT : 0);
+    frame.charge(slot.warmUp() ? GasCosts.COLD_SLOT : 0);
     Word current = slot.read();
     if (next.equals(current)) {
-      frame.charge(Gas.WARM_ACCESS);
+      frame.charge(GasCosts.WARM_ACCESS);
     } else {
       Word original = slot.original();
-      frame.charge(current.equals(original) ? firstWriteGas(original) : Gas.WARM_ACCESS);
+      frame.charge(current.equals(original) ? firstWriteGas(original) : GasCosts.WARM_ACCESS);
       world.addRefund(refund(original, current, next));
       slot.write(next);
     }
@@ -50,17 +50,17 @@ final class StorageInstructions {
   }
 
   private static long firstWriteGas(Word original) {
-    return original.isZero() ? Gas.SLOT_SET : Gas.SLOT_RESET;
+    return original.isZero() ? GasCosts.SLOT_SET : GasCosts.SLOT_RESET;
   }
 
   /** Returns the refund for a write that changes the value. It may take back an earlier one. */
   private static long refund(Word original, Word current, Word next) {
-    long gas = next.equals(original) ? firstWriteGas(original) - Gas.WARM_ACCESS : 0;
+    long gas = next.equals(original) ? firstWriteGas(original) - GasCosts.WARM_ACCESS : 0;
     if (!original.isZero() && next.isZero()) {
-      gas += Gas.SLOT_CLEAR_REFUND;
+      gas += GasCosts.SLOT_CLEAR_REFUND;
     }
     if (!original.isZero() && current.isZero()) {
-      gas -= Gas.SLOT_CLEAR_REFUND;
+      gas -= GasCosts.SLOT_CLEAR_REFUND;
     }
     return gas;
   }
@@ -72,8 +72,8 @@ final class StorageInstructions {
 
   void log(Frame frame, int topicCount) {
     frame.requireWritable();
-    Slice data = frame.popArea();
-    frame.charge(Gas.LOG_BYTE * data.length());
+    ByteSlice data = frame.popArea();
+    frame.charge(GasCosts.LOG_BYTE * data.length());
     Word[] topics = new Word[topicCount];
     for (int i = 0; i < topicCount; i++) {
       topics[i] = frame.stack.popWord();

@@ -1,7 +1,7 @@
 package io.varve.evm.machine;
 
-import io.varve.evm.machine.Execution.Done;
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Done;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Log;
@@ -26,7 +26,7 @@ public interface Tracer {
   default void enter(Message message) {}
 
   /** Reports an instruction before any check. The step is valid only during this call. */
-  default void beforeStep(Step step) {}
+  default void beforeStep(TraceStep step) {}
 
   /**
    * Reports that an instruction has run. A message that it sends begins afterwards.

@@ -1,7 +1,7 @@
 /**
  * The Ethereum Virtual Machine from Shanghai to Osaka, written from the Yellow Paper and the EIPs.
  * {@link io.varve.evm.machine.Evm} is the entry point. It reads a {@link
- * io.varve.evm.machine.State} and returns changes; it knows nothing of how they are stored.
+ * io.varve.evm.machine.WorldState} and returns changes; it knows nothing of how they are stored.
  *
  * <p>From the outside in: {@code Validation} refuses a transaction, {@code Transition} buys its gas
  * and settles it, {@code CallStack} runs its messages, and {@code Interpreter} runs the code of one

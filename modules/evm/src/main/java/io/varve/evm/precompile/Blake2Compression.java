@@ -29,12 +29,12 @@ final class Blake2Compression implements Precompile {
   };
 
   @Override
-  public long gas(Input input) {
+  public long gas(PrecompileInput input) {
     return input.length() == INPUT_BYTES ? rounds(input) : 0;
   }
 
   @Override
-  public byte @Nullable [] run(Input input, Runnable checkDeadline) {
+  public byte @Nullable [] run(PrecompileInput input, Runnable checkDeadline) {
     byte[] bytes = input.bytes(0, INPUT_BYTES);
     if (input.length() != INPUT_BYTES || (bytes[INPUT_BYTES - 1] & ~1) != 0) {
       return null;
@@ -72,7 +72,7 @@ final class Blake2Compression implements Precompile {
     return output.array();
   }
 
-  private static long rounds(Input input) {
+  private static long rounds(PrecompileInput input) {
     return input.number(0, Integer.BYTES).longValue();
   }
 

@@ -25,7 +25,7 @@ record ModExp(Fork fork) implements Precompile {
   private static final int SHORT_EXPONENT_BITS = 16;
 
   @Override
-  public long gas(Input input) {
+  public long gas(PrecompileInput input) {
     long baseBytes = length(input, 0);
     long exponentBytes = length(input, 1);
     long words = Math.ceilDiv(Math.max(baseBytes, length(input, 2)), Long.BYTES);
@@ -49,7 +49,7 @@ record ModExp(Fork fork) implements Precompile {
   }
 
   @Override
-  public byte @Nullable [] run(Input input, Runnable checkDeadline) {
+  public byte @Nullable [] run(PrecompileInput input, Runnable checkDeadline) {
     long baseBytes = length(input, 0);
     long exponentBytes = length(input, 1);
     long modulusBytes = length(input, 2);
@@ -103,7 +103,7 @@ record ModExp(Fork fork) implements Precompile {
   }
 
   /** Returns one of the three lengths, capped so that their sum cannot overflow. */
-  private static long length(Input input, int index) {
+  private static long length(PrecompileInput input, int index) {
     return Math.min(saturated(input.number(32L * index, 32)), Long.MAX_VALUE / 4);
   }
 

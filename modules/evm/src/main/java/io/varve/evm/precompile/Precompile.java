@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A contract that is built into the machine. Thread-safe; never changes or keeps its input. */
 public interface Precompile {
   /** Returns the gas that a call costs, at most {@link Long#MAX_VALUE}, in constant time. */
-  long gas(Input input);
+  long gas(PrecompileInput input);
 
   /**
    * Runs a call whose {@link #gas} has been paid: time and memory are bounded only by that.
@@ -17,5 +17,5 @@ public interface Precompile {
    * @throws MissingLibraryException if this contract needs BLS12-381, and {@link
    *     Bls12381#isAvailable} is false
    */
-  byte @Nullable [] run(Input input, Runnable checkDeadline);
+  byte @Nullable [] run(PrecompileInput input, Runnable checkDeadline);
 }

@@ -11,8 +11,8 @@ import io.varve.evm.crypto.Secp256k1;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.Word;
-import io.varve.evm.precompile.PricedOperation.Operation;
-import io.varve.evm.precompile.PricedOperation.Price;
+import io.varve.evm.precompile.LengthPricedPrecompile.Operation;
+import io.varve.evm.precompile.LengthPricedPrecompile.Price;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -68,9 +68,9 @@ public final class Precompiles {
 
   private void addBls12381() {
     add(0x0b, 375, (input, _) -> Bls12381.g1().add(input));
-    add(0x0c, BlsSumPrices::g1, (input, deadline) -> Bls12381.g1().sumOfProducts(input, deadline));
+    add(0x0c, BlsMsmGas::g1, (input, deadline) -> Bls12381.g1().sumOfProducts(input, deadline));
     add(0x0d, 600, (input, _) -> Bls12381.g2().add(input));
-    add(0x0e, BlsSumPrices::g2, (input, deadline) -> Bls12381.g2().sumOfProducts(input, deadline));
+    add(0x0e, BlsMsmGas::g2, (input, deadline) -> Bls12381.g2().sumOfProducts(input, deadline));
     add(
         0x0f,
         bytes -> 37_700 + 32_600 * (bytes / Bls12381.PAIR_BYTES),
@@ -80,11 +80,13 @@ public final class Precompiles {
   }
 
   private void add(int address, Price price, Operation operation) {
-    contracts.put(Address.of(address), new PricedOperation(price, Integer.MAX_VALUE, operation));
+    contracts.put(
+        Address.of(address), new LengthPricedPrecompile(price, Integer.MAX_VALUE, operation));
   }
 
   private void add(int address, long gas, Operation operation) {
-    contracts.put(Address.of(address), new PricedOperation(_ -> gas, FIXED_PRICE_BYTES, operation));
+    contracts.put(
+        Address.of(address), new LengthPricedPrecompile(_ -> gas, FIXED_PRICE_BYTES, operation));
   }
 
   /** Reads hash, v, r and s. An invalid signature is no failure: its output is empty. */

@@ -1,10 +1,10 @@
 package io.varve.evm.trace;
 
 import io.varve.evm.machine.BlockContext;
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.machine.Message;
 import io.varve.evm.machine.Opcodes;
-import io.varve.evm.machine.Step;
+import io.varve.evm.machine.TraceStep;
 import io.varve.evm.machine.Tracer;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Authorization;
@@ -73,7 +73,7 @@ public final class AccessListTracer implements Tracer {
   }
 
   @Override
-  public void beforeStep(Step step) {
+  public void beforeStep(TraceStep step) {
     named =
         switch (step.opcode()) {
           case Opcodes.BALANCE, Opcodes.EXTCODESIZE, Opcodes.EXTCODECOPY, Opcodes.EXTCODEHASH ->

@@ -1,8 +1,8 @@
 package io.varve.evm.trace;
 
 import io.varve.evm.machine.BlockContext;
-import io.varve.evm.machine.Execution.Done;
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Done;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.machine.Message;
 import io.varve.evm.machine.Message.Kind;
 import io.varve.evm.machine.Tracer;
@@ -73,7 +73,7 @@ public final class CallTracer implements Tracer {
   }
 
   private final Options options;
-  private final Budget budget;
+  private final TraceSizeLimit budget;
   private final List<Open> open = new ArrayList<>();
 
   /** The list that holds each log in effect, so that a failure need not search the tree. */
@@ -86,7 +86,7 @@ public final class CallTracer implements Tracer {
   /** Creates a tracer for one execution. */
   public CallTracer(Options options) {
     this.options = options;
-    this.budget = new Budget(options.maxBytes());
+    this.budget = new TraceSizeLimit(options.maxBytes());
   }
 
   /**
@@ -112,7 +112,7 @@ public final class CallTracer implements Tracer {
       unrecordedDepth++;
       return;
     }
-    budget.spend(Budget.ENTRY_BYTES + message.input().length());
+    budget.spend(TraceSizeLimit.ENTRY_BYTES + message.input().length());
     open.add(
         new Open(
             message,
@@ -126,7 +126,9 @@ public final class CallTracer implements Tracer {
   public void log(Log log) {
     if (options.withLogs() && unrecordedDepth == 0) {
       budget.spend(
-          Budget.ENTRY_BYTES + (long) Word.BYTES * log.topics().size() + log.data().length());
+          TraceSizeLimit.ENTRY_BYTES
+              + (long) Word.BYTES * log.topics().size()
+              + log.data().length());
       Open call = open.getLast();
       call.logs().add(new CallLog(log, call.calls().size()));
       logHolders.add(call.logs());

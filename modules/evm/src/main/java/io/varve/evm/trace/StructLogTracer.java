@@ -1,8 +1,8 @@
 package io.varve.evm.trace;
 
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.machine.Opcodes;
-import io.varve.evm.machine.Step;
+import io.varve.evm.machine.TraceStep;
 import io.varve.evm.machine.Tracer;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
@@ -61,7 +61,7 @@ public final class StructLogTracer implements Tracer {
   }
 
   private final Options options;
-  private final Budget budget;
+  private final TraceSizeLimit budget;
   private final List<StructLog> logs = new ArrayList<>();
   private final Map<Address, SortedMap<Word, Word>> usedSlots = new HashMap<>();
   private @Nullable StructLog running;
@@ -70,7 +70,7 @@ public final class StructLogTracer implements Tracer {
   /** Creates a tracer for one execution. */
   public StructLogTracer(Options options) {
     this.options = options;
-    this.budget = new Budget(options.maxBytes());
+    this.budget = new TraceSizeLimit(options.maxBytes());
   }
 
   /** Returns the instructions in the order in which they ran. */
@@ -84,12 +84,12 @@ public final class StructLogTracer implements Tracer {
   }
 
   @Override
-  public void beforeStep(Step step) {
+  public void beforeStep(TraceStep step) {
     if (options.maxSteps() > 0 && logs.size() >= options.maxSteps()) {
       return;
     }
     budget.spend(
-        Budget.ENTRY_BYTES
+        TraceSizeLimit.ENTRY_BYTES
             + (options.stack() ? (long) Word.BYTES * step.stackSize() : 0)
             + (options.memory() ? step.memory().length() : 0)
             + (options.returnData() ? step.returnData().length() : 0));
@@ -108,7 +108,7 @@ public final class StructLogTracer implements Tracer {
             null);
   }
 
-  private static List<Word> stackOf(Step step) {
+  private static List<Word> stackOf(TraceStep step) {
     Word[] words = new Word[step.stackSize()];
     Arrays.setAll(words, i -> step.stack(words.length - 1 - i));
     return List.of(words);

@@ -44,7 +44,7 @@ public final class StateTrie {
    *
    * @throws IllegalStateException if a node is missing
    */
-  public static Word update(Nodes nodes, StateChanges changes) {
+  public static Word update(NodeStore nodes, StateChanges changes) {
     Map<String, byte[]> read = new HashMap<>();
     Trie accounts =
         new Trie(path -> read.computeIfAbsent(path, _ -> nodes.get(key(ACCOUNTS, path))));
@@ -52,7 +52,8 @@ public final class StateTrie {
     return commit(accounts, nodes, ACCOUNTS);
   }
 
-  private static void update(Nodes nodes, Trie accounts, Address address, AccountChange change) {
+  private static void update(
+      NodeStore nodes, Trie accounts, Address address, AccountChange change) {
     byte[] key = Keccak.hash(address.toBytes());
     byte[] owner = concat(STORAGE, address.toBytes());
     Account account = change.account();
@@ -110,7 +111,7 @@ public final class StateTrie {
     return new Found(value, List.copyOf(way));
   }
 
-  private static Word commit(Trie trie, Nodes nodes, byte[] owner) {
+  private static Word commit(Trie trie, NodeStore nodes, byte[] owner) {
     return trie.commit(
         (path, node) -> nodes.put(key(owner, path), node), path -> nodes.delete(key(owner, path)));
   }

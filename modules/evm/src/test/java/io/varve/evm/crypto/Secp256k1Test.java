@@ -19,7 +19,7 @@ final class Secp256k1Test {
   @Test
   @EnabledOnOs(OS.LINUX)
   void library_isLoaded() {
-    assertThat(NativeRecovery.INSTANCE).isNotNull();
+    assertThat(NativeSecp256k1.INSTANCE).isNotNull();
   }
 
   @Test

@@ -5,8 +5,8 @@ import static io.varve.evm.machine.Scenario.SENDER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.evm.crypto.Secp256k1;
-import io.varve.evm.machine.Execution.Done;
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Done;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Authorization;

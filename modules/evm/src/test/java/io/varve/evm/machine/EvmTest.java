@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import io.varve.evm.machine.Execution.Done;
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Done;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
@@ -63,7 +63,7 @@ final class EvmTest {
     scenario.accessList = List.of(new Transaction.Access(Address.of(0xee), List.of(Word.ZERO)));
     List<Object> reads = new ArrayList<>();
     var recording =
-        new State() {
+        new WorldState() {
           @Override
           public @Nullable Account account(Address address) {
             reads.add(address);

@@ -62,7 +62,7 @@ final class GreedyContractsIT {
           Scenario scenario = new Scenario(Fork.PRAGUE, source).with(0xa0, "STOP");
           scenario.gasLimit = Long.parseLong(args[0]);
           var done =
-              (Execution.Done)
+              (ExecutionResult.Done)
                   Evm.execute(
                       new CrowdedState(scenario.state),
                       scenario.block(),
@@ -74,7 +74,7 @@ final class GreedyContractsIT {
   }
 
   /** A state with a contract of the greatest size at each address that begins with 0xffffffff. */
-  record CrowdedState(State rest) implements State {
+  record CrowdedState(WorldState rest) implements WorldState {
     @Override
     public @Nullable Account account(Address address) {
       return address.high() == -1

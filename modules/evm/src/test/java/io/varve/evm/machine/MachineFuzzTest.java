@@ -2,8 +2,8 @@ package io.varve.evm.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.evm.machine.Execution.Done;
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Done;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Authorization;
 import io.varve.evm.model.Fork;

@@ -3,7 +3,7 @@ package io.varve.evm.machine;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.evm.crypto.Keccak;
-import io.varve.evm.machine.Execution.Done;
+import io.varve.evm.machine.ExecutionResult.Done;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A state in maps. Several threads may read it while none changes it. */
-public final class MemoryState implements State {
+public final class MemoryState implements WorldState {
   private final Map<Address, Account> accounts = new HashMap<>();
   private final Map<Address, Map<Word, Word>> storage = new HashMap<>();
   private final Map<Word, Code> codes = new HashMap<>();

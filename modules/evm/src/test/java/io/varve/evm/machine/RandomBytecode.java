@@ -2,6 +2,7 @@ package io.varve.evm.machine;
 
 import static java.util.stream.Collectors.joining;
 
+import io.varve.evm.machine.uint256.Limbs;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Word;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class RandomBytecode {
   }
 
   /** Returns a word of any length, whose limbs often cause carries. */
-  static Word word(Random random) {
+  public static Word word(Random random) {
     long[] limbs = new long[4];
     for (int i = random.nextInt(4); i >= 0; i--) {
       limbs[i] =

@@ -3,9 +3,9 @@ package io.varve.evm.machine;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.evm.crypto.Secp256k1;
-import io.varve.evm.machine.Execution.Done;
-import io.varve.evm.machine.Execution.Invalid;
-import io.varve.evm.machine.Execution.Reason;
+import io.varve.evm.machine.ExecutionResult.Done;
+import io.varve.evm.machine.ExecutionResult.Invalid;
+import io.varve.evm.machine.ExecutionResult.Reason;
 import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Authorization;
@@ -42,7 +42,7 @@ public final class Scenario {
   long gasLimit = 1_000_000;
   @Nullable Address to = CONTRACT;
   long value;
-  byte[] data = {};
+  public byte[] data = {};
   long blobFeeCap;
   List<Word> blobHashes = List.of();
   List<Authorization> authorizations = List.of();
@@ -109,7 +109,7 @@ public final class Scenario {
   }
 
   /** Executes the transaction, and leaves the state as it is. */
-  Execution execute(Evm.Options options) {
+  ExecutionResult execute(Evm.Options options) {
     return Evm.execute(state, block(), transaction(), SENDER, options);
   }
 

@@ -3,8 +3,8 @@ package io.varve.evm.machine;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.varve.evm.crypto.Secp256k1;
-import io.varve.evm.machine.Execution.Done;
-import io.varve.evm.machine.Execution.Invalid;
+import io.varve.evm.machine.ExecutionResult.Done;
+import io.varve.evm.machine.ExecutionResult.Invalid;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Authorization;
 import io.varve.evm.model.Data;
@@ -69,9 +69,9 @@ record StateFixture(JsonNode test, Fork fork, JsonNode expected) {
   }
 
   /** Returns the reason that the machine gave, and the other faults of the transaction. */
-  private List<String> faults(Invalid given, State state, Sent sent) {
+  private List<String> faults(Invalid given, WorldState state, Sent sent) {
     var world = new JournaledState(state, block());
-    var validation = new Validation(block(), sent.transaction(), false);
+    var validation = new TransactionValidator(block(), sent.transaction(), false);
     validation.checkWithoutState();
     validation.checkSender(world, world.account(sent.sender()));
     return Stream.concat(Stream.of(given), validation.faults().stream())

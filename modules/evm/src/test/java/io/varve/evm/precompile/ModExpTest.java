@@ -19,7 +19,7 @@ final class ModExpTest {
   private static final ModExp OSAKA = new ModExp(Fork.OSAKA);
   private static final BigInteger HUGE = BigInteger.TWO.pow(255);
 
-  private static Input input(
+  private static PrecompileInput input(
       Number baseBytes, Number exponentBytes, Number modulusBytes, String rest) {
     return PrecompilesTest.view(
         HexFormat.of()
@@ -47,14 +47,14 @@ final class ModExpTest {
     "0, 32, ff, 200, 4080"
   })
   void gas_followsTheFork(int bytes, int exponentBytes, String exponent, long prague, long osaka) {
-    Input input = input(bytes, exponentBytes, bytes, "ff".repeat(bytes) + exponent);
+    PrecompileInput input = input(bytes, exponentBytes, bytes, "ff".repeat(bytes) + exponent);
     assertThat(PRAGUE.gas(input)).isEqualTo(prague);
     assertThat(OSAKA.gas(input)).isEqualTo(osaka);
   }
 
   @Test
   void gas_ofHugeLengths_saturates() {
-    for (Input input :
+    for (PrecompileInput input :
         List.of(input(HUGE, 0, 0, ""), input(0, HUGE, 1, ""), input(HUGE, HUGE, HUGE, ""))) {
       assertThat(List.of(PRAGUE.gas(input), OSAKA.gas(input))).containsOnly(Long.MAX_VALUE);
     }
@@ -69,7 +69,7 @@ final class ModExpTest {
   @Test
   void run_above1024Bytes_failsFromOsakaOn() {
     assertThat(OSAKA.run(input(1024, 1024, 1024, ""), () -> {})).isEqualTo(new byte[1024]);
-    for (Input input :
+    for (PrecompileInput input :
         List.of(input(1025, 0, 0, ""), input(0, 1025, 0, ""), input(0, 0, 1025, ""))) {
       assertThat(OSAKA.run(input, () -> {})).isNull();
       assertThat(PRAGUE.run(input, () -> {})).isNotNull();
@@ -90,7 +90,7 @@ final class ModExpTest {
       BigInteger base = new BigInteger(8 * bytes, random);
       BigInteger exponent = new BigInteger(8 * exponentBytes, random);
       BigInteger modulus = new BigInteger(8 * bytes - twos, random).setBit(0).shiftLeft(twos);
-      Input input =
+      PrecompileInput input =
           input(
               bytes,
               exponentBytes,

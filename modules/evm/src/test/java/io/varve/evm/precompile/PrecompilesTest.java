@@ -29,11 +29,11 @@ final class PrecompilesTest {
   }
 
   /** Surrounds the input with bytes that must not be read. */
-  static Input view(byte[] bytes) {
+  static PrecompileInput view(byte[] bytes) {
     byte[] memory = new byte[bytes.length + 80];
     Arrays.fill(memory, (byte) 0x5a);
     System.arraycopy(bytes, 0, memory, 40, bytes.length);
-    return new Input(memory, 40, bytes.length);
+    return new PrecompileInput(memory, 40, bytes.length);
   }
 
   private static String run(int address, String input) {
@@ -132,7 +132,7 @@ final class PrecompilesTest {
   @ValueSource(ints = {0x01, 0x05, 0x06, 0x07, 0x09, 0x0a, 0x0b, 0x0d, 0x10, 0x11, 0x100})
   void run_doesNotCopyAnUnpaidSurplus(int address) {
     ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-    Input input = view(new byte[1_000_000]);
+    PrecompileInput input = view(new byte[1_000_000]);
     byte[] expected = at(address).run(view(new byte[600]), () -> {});
     long before = threads.getCurrentThreadAllocatedBytes();
     byte[] output = at(address).run(input, () -> {});
@@ -156,7 +156,7 @@ final class PrecompilesTest {
         assertThat(gas).isNotNegative();
         if (gas < 1_000_000) {
           assertThat(contract.run(view(bytes), () -> {}))
-              .isEqualTo(contract.run(new Input(bytes, 0, bytes.length), () -> {}));
+              .isEqualTo(contract.run(new PrecompileInput(bytes, 0, bytes.length), () -> {}));
         }
       }
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.varve.evm.machine.Execution.Done;
-import io.varve.evm.machine.Execution.Status;
+import io.varve.evm.machine.ExecutionResult.Done;
+import io.varve.evm.machine.ExecutionResult.Status;
 import io.varve.evm.machine.Message.Kind;
 import io.varve.evm.machine.Scenario;
 import io.varve.evm.model.Address;

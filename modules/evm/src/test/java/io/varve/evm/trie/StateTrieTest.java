@@ -154,7 +154,7 @@ final class StateTrieTest {
   }
 
   /** Nodes in a map, which an update changes only at its end, as a commit does. */
-  private static final class MapNodes implements Nodes {
+  private static final class MapNodes implements NodeStore {
 
     final Map<Data, Data> stored = new HashMap<>();
     final List<Data> reads = new ArrayList<>();

@@ -1,0 +1,80 @@
+package io.varve.bench.worker;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.varve.bench.measure.RoundResult;
+import io.varve.bench.stores.ContenderKind;
+import io.varve.model.Durability;
+import java.nio.file.Path;
+
+/** What a worker is told to do: one line of JSON each, answered by one line. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = WorkerRequest.Open.class, name = "open"),
+  @JsonSubTypes.Type(value = WorkerRequest.Load.class, name = "load"),
+  @JsonSubTypes.Type(value = WorkerRequest.Increment.class, name = "increment"),
+  @JsonSubTypes.Type(
+      value = WorkerRequest.IncrementUntilKilled.class,
+      name = "increment-until-killed"),
+  @JsonSubTypes.Type(value = WorkerRequest.Bulk.class, name = "bulk"),
+  @JsonSubTypes.Type(value = WorkerRequest.Sum.class, name = "sum"),
+  @JsonSubTypes.Type(value = WorkerRequest.Figures.class, name = "figures"),
+  @JsonSubTypes.Type(value = WorkerRequest.Close.class, name = "close"),
+  @JsonSubTypes.Type(value = WorkerRequest.FillLog.class, name = "fill-log"),
+  @JsonSubTypes.Type(value = WorkerRequest.TimeOpening.class, name = "time-opening")
+})
+public sealed interface WorkerRequest {
+  /** Opens a store, which all that follows works on. Answered by {@link WorkerResponse.Opened}. */
+  record Open(ContenderKind kind, Path directory, Durability durability) implements WorkerRequest {}
+
+  /** Writes keys {@code from} to {@code to - 1}. Answered by {@link WorkerResponse.Done}. */
+  record Load(int from, int to) implements WorkerRequest {}
+
+  /**
+   * Runs a round of increments and counts afterwards what the store holds. Answered by {@link
+   * RoundResult}.
+   */
+  record Increment(KeyDistribution keys, int threads, int seconds, long seed)
+      implements WorkerRequest {}
+
+  /**
+   * Begins to increment and never ends. Answered by {@link WorkerResponse.Done} as soon as it has
+   * begun.
+   */
+  record IncrementUntilKilled(KeyDistribution keys, int threads, Path ledger)
+      implements WorkerRequest {}
+
+  /**
+   * Writes entries into a new store, and again into the next one until so many seconds are over.
+   * The stores are closed and removed. Answered by {@link RoundResult}.
+   *
+   * @param load whether the keys are in no order and compaction is waited for
+   */
+  record Bulk(
+      ContenderKind kind,
+      Path directory,
+      Durability durability,
+      int entries,
+      boolean load,
+      int seconds)
+      implements WorkerRequest {}
+
+  /** Counts what the store holds. Answered by {@link WorkerResponse.Total}. */
+  record Sum(int keys) implements WorkerRequest {}
+
+  /** Answered by {@link WorkerResponse.Figures}. */
+  record Figures() implements WorkerRequest {}
+
+  /** Closes the store. Answered by {@link WorkerResponse.Done}. */
+  record Close() implements WorkerRequest {}
+
+  /**
+   * Fills the log of a new Varve store, which stays open.
+   *
+   * @param flush whether all of it is flushed at the end; if not, nothing ever is
+   */
+  record FillLog(Path directory, int records, boolean flush) implements WorkerRequest {}
+
+  /** Opens a Varve store and leaves it open. Answered by {@link OpeningTime}. */
+  record TimeOpening(Path directory) implements WorkerRequest {}
+}

@@ -1,0 +1,138 @@
+package io.varve.bench.worker;
+
+import io.varve.bench.measure.BulkLoadTime;
+import io.varve.bench.measure.RoundResult;
+import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.stores.Contender;
+import io.varve.bench.stores.ContenderKind;
+import io.varve.bench.stores.Dataset;
+import io.varve.model.Durability;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** What a worker does. Used by one thread. */
+final class WorkerRequestHandler {
+  private @Nullable Contender contender;
+
+  /** Increments that the open store has acknowledged. */
+  private long acknowledged;
+
+  Object perform(WorkerRequest command) throws Exception {
+    return switch (command) {
+      case WorkerRequest.Open open -> open(open);
+      case WorkerRequest.Load load -> {
+        open().load(load.from(), load.to());
+        yield new WorkerResponse.Done();
+      }
+      case WorkerRequest.Increment increment -> increment(increment);
+      case WorkerRequest.IncrementUntilKilled increment -> {
+        incrementUntilKilled(increment);
+        yield new WorkerResponse.Done();
+      }
+      case WorkerRequest.Bulk bulk -> bulk(bulk);
+      case WorkerRequest.Sum sum -> new WorkerResponse.Total(open().sum(sum.keys()));
+      case WorkerRequest.Figures _ -> figures();
+      case WorkerRequest.Close _ -> {
+        open().close();
+        contender = null;
+        yield new WorkerResponse.Done();
+      }
+      case WorkerRequest.FillLog fill -> {
+        OpeningTime.fill(fill);
+        yield new WorkerResponse.Done();
+      }
+      case WorkerRequest.TimeOpening opening -> OpeningTime.measure(opening.directory());
+    };
+  }
+
+  private Contender open() {
+    return Objects.requireNonNull(contender, "no store is open");
+  }
+
+  private WorkerResponse.Opened open(WorkerRequest.Open command) throws Exception {
+    Contender opened = open(command.kind(), command.directory(), command.durability());
+    contender = opened;
+    acknowledged = 0;
+    long heap = Runtime.getRuntime().maxMemory();
+    return new WorkerResponse.Opened(opened.settings(), heap + opened.nativeBudgetBytes());
+  }
+
+  private static Contender open(ContenderKind kind, Path directory, Durability durability)
+      throws Exception {
+    Files.createDirectories(directory);
+    return kind.open(directory, durability);
+  }
+
+  /** A benchmark of a store that loses increments, or makes them up, is none. */
+  private RoundResult increment(WorkerRequest.Increment command) throws Exception {
+    Contender store = open();
+    IncrementWorkload.Result result =
+        IncrementWorkload.run(
+            store, command.keys(), command.threads(), command.seconds(), command.seed());
+    acknowledged += result.committed();
+    long sum = store.sum(command.keys().keys());
+    if (sum != acknowledged) {
+      throw new IllegalStateException(
+          "the store holds " + sum + " increments of " + acknowledged + " that it acknowledged");
+    }
+    return result.round();
+  }
+
+  private void incrementUntilKilled(WorkerRequest.IncrementUntilKilled command) throws IOException {
+    Contender store = open();
+    AcknowledgedCommits ledger = AcknowledgedCommits.open(command.ledger(), command.threads());
+    for (int i = 0; i < command.threads(); i++) {
+      int thread = i;
+      SplittableRandom random = new SplittableRandom(thread);
+      Thread.ofPlatform()
+          .name("bench-worker")
+          .daemon()
+          .start(
+              () -> {
+                try {
+                  for (long done = 1; ; done++) {
+                    store.increment(command.keys().next(random));
+                    ledger.note(thread, done);
+                  }
+                } catch (Exception e) {
+                  throw new IllegalStateException("a transaction failed", e);
+                }
+              });
+    }
+  }
+
+  private static RoundResult bulk(WorkerRequest.Bulk command) throws Exception {
+    BulkLoadTime total = BulkLoadTime.ZERO;
+    do {
+      total = total.plus(bulkOnce(command));
+      RunDirectory.delete(command.directory());
+    } while (total.flushedNanos() < command.seconds() * 1_000_000_000L);
+    return RoundResult.ofBulk(total.stores() * command.entries(), total);
+  }
+
+  private static BulkLoadTime bulkOnce(WorkerRequest.Bulk command) throws Exception {
+    IntFunction<byte[]> keys = command.load() ? Dataset::key : Dataset::orderedKey;
+    try (Contender store = open(command.kind(), command.directory(), command.durability())) {
+      long started = System.nanoTime();
+      store.bulk(command.entries(), keys);
+      long acknowledged = System.nanoTime();
+      store.flush();
+      if (command.load()) {
+        store.settle();
+      }
+      return new BulkLoadTime(1, acknowledged - started, System.nanoTime() - started);
+    }
+  }
+
+  private WorkerResponse.Figures figures() throws Exception {
+    System.gc();
+    long used = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    return new WorkerResponse.Figures(used, open().maintenance());
+  }
+}

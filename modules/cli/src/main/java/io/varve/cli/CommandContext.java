@@ -1,0 +1,79 @@
+package io.varve.cli;
+
+import io.varve.cli.output.Printer;
+import io.varve.client.VarveAdmin;
+import io.varve.client.VarveClient;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that all commands have, and the client and the printer that follow from them. */
+final class CommandContext implements AutoCloseable {
+  @Option(names = "--url", paramLabel = "URL", description = "The server; else VARVE_URL.")
+  private @Nullable String url;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description = "Holds the token to show to the server; else VARVE_TOKEN.")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--profile",
+      paramLabel = "NAME",
+      description = "Takes both from ~/.config/varve/config.properties.")
+  private @Nullable String profile;
+
+  @Option(
+      names = "--output",
+      paramLabel = "FORM",
+      description = "How to print results: ${COMPLETION-CANDIDATES}.")
+  private Printer.Form output = Printer.Form.TEXT;
+
+  private final ShellEnvironment shell;
+  private @Nullable ConnectionSettings connection;
+  private @Nullable VarveClient client;
+
+  CommandContext(ShellEnvironment shell) {
+    this.shell = shell;
+  }
+
+  ShellEnvironment shell() {
+    return shell;
+  }
+
+  Printer printer() {
+    return new Printer(shell.out(), output);
+  }
+
+  VarveClient client() {
+    if (client == null) {
+      List<URI> urls = connection().urls();
+      VarveClient.Builder builder =
+          VarveClient.builder(urls.get(0), urls.stream().skip(1).toArray(URI[]::new));
+      String token = connection().token();
+      client = (token == null ? builder : builder.token(token)).build();
+    }
+    return client;
+  }
+
+  VarveAdmin admin() {
+    return client().admin();
+  }
+
+  private ConnectionSettings connection() {
+    if (connection == null) {
+      connection = ConnectionSettings.of(url, tokenFile, profile, shell.environment());
+    }
+    return connection;
+  }
+
+  @Override
+  public void close() {
+    if (client != null) {
+      client.close();
+    }
+  }
+}

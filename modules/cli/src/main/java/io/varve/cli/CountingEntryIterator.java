@@ -1,0 +1,57 @@
+package io.varve.cli;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Iterates over the entries to import and counts them, so that an error names the entry. */
+final class CountingEntryIterator implements Iterator<VarveOperation.Put> {
+  private final Iterator<VarveOperation.Put> entries;
+  private long count;
+  private @Nullable VarveKey last;
+
+  CountingEntryIterator(Stream<VarveOperation.Put> entries) {
+    this.entries = entries.iterator();
+  }
+
+  void skip(long wanted) {
+    while (count < wanted && hasNext()) {
+      next();
+    }
+  }
+
+  /** The key that was read last. */
+  VarveKey last() {
+    return Objects.requireNonNull(last);
+  }
+
+  @Override
+  public boolean hasNext() {
+    return numbered(entries::hasNext);
+  }
+
+  @Override
+  public VarveOperation.Put next() {
+    VarveOperation.Put next = numbered(entries::next);
+    count++;
+    last = next.key();
+    return next;
+  }
+
+  private <T> T numbered(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (CommandException e) { // from the store that is read
+      throw e;
+    } catch (RuntimeException e) {
+      throw new CommandException(
+          ExitCode.USAGE, "Entry " + (count + 1) + " cannot be read: " + e.getMessage());
+    }
+  }
+}

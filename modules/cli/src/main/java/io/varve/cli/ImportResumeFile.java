@@ -1,0 +1,119 @@
+package io.varve.cli;
+
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import io.varve.client.VarveKey;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The position that the import of a file has reached, kept beside the file until the import is
+ * complete.
+ */
+final class ImportResumeFile {
+  /*
+   * An import resumes only if that leaves nothing out. It needs the same store and the same file,
+   * and the last commit of the earlier part must still exist. A server that syncs at intervals may
+   * lose that commit in a power failure, and a restore may undo it. If in doubt, the import starts
+   * over, which only writes the same entries again.
+   */
+  private static final String SOURCE = "source";
+  private static final String ENTRIES = "entries";
+  private static final String REVISION = "revision";
+  private static final String KEY = "key";
+
+  private final @Nullable Path file;
+  private final String source;
+  private long entries;
+
+  /**
+   * Creates the position of an import.
+   *
+   * @param imported the file to import; null for a stream. A stream has no position, and neither
+   *     has a file in a read-only directory.
+   * @param target the store and the format
+   */
+  ImportResumeFile(@Nullable Path imported, String target) throws IOException {
+    boolean canBeKept = imported != null && Files.isWritable(imported.resolveSibling("."));
+    this.file = canBeKept ? Path.of(imported + ".position") : null;
+    this.source =
+        imported == null
+            ? ""
+            : target + ' ' + Files.size(imported) + ' ' + Files.getLastModifiedTime(imported);
+  }
+
+  /** Returns the number of entries that need not be imported again. */
+  long resume(VarveClient client) throws IOException {
+    if (file != null && Files.exists(file)) {
+      Properties kept = new Properties();
+      try (Reader reader = Files.newBufferedReader(file)) {
+        kept.load(reader);
+      }
+      if (source.equals(kept.getProperty(SOURCE)) && isThere(client, kept)) {
+        entries = Long.parseLong(kept.getProperty(ENTRIES));
+      }
+    }
+    return entries;
+  }
+
+  private static boolean isThere(VarveClient client, Properties kept) {
+    try {
+      var _ =
+          client
+              .at(Long.parseLong(kept.getProperty(REVISION)))
+              .get(VarveKey.of(KeyEscaping.read(kept.getProperty(KEY))));
+      return true;
+    } catch (VarveException e) {
+      if (ExitCode.ofStatus(e.status()) == ExitCode.UNAVAILABLE) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  long entries() {
+    return entries;
+  }
+
+  /**
+   * Records that the first {@code newEntries} entries are committed.
+   *
+   * @param key any key that the caller may read
+   */
+  void advance(long newEntries, long revision, VarveKey key) {
+    entries = newEntries;
+    if (file == null) {
+      return;
+    }
+    Properties now = new Properties();
+    now.setProperty(SOURCE, source);
+    now.setProperty(ENTRIES, Long.toString(newEntries));
+    now.setProperty(REVISION, Long.toString(revision));
+    now.setProperty(KEY, KeyEscaping.write(key.bytes()));
+    Path next = Path.of(file + ".new");
+    try {
+      try (Writer writer = Files.newBufferedWriter(next)) {
+        now.store(writer, "How far the import is. Delete this file to begin anew.");
+      }
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Deletes the position, since the import is complete. */
+  void finish() throws IOException {
+    if (file != null) {
+      Files.deleteIfExists(file);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.varve.cli;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+import io.varve.client.Scan;
+import io.varve.client.VarveKey;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name a range of keys by its bounds. */
+final class KeyBoundsOptions {
+  @Option(names = "--start", paramLabel = "KEY", description = "The first key.")
+  private @Nullable VarveKey start;
+
+  @Option(names = "--end", paramLabel = "KEY", description = "The key to stop before.")
+  private @Nullable VarveKey end;
+
+  /** Returns the scan of these bounds, or else of {@code prefix}; refuses both at once. */
+  Scan scan(@Nullable VarveKey prefix) {
+    if (prefix == null) {
+      return Scan.range(start, end);
+    } else if (start != null || end != null) {
+      throw new CommandException(ExitCode.USAGE, "Give a prefix, or --start and --end, not both.");
+    }
+    return Scan.prefix(prefix);
+  }
+}

@@ -1,0 +1,45 @@
+package io.varve.cli.formats;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+
+/**
+ * Checks the end mark of one export while it is read: the mark must be there, come last, and have
+ * the number of the entries before it. Each check throws a {@link CommandException}.
+ */
+final class EndMarkValidator {
+  private static final String REMEDY =
+      " Export it again. To import a file that was edited, or that Varve 0.2.0 or another program"
+          + " wrote, add --no-end-mark.";
+
+  private final boolean isChecked;
+  private long entries;
+  private boolean isSeen;
+
+  /** Creates the check; with {@code isChecked} false, marks are ignored and none is required. */
+  EndMarkValidator(boolean isChecked) {
+    this.isChecked = isChecked;
+  }
+
+  void onEntry() {
+    require(!isSeen, "The input continues after its end mark.");
+    entries++;
+  }
+
+  void onMark(long count) {
+    require(
+        count == entries,
+        "The end mark counts " + count + " entries, but the input has " + entries + '.');
+    isSeen = true;
+  }
+
+  void onEnd() {
+    require(isSeen, "The input has no end mark after " + entries + " entries: it may be cut off.");
+  }
+
+  private void require(boolean holds, String fact) {
+    if (isChecked && !holds) {
+      throw new CommandException(ExitCode.USAGE, fact + REMEDY);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.varve.cli.formats;
+
+import io.varve.cli.output.KeyEscaping;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
+import io.varve.client.VarveValue;
+import java.io.PrintStream;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the entries of another store that an import leaves out or changes. */
+public final class SkippedEntries {
+  /** Entries with one problem: their number, and the key of the first. */
+  private record Group(long entries, String first) {}
+
+  private final long maxKeyBytes;
+  private final long maxValueBytes;
+  private final Map<String, Group> groups = new TreeMap<>();
+  private long leftOut;
+
+  public SkippedEntries(long maxKeyBytes, long maxValueBytes) {
+    this.maxKeyBytes = maxKeyBytes;
+    this.maxValueBytes = maxValueBytes;
+  }
+
+  void changed(String how, byte[] key) {
+    groups.merge(
+        how,
+        new Group(1, KeyEscaping.writeLine(key)),
+        (before, _) -> new Group(before.entries + 1, before.first));
+  }
+
+  /** Returns the operation that writes this entry, or null if the server would refuse it. */
+  VarveOperation.@Nullable Put fitting(byte[] key, byte[] value) {
+    if (key.length > 0 && key.length <= maxKeyBytes && value.length <= maxValueBytes) {
+      return new VarveOperation.Put(VarveKey.of(key), VarveValue.of(value));
+    }
+    leftOut++;
+    changed(
+        key.length == 0
+            ? "Left out, since the key is empty"
+            : key.length > maxKeyBytes
+                ? "Left out, since the key has more than " + maxKeyBytes + " bytes"
+                : "Left out, since the value has more than " + maxValueBytes + " bytes",
+        key);
+    return null;
+  }
+
+  /** Returns a count without entries, for the same limits. */
+  public SkippedEntries empty() {
+    return new SkippedEntries(maxKeyBytes, maxValueBytes);
+  }
+
+  /** What decides which entries are left out. */
+  public String limits() {
+    return maxKeyBytes + "/" + maxValueBytes;
+  }
+
+  public long leftOut() {
+    return leftOut;
+  }
+
+  public void report(PrintStream err) {
+    groups.forEach(
+        (how, group) -> err.println(how + ": " + group.entries + ", first " + group.first));
+  }
+}

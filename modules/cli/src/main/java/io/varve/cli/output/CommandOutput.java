@@ -1,0 +1,155 @@
+package io.varve.cli.output;
+
+import io.varve.client.VarveEntry;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveValue;
+import io.varve.client.VarveVersion;
+import io.varve.client.WatchEvent;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A result to print, in two forms.
+ *
+ * @param json for programs, in the form of the HTTP API
+ * @param text for people; empty for nothing
+ */
+public record CommandOutput(JsonNode json, String text) {
+  private static final String KEY = "key";
+  private static final String DELETED = "deleted";
+  private static final String REVISION = "revision";
+
+  /** An object whose text has a line for each member. */
+  public static CommandOutput of(JsonNode json) {
+    return new CommandOutput(json, members(json, "").collect(Collectors.joining("\n")));
+  }
+
+  /** An element of a list, whose text is one line. */
+  public static CommandOutput element(JsonNode json) {
+    return new CommandOutput(json, members(json, "").collect(Collectors.joining("  ")));
+  }
+
+  private static Stream<String> members(JsonNode json, String prefix) {
+    return json.propertyStream()
+        .flatMap(
+            member -> {
+              String name = prefix + member.getKey();
+              JsonNode value = member.getValue();
+              return value.isObject()
+                  ? members(value, name + ".")
+                  : Stream.of(name + ": " + (value.isString() ? shown(value) : value));
+            });
+  }
+
+  private static String shown(JsonNode text) {
+    return KeyEscaping.show(text.stringValue().getBytes(StandardCharsets.UTF_8));
+  }
+
+  public static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  public static CommandOutput key(VarveKey key) {
+    return new CommandOutput(keyed(key), KeyEscaping.writeLine(key.bytes()));
+  }
+
+  public static CommandOutput entry(VarveEntry entry) {
+    return new CommandOutput(
+        json(entry), KeyEscaping.writeLine(entry.key().bytes()) + '\t' + shown(entry.value()));
+  }
+
+  public static ObjectNode json(VarveEntry entry) {
+    return withValue(keyed(entry.key()), entry.value()).put(REVISION, entry.revision());
+  }
+
+  public static CommandOutput version(VarveVersion version) {
+    ObjectNode json = object().put(REVISION, version.revision());
+    withValue(json, version.written())
+        .put(DELETED, version.deleted())
+        .put("time", version.time().toString());
+    return new CommandOutput(
+        json, version.revision() + "\t" + version.time() + '\t' + shown(version.written()));
+  }
+
+  /** The values of a key at two revisions; null where the key did not exist. */
+  public static CommandOutput difference(
+      VarveKey key, @Nullable VarveValue before, @Nullable VarveValue after) {
+    ObjectNode json = keyed(key);
+    String name = KeyEscaping.writeLine(key.bytes()) + '\t';
+    List<String> lines = new ArrayList<>();
+    if (before != null) {
+      json.set("before", withValue(object(), before));
+      lines.add("- " + name + shown(before));
+    }
+    if (after != null) {
+      json.set("after", withValue(object(), after));
+      lines.add("+ " + name + shown(after));
+    }
+    return new CommandOutput(json, String.join("\n", lines));
+  }
+
+  public static CommandOutput commit(WatchEvent.Commit commit) {
+    ObjectNode json =
+        object().put(REVISION, commit.revision()).put("time", commit.time().toString());
+    if (commit.label() != null) {
+      json.put("label", commit.label());
+    }
+    String start = commit.revision() + "\t";
+    List<String> lines = new ArrayList<>();
+    for (WatchEvent.DeletedRange range : commit.deletedRanges()) {
+      ObjectNode deleted = json.withArray("deletedRanges").addObject();
+      setKey(deleted, "start", range.start());
+      setKey(deleted, "end", range.end());
+      lines.add(start + "deleted range " + deleted);
+    }
+    ArrayNode changes = json.putArray("changes");
+    for (WatchEvent.Change change : commit.changes()) {
+      ObjectNode entry = withValue(keyed(change.key()), change.written());
+      changes.add(change.deleted() ? entry.put(DELETED, true) : entry);
+      lines.add(
+          start + KeyEscaping.writeLine(change.key().bytes()) + '\t' + shown(change.written()));
+    }
+    for (WatchEvent.Renewal renewal : commit.renewals()) {
+      ObjectNode entry = keyed(renewal.key());
+      Instant until = renewal.expiresAt();
+      json.withArray("renewals")
+          .add(until == null ? entry : entry.put("expiresAt", until.toString()));
+      lines.add(start + KeyEscaping.writeLine(renewal.key().bytes()) + "\t(renewed)");
+    }
+    return new CommandOutput(json, String.join("\n", lines));
+  }
+
+  private static ObjectNode keyed(VarveKey key) {
+    ObjectNode json = object();
+    setKey(json, KEY, key);
+    return json;
+  }
+
+  private static void setKey(ObjectNode json, String name, @Nullable VarveKey key) {
+    if (key != null) {
+      json.set(name, KeyEscaping.toJson(key.bytes()));
+    }
+  }
+
+  private static ObjectNode withValue(ObjectNode json, @Nullable VarveValue value) {
+    if (value != null) {
+      json.set("value", KeyEscaping.toJson(value.bytes()));
+      value.declaredContentType().ifPresent(type -> json.put("contentType", type));
+      value.expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
+    }
+    return json;
+  }
+
+  private static String shown(@Nullable VarveValue value) {
+    return value == null ? "(deleted)" : KeyEscaping.show(value.bytes());
+  }
+}

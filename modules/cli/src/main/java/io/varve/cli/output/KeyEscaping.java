@@ -1,0 +1,97 @@
+package io.varve.cli.output;
+
+import io.varve.client.VarveValue;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/**
+ * Converts any bytes to text and back without loss. Bytes that are valid UTF-8 become that text,
+ * and others {@code base64:...}. Text that itself begins with {@code base64:} is encoded too.
+ */
+public final class KeyEscaping {
+  private static final String BASE64 = "base64:";
+  private static final String JSON_BASE64 = "base64";
+  private static final int ALWAYS_TEXT_BYTES = 1 << 10;
+
+  private KeyEscaping() {}
+
+  public static String write(byte[] bytes) {
+    String text = decode(bytes);
+    return text == null || text.startsWith(BASE64) ? base64(bytes) : text;
+  }
+
+  /**
+   * Writes bytes as text without control characters, so that it stays on one line. Otherwise the
+   * same as {@link #write}.
+   */
+  public static String writeLine(byte[] bytes) {
+    String text = write(bytes);
+    return text.chars().anyMatch(Character::isISOControl) ? base64(bytes) : text;
+  }
+
+  /** Writes a value on one line for people, with {@code \n} for a line end. */
+  static String show(byte[] bytes) {
+    String text = write(bytes).replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
+    return text.chars().anyMatch(Character::isISOControl) ? base64(bytes) : text;
+  }
+
+  public static byte[] read(String text) {
+    return text.startsWith(BASE64)
+        ? Base64.getDecoder().decode(text.substring(BASE64.length()))
+        : VarveValue.text(text).bytes();
+  }
+
+  /** Converts bytes to the JSON of the HTTP API: a string, or an object with base64. */
+  static JsonNode toJson(byte[] bytes) {
+    String text = isMostlyEscapes(bytes) ? null : decode(bytes);
+    return text != null
+        ? JsonNodeFactory.instance.stringNode(text)
+        : JsonNodeFactory.instance
+            .objectNode()
+            .put(JSON_BASE64, Base64.getEncoder().encodeToString(bytes));
+  }
+
+  /** Whether a large string would more than double in JSON, where a zero byte takes six. */
+  private static boolean isMostlyEscapes(byte[] bytes) {
+    return bytes.length > ALWAYS_TEXT_BYTES
+        && IntStream.range(0, bytes.length).filter(i -> hasLongEscape(bytes[i])).count()
+            > bytes.length / 5;
+  }
+
+  private static boolean hasLongEscape(byte one) {
+    return one >= 0 && one < ' ' && one != '\n' && one != '\r' && one != '\t';
+  }
+
+  /** Decodes base64 as other stores write it: they omit what is empty. */
+  public static byte[] ofBase64(JsonNode text) {
+    return Base64.getDecoder().decode(text.asString(""));
+  }
+
+  public static byte[] ofJson(JsonNode json) {
+    JsonNode base64 = json.path(JSON_BASE64);
+    if (json.isString()) {
+      return VarveValue.text(json.stringValue()).bytes();
+    } else if (base64.isString() && json.size() == 1) {
+      return Base64.getDecoder().decode(base64.stringValue());
+    }
+    throw new IllegalArgumentException("Keys and values are strings or {\"base64\":\"...\"}.");
+  }
+
+  public static String base64(byte[] bytes) {
+    return BASE64 + Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private static @Nullable String decode(byte[] bytes) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException _) {
+      return null;
+    }
+  }
+}

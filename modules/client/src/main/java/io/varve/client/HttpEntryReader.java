@@ -1,0 +1,89 @@
+package io.varve.client;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Reads entries below a path of the API, which is that of the store or of a transaction. */
+final class HttpEntryReader implements EntryReader {
+  /** In place of the page token that the first page does not have. */
+  private static final String FIRST = "";
+
+  private final Function<Call, Response> send;
+  private final String base;
+  private final @Nullable String point;
+
+  /**
+   * Reads below {@code base}.
+   *
+   * @param send sends a request, as {@link HttpTransport#send} does
+   * @param point the query parameter that selects a state of the past; null for the newest
+   */
+  HttpEntryReader(Function<Call, Response> send, String base, @Nullable String point) {
+    this.send = send;
+    this.base = base;
+    this.point = point;
+  }
+
+  @Override
+  public Optional<VarveEntry> get(VarveKey key) {
+    String query = new RequestPaths.Query().addAll(point).toString();
+    Response answer =
+        send.apply(Call.read(RequestPaths.key(base, key) + query).expecting(Problem.KEY_NOT_FOUND));
+    if (!answer.isSuccess()) {
+      return Optional.empty();
+    }
+    long revision = answer.header("ETag").map(EntityTag::revisionOf).orElse(0L);
+    return Optional.of(new VarveEntry(key, answer.value(), revision, answer.storeId()));
+  }
+
+  @Override
+  public Stream<VarveEntry> scan(Scan scan) {
+    return pages(scan, false, null, (node, answer) -> ResponseJson.entry(node, answer.storeId()));
+  }
+
+  @Override
+  public Stream<VarveKey> keys(Scan scan) {
+    return pages(scan, true, null, (node, storeId) -> ResponseJson.key(node));
+  }
+
+  @Override
+  public long count(Scan range) {
+    return send.apply(Call.read(base + "/count" + RequestPaths.scan(range, point)))
+        .read(answer -> ResponseJson.number(answer, "keys"));
+  }
+
+  /** The keys of a range that were put or deleted after {@code revision}, page by page. */
+  Stream<ChangedEntry> changedSince(Scan scan, long revision) {
+    return pages(
+        scan, false, "changedSince=" + revision, (node, storeId) -> ResponseJson.changed(node));
+  }
+
+  /** Converts an item of an answer to an entry or a key. */
+  private interface Item<T> {
+    T of(JsonNode node, Response answer);
+  }
+
+  /** Returns the items of all pages. {@code filter} is a query parameter of every page, or null. */
+  private <T> Stream<T> pages(Scan scan, boolean keysOnly, @Nullable String filter, Item<T> item) {
+    Function<String, ResponseJson.Page<T>> fetch =
+        token -> {
+          RequestPaths.Query query =
+              token.equals(FIRST)
+                  ? RequestPaths.scan(scan, point)
+                  : new RequestPaths.Query().add("pageToken", token);
+          query.add("limit", scan.pageSize()).addFlag("keysOnly", keysOnly).addAll(filter);
+          Response answer = send.apply(Call.read(base + "/entries" + query));
+          return answer.read(page -> ResponseJson.page(page, node -> item.of(node, answer)));
+        };
+    // Each page is fetched when the one before it is used up.
+    return Stream.iterate(
+            Optional.of(new ResponseJson.Page<T>(List.of(), FIRST)),
+            Optional::isPresent,
+            page -> page.map(ResponseJson.Page::next).map(fetch))
+        .flatMap(page -> page.orElseThrow().items().stream());
+  }
+}

@@ -1,0 +1,5 @@
+/** Allocation-free arithmetic on 256-bit words that lie in an array of longs. */
+@NullMarked
+package io.varve.evm.machine.uint256;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+package io.varve.evm;
+
+import io.varve.evm.model.SignedTransaction;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A request for a block of waiting transactions, which shrinks until the store takes it.
+ *
+ * @param limit the most transactions
+ * @param prepare runs at the start of each attempt
+ */
+record MiningRequest(int limit, boolean evenIfEmpty, Consumer<BlockBuilder> prepare) {
+  /** Makes the block, waits until it is durable, and returns whether more transactions may wait. */
+  boolean mine(Sequencer sequencer) {
+    int size = limit;
+    while (true) {
+      List<SignedTransaction> tried = new ArrayList<>();
+      try {
+        return attempt(sequencer, size, tried);
+      } catch (StoreException e) {
+        // The log of a cluster bounds the size of a commit, and a busy store its duration.
+        boolean isTooLarge = e.code() == ErrorCode.TRANSACTION_TOO_LARGE;
+        if (tried.size() > 1 && (isTooLarge || e.code() == ErrorCode.TRANSACTION_CONFLICT)) {
+          size = tried.size() / 2;
+        } else if (!isTooLarge || tried.isEmpty() || !drop(sequencer, tried.getFirst())) {
+          throw e;
+        } else if (evenIfEmpty) {
+          size = limit;
+        } else {
+          return true;
+        }
+      }
+    }
+  }
+
+  private boolean attempt(Sequencer sequencer, int size, List<SignedTransaction> tried) {
+    return sequencer
+        .write(
+            turn -> {
+              prepare.accept(turn);
+              boolean isFull = turn.mineWaiting(size, evenIfEmpty);
+              tried.clear();
+              tried.addAll(turn.chosen());
+              return isFull;
+            })
+        .await();
+  }
+
+  /** Drops a transaction that would be the first of every later block too, and stop the chain. */
+  private static boolean drop(Sequencer sequencer, SignedTransaction oversized) {
+    return sequencer.write(turn -> turn.dropOversized(oversized)).await();
+  }
+}

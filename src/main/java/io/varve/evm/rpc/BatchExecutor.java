@@ -1,0 +1,222 @@
+package io.varve.evm.rpc;
+
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the calls of one request in their order. Used by one thread at a time. */
+final class BatchExecutor {
+  /*
+   * Neighbors with the same kind of work run in one step, so that a batch pays for few hand-overs
+   * to a pool. A step ends after a time slice, so that requests take turns there.
+   *
+   * Consecutive transactions are all submitted before the first is awaited, so they share syncs.
+   * They are awaited on the thread of the request, before any other call, which thus sees them.
+   *
+   * Once a call has run, nothing may fail the request as a whole: its client would conclude that
+   * nothing was done. From then on, each failure is the error of a call.
+   */
+
+  private static final Logger log = LoggerFactory.getLogger(BatchExecutor.class);
+
+  private static final long SLICE_NANOS = Duration.ofMillis(20).toNanos();
+
+  /** A larger batch of lookups counts as a scan. */
+  private static final int MAX_LOOKUPS = 16;
+
+  private final List<RpcCall> calls;
+  private final RpcHost host;
+  private final Semaphore devTurn;
+  private final RpcListener listener;
+  private final LongSupplier nanoTime;
+  private final Duration timeout;
+  private final long deadlineNanos;
+  private final RpcResponseWriter json;
+
+  /** One for each call that has run. That of a transaction is provisional until it is confirmed. */
+  private final List<byte[]> answers = new ArrayList<>();
+
+  private final List<Unconfirmed> unconfirmed = new ArrayList<>();
+
+  /** A transaction that is not known to be durable, with the index of its call. */
+  private record Unconfirmed(int index, RpcMethod.Submitted transaction, long beganNanos) {}
+
+  /**
+   * The parts that all requests share. {@code devTurn} has one permit, for {@link MethodKind#DEV}.
+   */
+  record Shared(RpcLimits limits, Semaphore devTurn, LongSupplier nanoTime, RpcListener listener) {}
+
+  BatchExecutor(List<RpcCall> calls, RpcHost host, Shared shared) {
+    this.calls = calls;
+    this.host = host;
+    this.devTurn = shared.devTurn();
+    this.listener = shared.listener();
+    this.nanoTime = shared.nanoTime();
+    this.timeout = shared.limits().timeout();
+    this.deadlineNanos = nanoTime.getAsLong() + timeout.toNanos();
+    this.json = new RpcResponseWriter(host, shared.limits().maxAnswerBytes());
+  }
+
+  /** Returns the answers, without those to notifications. Throws only if no call has run. */
+  List<byte[]> run() {
+    try {
+      while (answers.size() < calls.size()) {
+        runNeighbors();
+      }
+    } catch (RpcException e) {
+      refuseRest(e);
+    } catch (StoreException e) {
+      if (answers.isEmpty()) {
+        throw e;
+      }
+      refuseRest(RpcException.of(e, false));
+    }
+    List<byte[]> wanted = new ArrayList<>(calls.size());
+    for (int i = 0; i < calls.size(); i++) {
+      if (!calls.get(i).id().isMissingNode()) {
+        wanted.add(answers.get(i));
+      }
+    }
+    return wanted;
+  }
+
+  private void runNeighbors() {
+    MethodKind work = nextWork();
+    if (work == MethodKind.DEV) {
+      runAlone();
+      return;
+    }
+    try {
+      boolean hasMore = true;
+      while (hasMore) {
+        hasMore = host.run(work, () -> runStep(work));
+      }
+    } finally {
+      confirm();
+    }
+  }
+
+  /** Runs a call of a dev chain, which chooses its nonce after the one before it is visible. */
+  private void runAlone() {
+    try {
+      if (!devTurn.tryAcquire(deadlineNanos - nanoTime.getAsLong(), TimeUnit.NANOSECONDS)) {
+        throw late();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    }
+    try {
+      answers.add(host.run(MethodKind.DEV, this::answerNext));
+      confirm();
+    } finally {
+      devTurn.release();
+    }
+  }
+
+  /** Runs calls for a time slice, and returns whether the next call has the same work. */
+  private boolean runStep(MethodKind work) {
+    long beganNanos = nanoTime.getAsLong();
+    boolean hasMore;
+    do {
+      answers.add(answerNext());
+      hasMore = answers.size() < calls.size() && nextWork() == work;
+    } while (hasMore && nanoTime.getAsLong() - beganNanos < SLICE_NANOS);
+    return hasMore;
+  }
+
+  private MethodKind nextWork() {
+    MethodKind work = calls.get(answers.size()).method().work();
+    return work == MethodKind.LOOKUP && calls.size() > MAX_LOOKUPS ? MethodKind.SCAN : work;
+  }
+
+  private byte[] answerNext() {
+    long beganNanos = nanoTime.getAsLong();
+    if (beganNanos - deadlineNanos > 0) {
+      throw late();
+    }
+    RpcCall call = calls.get(answers.size());
+    try {
+      Object result = call.method().body().apply(new Params(call.params(), host.caller()));
+      if (result instanceof RpcMethod.Submitted submitted) {
+        unconfirmed.add(new Unconfirmed(answers.size(), submitted, beganNanos));
+        return json.result(call.id(), submitted.hash());
+      }
+      byte[] answer =
+          result instanceof RpcMethod.Consumed consumed
+              ? deliver(call, consumed)
+              : json.result(call.id(), result);
+      report(call, 0, beganNanos);
+      return answer;
+    } catch (RuntimeException e) {
+      return fail(call, RpcException.of(e, call.method().work().writes()), beganNanos);
+    }
+  }
+
+  private byte[] deliver(RpcCall call, RpcMethod.Consumed consumed) {
+    try {
+      return json.result(call.id(), consumed.result());
+    } catch (RuntimeException e) {
+      consumed.putBack().run();
+      throw e;
+    }
+  }
+
+  /**
+   * Awaits the submitted transactions. After one failure it waits no more: each wait may be long.
+   */
+  private void confirm() {
+    boolean hasFailed = false;
+    for (Unconfirmed each : unconfirmed) {
+      RpcCall call = calls.get(each.index());
+      hasFailed = hasFailed || !becomesDurable(each.transaction());
+      if (hasFailed) {
+        RpcException unknown = RpcException.unknownOutcome(each.transaction().hash());
+        answers.set(each.index(), fail(call, unknown, each.beganNanos()));
+      } else {
+        report(call, 0, each.beganNanos());
+      }
+    }
+    unconfirmed.clear();
+  }
+
+  private static boolean becomesDurable(RpcMethod.Submitted submitted) {
+    try {
+      submitted.awaitDurable().run();
+      return true;
+    } catch (StoreException _) {
+      return false; // the store logs its own failures
+    } catch (RuntimeException e) {
+      log.error("The wait for a transaction failed", e);
+      return false;
+    }
+  }
+
+  private void refuseRest(RpcException reason) {
+    for (RpcCall call : calls.subList(answers.size(), calls.size())) {
+      answers.add(fail(call, reason, nanoTime.getAsLong()));
+    }
+  }
+
+  private byte[] fail(RpcCall call, RpcException error, long beganNanos) {
+    report(call, error.code(), beganNanos);
+    return json.error(call.id(), error);
+  }
+
+  private void report(RpcCall call, int errorCode, long beganNanos) {
+    listener.answered(call.method().name(), errorCode, nanoTime.getAsLong() - beganNanos);
+  }
+
+  private RpcException late() {
+    return new RpcException(
+        RpcException.LIMIT_EXCEEDED,
+        "The request took longer than " + timeout.toMillis() + " ms, so this call was not run.");
+  }
+}

@@ -1,0 +1,60 @@
+package io.varve.metrics;
+
+import io.varve.model.StoreException;
+import io.varve.session.StoreManager;
+import io.varve.session.StoreSession;
+import io.varve.session.checkpoint.Checkpoint;
+import io.varve.session.checkpoint.CheckpointManifest;
+import io.varve.session.checkpoint.CheckpointService;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Numbers that need the disk, read periodically on a separate thread: a scrape must never wait for
+ * a disk, least of all one that hangs. Written by one thread, read by all.
+ */
+public final class CachedStoreStats {
+  private final StoreManager sessions;
+  private final CheckpointService checkpoints;
+
+  private volatile double keys = Double.NaN;
+  private volatile int checkpointCount;
+  private volatile @Nullable CheckpointManifest newest;
+
+  /** Readings from these sources; there are none yet. */
+  public CachedStoreStats(StoreManager sessions, CheckpointService checkpoints) {
+    this.sessions = sessions;
+    this.checkpoints = checkpoints;
+  }
+
+  /** Estimates the number of keys. Reads a few thousand rows. */
+  public void readKeys() {
+    try {
+      StoreSession now = sessions.current();
+      keys = now.store().estimateFlushedKeys() + now.store().status().unflushed().keys();
+    } catch (StoreException _) {
+      // The store is not open; the last number stands.
+    }
+  }
+
+  public void readCheckpoints() {
+    List<Checkpoint> found = checkpoints.list();
+    checkpointCount = found.size();
+    newest =
+        found.stream().map(Checkpoint::manifest).filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
+  double keys() {
+    return keys;
+  }
+
+  int checkpointCount() {
+    return checkpointCount;
+  }
+
+  /** Returns the manifest of the newest checkpoint that has a readable one, or null. */
+  @Nullable CheckpointManifest newestCheckpoint() {
+    return newest;
+  }
+}

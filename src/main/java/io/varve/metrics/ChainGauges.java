@@ -1,0 +1,43 @@
+package io.varve.metrics;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.varve.evm.Chain;
+
+/**
+ * Gauges of the chain. They come from the store, and a scrape must never wait for a disk. So one
+ * thread reads them periodically, and all others see the cached values.
+ */
+public final class ChainGauges implements MeterBinder {
+  private final Chain chain;
+
+  private volatile double head = Double.NaN;
+  private volatile int mempoolCount;
+  private volatile long mempoolBytes;
+
+  public ChainGauges(Chain chain) {
+    this.chain = chain;
+  }
+
+  /** Refreshes the gauges. Never throws. */
+  public void read() {
+    head = (double) chain.headNumber();
+    mempoolCount = chain.mempoolCount();
+    mempoolBytes = chain.mempoolBytes();
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    Gauge.builder("varve.evm.block.number", () -> head)
+        .description("Number of the newest block")
+        .register(registry);
+    Gauge.builder("varve.evm.mempool.transactions", () -> mempoolCount)
+        .description("Transactions in the mempool, waiting for a block or an earlier nonce")
+        .register(registry);
+    Gauge.builder("varve.evm.mempool", () -> mempoolBytes)
+        .baseUnit("bytes")
+        .description("Encoded size of the transactions in the mempool")
+        .register(registry);
+  }
+}

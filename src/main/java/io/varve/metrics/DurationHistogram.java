@@ -1,0 +1,38 @@
+package io.varve.metrics;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** Counts durations by size, from its creation on. Thread-safe. */
+final class DurationHistogram {
+  /** The upper bounds in ascending order; the last one is above any duration. */
+  private final long[] boundNanos;
+
+  /** The count of each bucket alone. */
+  private final LongAdder[] counts;
+
+  DurationHistogram(Duration... bounds) {
+    LongStream finite = Arrays.stream(bounds).mapToLong(Duration::toNanos);
+    this.boundNanos = LongStream.concat(finite, LongStream.of(Long.MAX_VALUE)).toArray();
+    this.counts =
+        Stream.generate(LongAdder::new).limit(boundNanos.length).toArray(LongAdder[]::new);
+  }
+
+  void add(long nanos) {
+    int found = Arrays.binarySearch(boundNanos, nanos);
+    counts[found < 0 ? -found - 1 : found].increment();
+  }
+
+  HistogramSnapshot read() {
+    long[] atOrBelow = new long[counts.length];
+    long sum = 0;
+    for (int i = 0; i < counts.length; i++) {
+      sum += counts[i].sum();
+      atOrBelow[i] = sum;
+    }
+    return new HistogramSnapshot(boundNanos, atOrBelow);
+  }
+}

@@ -1,0 +1,143 @@
+package io.varve.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.varve.model.status.EngineTickers;
+import io.varve.model.status.StorageStats;
+import io.varve.model.status.StoreStatus;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Meters of the statistics of RocksDB. Its counters start at zero when the store is opened again,
+ * as those of a process do when it starts; nothing else resets them.
+ */
+public final class RocksDbMeters implements MeterBinder {
+  private static final String PREFIX = "varve.rocksdb.";
+  private static final String BYTES = "bytes";
+  private static final double MICROS_PER_SECOND = 1e6;
+
+  private final Supplier<@Nullable StoreStatus> status;
+
+  /** Meters of the engine of a store; {@code status} returns its last known status. */
+  public RocksDbMeters(Supplier<@Nullable StoreStatus> status) {
+    this.status = status;
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    bindFiles(registry);
+    bindMemory(registry);
+    bindTickers(registry);
+  }
+
+  private void bindFiles(MeterRegistry registry) {
+    gauge("l0.files", StorageStats::level0Files, "SST files of versions at level 0")
+        .register(registry);
+    gauge(
+            "pending.compaction",
+            StorageStats::pendingCompactionBytes,
+            "Estimated bytes that compaction has yet to rewrite")
+        .baseUnit(BYTES)
+        .register(registry);
+    gauge("running.compactions", StorageStats::runningCompactions, "Running compactions")
+        .register(registry);
+    gauge("sst", StorageStats::liveSstBytes, "Size of the SST files, live and total")
+        .tag("kind", "live")
+        .baseUnit(BYTES)
+        .register(registry);
+    gauge("sst", StorageStats::totalSstBytes, "Size of the SST files, live and total")
+        .tag("kind", "total")
+        .baseUnit(BYTES)
+        .register(registry);
+    gauge("live.versions", StorageStats::liveVersions, "Live RocksDB versions (sets of SST files)")
+        .register(registry);
+    gauge("background.errors", StorageStats::backgroundErrors, "Background errors of RocksDB")
+        .register(registry);
+    gauge("open.handles", StorageStats::openHandles, "Open native handles").register(registry);
+    counter("compaction", t -> t.compactionReadBytes(), "Bytes read and written by compactions")
+        .tag("dir", "read")
+        .baseUnit(BYTES)
+        .register(registry);
+    counter("compaction", t -> t.compactionWriteBytes(), "Bytes read and written by compactions")
+        .tag("dir", "write")
+        .baseUnit(BYTES)
+        .register(registry);
+  }
+
+  private void bindMemory(MeterRegistry registry) {
+    gauge("memtable", StorageStats::memtableBytes, "Memory used by RocksDB's own memtables")
+        .baseUnit(BYTES)
+        .register(registry);
+    gauge(
+            "table.readers",
+            StorageStats::tableReaderBytes,
+            "Memory used by table readers outside the block cache")
+        .baseUnit(BYTES)
+        .register(registry);
+    gauge("block.cache.usage", StorageStats::blockCacheBytes, "Memory used by the block cache")
+        .baseUnit(BYTES)
+        .register(registry);
+    gauge(
+            "block.cache.pinned",
+            StorageStats::blockCachePinnedBytes,
+            "Memory pinned in the block cache")
+        .baseUnit(BYTES)
+        .register(registry);
+    gauge(
+            "block.cache.capacity",
+            StorageStats::blockCacheCapacityBytes,
+            "Capacity of the block cache")
+        .baseUnit(BYTES)
+        .register(registry);
+  }
+
+  private void bindTickers(MeterRegistry registry) {
+    hitsAndMisses("data", EngineTickers::dataBlockHits, EngineTickers::dataBlockMisses, registry);
+    hitsAndMisses(
+        "index", EngineTickers::indexBlockHits, EngineTickers::indexBlockMisses, registry);
+    hitsAndMisses(
+        "filter", EngineTickers::filterBlockHits, EngineTickers::filterBlockMisses, registry);
+    counter(
+            "stall",
+            t -> t.stallMicros() / MICROS_PER_SECOND,
+            "Time spent in RocksDB's own write stalls")
+        .baseUnit("seconds")
+        .register(registry);
+  }
+
+  private void hitsAndMisses(
+      String type,
+      ToDoubleFunction<EngineTickers> hits,
+      ToDoubleFunction<EngineTickers> misses,
+      MeterRegistry registry) {
+    counter("block.cache.hit", hits, "Block cache hits").tag("type", type).register(registry);
+    counter("block.cache.miss", misses, "Block cache misses").tag("type", type).register(registry);
+  }
+
+  private Gauge.Builder<?> gauge(
+      String name, ToDoubleFunction<StorageStats> value, String description) {
+    return Gauge.builder(
+            PREFIX + name,
+            status,
+            source -> {
+              StoreStatus seen = source.get();
+              return seen == null ? Double.NaN : value.applyAsDouble(seen.engine());
+            })
+        .description(description);
+  }
+
+  private FunctionCounter.Builder<?> counter(
+      String name, ToDoubleFunction<EngineTickers> value, String description) {
+    return FunctionCounter.builder(PREFIX + name, status, s -> value.applyAsDouble(tickers(s)))
+        .description(description);
+  }
+
+  private static EngineTickers tickers(Supplier<@Nullable StoreStatus> source) {
+    StoreStatus seen = source.get();
+    return seen == null ? EngineTickers.NONE : seen.engine().tickers();
+  }
+}
