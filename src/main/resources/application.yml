@@ -3,7 +3,7 @@
 # Varve's own settings begin with "varve." and have their defaults in the code; docs/reference/settings.md lists them all.
 # An operator changes a setting by an option (--varve.flush.max-bytes=32MB), an environment variable
 # (VARVE_FLUSH_MAXBYTES=32MB), or an application.yml in the working directory. This file is part of the jar.
-# The settings of Spring Boot that the API depends on are fixed in SpringBootSettings.
+# The settings of Spring Boot that the API depends on are fixed in FixedSpringSettings.
 
 # --- Application ---
 spring:

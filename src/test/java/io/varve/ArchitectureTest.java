@@ -269,7 +269,18 @@ final class ArchitectureTest {
                   "session.checkpoint",
                   "cluster",
                   "cli")),
-          Map.entry("process", Set.of()));
+          Map.entry(
+              "bootstrap",
+              Set.of(
+                  "model",
+                  "storage",
+                  "storage.rocksdb",
+                  "log",
+                  "mvcc",
+                  "admission",
+                  "session.checkpoint",
+                  "cluster")),
+          Map.entry("process", Set.of("storage.rocksdb")));
 
   /** Wires everything, so it may use everything; nothing may use it. */
   private static final String CONFIG = "config";
@@ -378,6 +389,7 @@ final class ArchitectureTest {
                     "feed",
                     "admission",
                     "session",
+                    "bootstrap",
                     "evm",
                     "evm.crypto",
                     "evm.model",

@@ -2,6 +2,7 @@ package io.varve.config;
 
 import static java.util.Objects.requireNonNull;
 
+import io.varve.config.properties.EvmProperties;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainException;
 import org.slf4j.Logger;

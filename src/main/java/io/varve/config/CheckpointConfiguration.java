@@ -1,5 +1,11 @@
 package io.varve.config;
 
+import io.varve.bootstrap.DataDirectory;
+import io.varve.bootstrap.RocksDbCheckpointEngine;
+import io.varve.bootstrap.StorePreparation;
+import io.varve.config.properties.CheckpointProperties;
+import io.varve.config.properties.ClusterProperties;
+import io.varve.config.properties.StoreProperties;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;

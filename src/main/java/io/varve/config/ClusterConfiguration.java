@@ -5,6 +5,8 @@ import io.varve.clock.StoreClock;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.replica.ReplicatedStore;
+import io.varve.config.properties.ClusterProperties;
+import io.varve.config.properties.StoreProperties;
 import io.varve.metrics.ClusterMeters;
 import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;

@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.cluster.ClusterNode;
+import io.varve.config.properties.ClusterProperties;
 import io.varve.session.StoreManager;
 import java.time.Duration;
 import org.springframework.context.ApplicationListener;

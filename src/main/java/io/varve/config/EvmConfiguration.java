@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.admission.WriteAdmission;
+import io.varve.config.properties.EvmProperties;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;
@@ -9,6 +10,7 @@ import io.varve.evm.rpc.RpcListener;
 import io.varve.metrics.ChainGauges;
 import io.varve.metrics.EvmMeters;
 import io.varve.metrics.RpcMeters;
+import io.varve.process.MemoryBudget;
 import io.varve.session.StoreManager;
 import io.varve.web.evm.EvmPools;
 import io.varve.web.evm.EvmPortFactory;

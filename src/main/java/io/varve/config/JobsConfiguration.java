@@ -2,6 +2,8 @@ package io.varve.config;
 
 import io.varve.admission.WriteAdmission;
 import io.varve.admission.WriteMonitorStats;
+import io.varve.config.properties.LogProperties;
+import io.varve.config.properties.StoreProperties;
 import io.varve.jobs.CompactJob;
 import io.varve.jobs.ExpiryJob;
 import io.varve.jobs.FlushJob;

@@ -5,6 +5,8 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.clock.StoreClock;
+import io.varve.config.properties.CheckpointProperties;
+import io.varve.config.properties.TransactionProperties;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobIntervals;
 import io.varve.jobs.ScrubJob;
@@ -21,8 +23,10 @@ import io.varve.metrics.SlowTransactionLog;
 import io.varve.metrics.StoreMeters;
 import io.varve.metrics.TransactionMeters;
 import io.varve.metrics.TransactionRateWindow;
+import io.varve.process.MemoryBudget;
+import io.varve.security.CertificateMonitor;
 import io.varve.security.IssuerMonitor;
-import io.varve.security.TokenReload;
+import io.varve.security.TokenReloader;
 import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -114,14 +118,14 @@ final class MetricsConfiguration {
 
   @Bean
   MeterBinder accessMeters(
-      TokenReload tokens, IssuerMonitor issuers, CertificateMonitor certificates) {
+      TokenReloader tokens, IssuerMonitor issuers, CertificateMonitor certificates) {
     Map<String, BooleanSupplier> reloads =
         Map.of(
             "tokens", tokens::isFailing,
             "issuer_keys", issuers::isFailing,
             "certificates", certificates::isFailing);
     return registry -> {
-      FunctionCounter.builder("varve.security.reload.failures", tokens, TokenReload::failures)
+      FunctionCounter.builder("varve.security.reload.failures", tokens, TokenReloader::failures)
           .description("Reloads of the token settings that failed")
           .register(registry);
       reloads.forEach(

@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.client.VarveClient;
+import io.varve.config.properties.MirrorProperties;
 import io.varve.mirror.Mirror;
 import io.varve.mirror.MirrorRegistry;
 import io.varve.session.StoreManager;

@@ -1,5 +1,7 @@
 package io.varve.config;
 
+import io.varve.config.properties.ScrubProperties;
+import io.varve.config.properties.StoreProperties;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.ScrubJob;

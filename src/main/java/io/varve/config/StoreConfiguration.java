@@ -1,7 +1,15 @@
 package io.varve.config;
 
 import io.varve.admission.WriteAdmission;
+import io.varve.bootstrap.DataDirectory;
+import io.varve.bootstrap.StoreOpener;
+import io.varve.bootstrap.StorePreparation;
 import io.varve.clock.StoreClock;
+import io.varve.config.properties.BatchProperties;
+import io.varve.config.properties.LimitsProperties;
+import io.varve.config.properties.LogProperties;
+import io.varve.config.properties.StoreProperties;
+import io.varve.config.properties.TransactionProperties;
 import io.varve.feed.ChangeFeed;
 import io.varve.feed.FeedLimits;
 import io.varve.jobs.FlushSignal;
@@ -12,6 +20,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.process.MemoryBudget;
 import io.varve.security.AccessRules;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;

@@ -1,7 +1,9 @@
 package io.varve.config;
 
+import io.varve.config.properties.StoreProperties;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
+import io.varve.process.MemoryBudget;
 import io.varve.session.StoreManager;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;

@@ -2,6 +2,7 @@ package io.varve.config;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;
+import io.varve.config.properties.TracingProperties;
 import io.varve.tracing.ExemplarContext;
 import io.varve.tracing.SpanExport;
 import io.varve.tracing.Tracing;

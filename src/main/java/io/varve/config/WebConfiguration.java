@@ -1,5 +1,9 @@
 package io.varve.config;
 
+import io.varve.config.properties.LimitsProperties;
+import io.varve.config.properties.StoreProperties;
+import io.varve.config.properties.TransactionProperties;
+import io.varve.config.properties.WatchProperties;
 import io.varve.model.Retention;
 import io.varve.model.history.HoldLimits;
 import io.varve.mvcc.MvccSettings;

@@ -1,7 +1,6 @@
 /**
- * Wires everything: settings as the operator writes them, explicit beans, start and stop. Nothing
- * depends on it. {@code StoreConfiguration} builds the store, and {@code MemoryBudget} adds up the
- * memory that the settings allow.
+ * Wires everything: explicit beans, start and stop. Nothing depends on it. {@code
+ * StoreConfiguration} builds the store.
  */
 @NullMarked
 package io.varve.config;

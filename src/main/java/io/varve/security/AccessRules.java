@@ -51,7 +51,9 @@ public record AccessRules(
     }
   }
 
-  /** Throws {@link AccessException} unless these rules are safe, and logs who has access. */
+  /**
+   * Throws {@link SecuritySettingsException} unless these rules are safe, and logs who has access.
+   */
   public void check() {
     switch (security.mode()) {
       case NONE -> checkAnonymous();
@@ -62,7 +64,7 @@ public record AccessRules(
 
   private void checkJwt() {
     checkNoTokens();
-    new Issuers(security).settings().forEach(this::logIssuer);
+    new TrustedIssuers(security).settings().forEach(this::logIssuer);
   }
 
   private void logIssuer(JwtSettings jwt) {
@@ -83,14 +85,14 @@ public record AccessRules(
     }
   }
 
-  /** Creates the authentication of mode "jwt". Throws {@link AccessException}. */
+  /** Creates the authentication of mode "jwt". Throws {@link SecuritySettingsException}. */
   public AuthenticationManager jwtCallers(IssuerMonitor watch) {
     checkNoTokens();
-    return new Issuers(security).callers(clock, watch);
+    return new TrustedIssuers(security).callers(clock, watch);
   }
 
   /**
-   * Throws {@link AccessException} if callers that have a certificate could not use it.
+   * Throws {@link SecuritySettingsException} if callers that have a certificate could not use it.
    *
    * @param isRequested whether a server asks its clients for certificates
    * @param isInCluster whether other nodes forward requests to this one
@@ -100,12 +102,12 @@ public record AccessRules(
       return;
     }
     if (!isRequested) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "A caller has a certificate-subject, but the server asks for no client certificates.",
           "Turn on TLS with a truststore, and set server.ssl.client-auth to want or need.");
     }
     if (isInCluster && security.forwarders().isEmpty()) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "A caller has a certificate-subject, but no node may forward requests of such callers.",
           "Set varve.security.forwarders.<name> to the subject of each node's certificate.");
     }
@@ -113,9 +115,9 @@ public record AccessRules(
 
   private void checkNoJwt() {
     if (security.jwt() != null || !security.issuers().isEmpty()) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "There are settings below "
-              + (security.jwt() == null ? Issuers.PREFIX : JwtSettings.PREFIX)
+              + (security.jwt() == null ? TrustedIssuers.PREFIX : JwtSettings.PREFIX)
               + ", but varve.security.mode is "
               + modeText()
               + ": nothing would read them.",
@@ -125,7 +127,7 @@ public record AccessRules(
 
   private void checkNoTokens() {
     if (!tokens.isEmpty()) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "There are tokens below varve.security.tokens, but varve.security.mode is "
               + modeText()
               + ": they would have no effect.",
@@ -140,7 +142,7 @@ public record AccessRules(
   private void checkTokens() {
     checkNoJwt();
     if (tokens.isEmpty()) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "varve.security.mode is token, but there is no token: all requests would be refused.",
           "Make one with the command new-token, and add what it prints to the settings.");
     }
@@ -180,8 +182,8 @@ public record AccessRules(
     }
   }
 
-  private static AccessException refusal(Listener listener) {
-    return new AccessException(
+  private static SecuritySettingsException refusal(Listener listener) {
+    return new SecuritySettingsException(
         "varve.security.mode is none, and %s: all clients that can reach it could %s."
             .formatted(listener.where(), listener.risk()),
         ("Set varve.security.mode (VARVE_SECURITY_MODE) to token and give it tokens, or to jwt, or"

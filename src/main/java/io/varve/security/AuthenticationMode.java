@@ -11,7 +11,7 @@ import org.springframework.security.authentication.AuthenticationManager;
  * @param certificates identifies callers that send no token; null where certificates identify none
  */
 public record AuthenticationMode(
-    @Nullable AuthenticationManager manager, @Nullable CertificateCallers certificates) {
+    @Nullable AuthenticationManager manager, @Nullable CertificateAuthenticator certificates) {
   /** Authentication is off. */
   public static final AuthenticationMode NOT_NEEDED = new AuthenticationMode(null, null);
 

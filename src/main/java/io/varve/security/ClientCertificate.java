@@ -16,7 +16,10 @@ public record ClientCertificate(String subject, Instant expiresAt) {
         verified.getSubjectX500Principal().getName(), verified.getNotAfter().toInstant());
   }
 
-  /** Returns the subject that a setting names. Throws {@link AccessException} without the text. */
+  /**
+   * Returns the subject that a setting names. Throws {@link SecuritySettingsException} without the
+   * text.
+   */
   static String parseSubject(String setting, String text) {
     String subject;
     try {
@@ -25,7 +28,7 @@ public record ClientCertificate(String subject, Instant expiresAt) {
       subject = "";
     }
     if (subject.isEmpty()) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " is not a subject such as CN=billing,O=Example.",
           "Copy it from: openssl x509 -noout -subject -nameopt RFC2253 -in client.crt");
     }

@@ -5,15 +5,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Reports whether the keys of all issuers can be fetched. Thread-safe. */
 public final class IssuerMonitor {
-  private final List<IssuerKeys> watched = new CopyOnWriteArrayList<>();
+  private final List<JwksCache> watched = new CopyOnWriteArrayList<>();
 
-  IssuerKeys watch(IssuerKeys keys) {
+  JwksCache watch(JwksCache keys) {
     watched.add(keys);
     return keys;
   }
 
   /** Whether the last fetch from any issuer failed. Never waits for a fetch. */
   public boolean isFailing() {
-    return watched.stream().anyMatch(IssuerKeys::isFailing);
+    return watched.stream().anyMatch(JwksCache::isFailing);
   }
 }

@@ -57,13 +57,13 @@ public record JwtSettings(
   private static final Duration LONGEST_SKEW = Duration.ofMinutes(10);
 
   /**
-   * Throws {@link AccessException} if tokens cannot be verified with these settings, which are
-   * below {@code prefix}.
+   * Throws {@link SecuritySettingsException} if tokens cannot be verified with these settings,
+   * which are below {@code prefix}.
    */
   void check(String prefix) {
     checkKeys(prefix);
     if (audiences.isEmpty() || audiences.stream().anyMatch(String::isBlank)) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting "
               + prefix
               + ".audiences is empty or has an empty value, so tokens that the issuer made"
@@ -71,7 +71,7 @@ public record JwtSettings(
           "Set it to the name that the issuer has for this service.");
     }
     if (algorithms.isEmpty() || !KNOWN_ALGORITHMS.containsAll(algorithms)) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting "
               + prefix
               + ".algorithms is empty or names an algorithm that is not supported. Without a"
@@ -80,12 +80,12 @@ public record JwtSettings(
     }
     if (Stream.of(principalClaim, rolesClaim, prefixesClaim, writePrefixesClaim)
         .anyMatch(String::isBlank)) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "One of the settings of claims below " + prefix + " is blank.",
           "Set it to the name of a claim, or remove it for the default.");
     }
     if (clockSkew.isNegative() || clockSkew.compareTo(LONGEST_SKEW) > 0) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + prefix + ".clock-skew is not between 0 and 10 minutes.",
           "Remove it, and have both machines set their clocks by NTP.");
     }
@@ -95,12 +95,12 @@ public record JwtSettings(
     checkAddress(prefix + ".issuer-uri", issuerUri);
     checkAddress(prefix + ".jwk-set-uri", jwkSetUri);
     if (issuerUri == null && jwkSetUri == null && publicKeyLocation == null) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "varve.security.mode is jwt, but nothing tells whose tokens are meant.",
           "Set " + prefix + ".issuer-uri, or jwk-set-uri, or public-key-location.");
     }
     if (jwkSetUri != null && publicKeyLocation != null) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "Both " + prefix + ".jwk-set-uri and public-key-location are set.",
           "Remove one of them: the keys come from one place.");
     }
@@ -111,7 +111,7 @@ public record JwtSettings(
 
   private static void checkAddress(String property, @Nullable String text) {
     if (text != null && address(text) == null) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + property + " is not the address of a server.",
           "Write it such as https://issuer.example.com/realm.");
     }
@@ -159,18 +159,19 @@ public record JwtSettings(
    * Creates the authentication of callers. Call after {@link #check}; does not contact the issuer
    * yet.
    */
-  JwtCallers callers(String prefix, String idPrefix, InstantSource clock, IssuerMonitor watch) {
+  JwtAuthenticator callers(
+      String prefix, String idPrefix, InstantSource clock, IssuerMonitor watch) {
     Set<JWSAlgorithm> accepted = new HashSet<>();
     algorithms.forEach(name -> accepted.add(JWSAlgorithm.parse(name)));
     URI keys = jwkSetUri == null ? null : URI.create(jwkSetUri);
-    return new JwtCallers(
+    return new JwtAuthenticator(
         publicKeyLocation == null
             ? new JWSVerificationKeySelector<>(
                 accepted,
-                watch.watch(new IssuerKeys(new IssuerFetch(issuerUri, keys), System::nanoTime)))
+                watch.watch(new JwksCache(new JwksFetcher(issuerUri, keys), System::nanoTime)))
             : onlyKey(PublicKeyFile.read(publicKeyLocation, prefix), accepted),
-        new JwtConditions(issuerUri, new HashSet<>(audiences), clockSkew, clock),
-        new JwtPrincipals(this, idPrefix));
+        new JwtClaimsValidator(issuerUri, new HashSet<>(audiences), clockSkew, clock),
+        new JwtPrincipalMapper(this, idPrefix));
   }
 
   /**

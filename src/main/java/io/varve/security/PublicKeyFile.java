@@ -29,8 +29,8 @@ final class PublicKeyFile {
   private PublicKeyFile() {}
 
   /**
-   * Returns the key; throws {@link AccessException} if the file has none that is accepted. The
-   * message names the setting below {@code prefix}.
+   * Returns the key; throws {@link SecuritySettingsException} if the file has none that is
+   * accepted. The message names the setting below {@code prefix}.
    */
   static PublicKey read(String location, String prefix) {
     Matcher pem = PEM.matcher(text(location, prefix));
@@ -64,8 +64,8 @@ final class PublicKeyFile {
     return null;
   }
 
-  private static AccessException refusal(String prefix, String why) {
-    return new AccessException(
+  private static SecuritySettingsException refusal(String prefix, String why) {
+    return new SecuritySettingsException(
         "The file of " + prefix + ".public-key-location " + why + ".",
         "Give it the key of the issuer as PEM: the lines from BEGIN PUBLIC KEY to END PUBLIC KEY.");
   }

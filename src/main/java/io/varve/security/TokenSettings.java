@@ -2,7 +2,7 @@ package io.varve.security;
 
 import io.varve.model.Key;
 import io.varve.security.access.Grant;
-import io.varve.security.access.KeyPrefix;
+import io.varve.security.access.KeyPrefixParser;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;
 import java.time.Instant;
@@ -53,9 +53,10 @@ public record TokenSettings(
           + " setting out where there is no limit.";
 
   /**
-   * Returns one entry for each hash; throws {@link AccessException} if the settings are not valid.
+   * Returns one entry for each hash; throws {@link SecuritySettingsException} if the settings are
+   * not valid.
    */
-  List<KnownToken> toKnownTokens(String name, long maxPrefixBytes) {
+  List<HashedToken> toKnownTokens(String name, long maxPrefixBytes) {
     List<byte[]> hashes = new ArrayList<>();
     if (sha256 != null || certificateSubject == null) {
       hashes.addAll(hashes(setting(name, "sha256")));
@@ -63,7 +64,7 @@ public record TokenSettings(
     if (certificateSubject != null) {
       String subject =
           ClientCertificate.parseSubject(setting(name, "certificate-subject"), certificateSubject);
-      hashes.add(KnownTokens.hashOfSubject(subject));
+      hashes.add(TokenAuthenticator.hashOfSubject(subject));
     }
     Set<Role> roles = parsedRoles(setting(name, "roles"));
     List<Key> prefixes =
@@ -74,7 +75,7 @@ public record TokenSettings(
     Principal owner =
         new Principal("token:" + name, name, Grant.of(roles, prefixes, writePrefixes));
     Instant expiry = expiry(setting(name, "expires-at"));
-    return hashes.stream().map(hash -> new KnownToken(hash, owner, expiry)).toList();
+    return hashes.stream().map(hash -> new HashedToken(hash, owner, expiry)).toList();
   }
 
   /** Describes what the owner may do, for the log. The settings must be valid. */
@@ -98,8 +99,8 @@ public record TokenSettings(
         .toList();
   }
 
-  private static AccessException noHash(String setting) {
-    return new AccessException(
+  private static SecuritySettingsException noHash(String setting) {
+    return new SecuritySettingsException(
         "The setting " + setting + " is not a SHA-256, which has 64 hex digits.", HOW_TO_HASH);
   }
 
@@ -109,7 +110,7 @@ public record TokenSettings(
     }
     byte[] hash = HexFormat.of().parseHex(text);
     if (text.equals(SHA256_OF_NOTHING)) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " is the SHA-256 of nothing, and no token is empty.",
           HOW_TO_HASH);
     }
@@ -118,7 +119,7 @@ public record TokenSettings(
 
   private Set<Role> parsedRoles(String setting) {
     if (roles == null || roles.isEmpty()) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " names no role, so the token could do nothing.",
           "Give it one or more of " + SecurityProperties.ROLES + ".");
     }
@@ -126,7 +127,7 @@ public record TokenSettings(
     for (String name : roles) {
       Role role = Role.of(name);
       if (role == null) {
-        throw new AccessException(
+        throw new SecuritySettingsException(
             "The setting " + setting + " names a role that is not known.",
             "Known are " + SecurityProperties.ROLES + ", in small letters.");
       }
@@ -142,11 +143,11 @@ public record TokenSettings(
       return null;
     }
     if (prefixes.isEmpty()) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " is there, but is empty.", HOW_TO_LIMIT);
     }
     if (roles.stream().noneMatch(Role::isOfKeys)) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " limits a token whose roles are not about keys.",
           "Remove it, or give the token the role reader or writer.");
     }
@@ -155,15 +156,15 @@ public record TokenSettings(
 
   private static Key parsedPrefix(String setting, String text, long maxBytes) {
     try {
-      Key prefix = KeyPrefix.parse(text);
+      Key prefix = KeyPrefixParser.parse(text);
       if (prefix.length() <= maxBytes) {
         return prefix;
       }
     } catch (IllegalArgumentException e) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " has a prefix that " + e.getMessage() + ".", HOW_TO_LIMIT);
     }
-    throw new AccessException(
+    throw new SecuritySettingsException(
         "The setting " + setting + " has a prefix that is longer than any key may be.",
         "Shorten it: a key has up to " + maxBytes + " bytes (varve.limits.key-bytes).");
   }
@@ -177,13 +178,13 @@ public record TokenSettings(
       return;
     }
     if (!roles.contains(Role.WRITER)) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " is for a writer, and the token is none.",
           "Give it the role writer, or remove the setting.");
     }
     if (prefixes != null
         && !writePrefixes.stream().allMatch(key -> prefixes.stream().anyMatch(key::startsWith))) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " has a prefix outside of those that the token may read.",
           "A writer also reads its keys. Add the prefix to the setting prefixes, or remove it.");
     }
@@ -193,7 +194,7 @@ public record TokenSettings(
     try {
       return expiresAt == null ? null : Instant.parse(expiresAt);
     } catch (DateTimeParseException _) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "The setting " + setting + " is not an instant.",
           "Write it in UTC, such as 2027-01-31T00:00:00Z, or remove it.");
     }

@@ -16,24 +16,24 @@ import org.jspecify.annotations.Nullable;
  * @param tokens by name, each with one hash or, while it is rotated, with several
  * @param descriptions what the owner of each may do, for the log; by name
  */
-public record TokenTable(Map<String, List<KnownToken>> tokens, Map<String, String> descriptions) {
+public record TokenTable(Map<String, List<HashedToken>> tokens, Map<String, String> descriptions) {
   /** Limited to these characters, since names go into log lines. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
   /**
-   * Checks tokens in the order of their names; throws {@link AccessException} for the first
-   * mistake.
+   * Checks tokens in the order of their names; throws {@link SecuritySettingsException} for the
+   * first mistake.
    */
   public static TokenTable of(Map<String, TokenSettings> settings, long maxPrefixBytes) {
-    Map<String, List<KnownToken>> tokens = new TreeMap<>();
+    Map<String, List<HashedToken>> tokens = new TreeMap<>();
     Map<String, String> descriptions = new TreeMap<>();
     Map<String, String> names = new HashMap<>();
     new TreeMap<>(settings)
         .forEach(
             (name, written) -> {
               checkName("varve.security.tokens", name);
-              List<KnownToken> known = written.toKnownTokens(name, maxPrefixBytes);
-              for (KnownToken token : known) {
+              List<HashedToken> known = written.toKnownTokens(name, maxPrefixBytes);
+              for (HashedToken token : known) {
                 checkOnlyOne(name, names.put(HexFormat.of().formatHex(token.sha256()), name));
               }
               tokens.put(name, known);
@@ -46,7 +46,7 @@ public record TokenTable(Map<String, List<KnownToken>> tokens, Map<String, Strin
     return tokens.isEmpty();
   }
 
-  public List<KnownToken> all() {
+  public List<HashedToken> all() {
     return tokens.values().stream().flatMap(List::stream).toList();
   }
 
@@ -66,7 +66,7 @@ public record TokenTable(Map<String, List<KnownToken>> tokens, Map<String, Strin
 
   static void checkName(String prefix, String name) {
     if (!NAME.matcher(name).matches()) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "Below " + prefix + " is a name that is none.",
           "Names have up to 64 letters, digits, dots, dashes and underscores, and begin with a"
               + " letter or a digit.");
@@ -76,7 +76,7 @@ public record TokenTable(Map<String, List<KnownToken>> tokens, Map<String, Strin
   /** Rejects one token under two names, since its owner would be ambiguous. */
   private static void checkOnlyOne(String name, @Nullable String other) {
     if (other != null) {
-      throw new AccessException(
+      throw new SecuritySettingsException(
           "varve.security.tokens has the same token under the names %s and %s."
               .formatted(other, name),
           "Remove one of them, or give each a token or a certificate-subject of its own.");

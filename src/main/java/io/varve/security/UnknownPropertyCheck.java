@@ -1,7 +1,7 @@
 package io.varve.security;
 
 import io.varve.settings.KnownSettings;
-import io.varve.settings.WrittenSetting;
+import io.varve.settings.RawSetting;
 import java.util.List;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -14,11 +14,12 @@ public final class UnknownPropertyCheck {
 
   private UnknownPropertyCheck() {}
 
-  /** Throws {@link AccessException} for a key that is not known. */
+  /** Throws {@link SecuritySettingsException} for a key that is not known. */
   public static void check(ConfigurableEnvironment environment) {
-    for (WrittenSetting written : WrittenSetting.in(environment.getPropertySources())) {
+    for (RawSetting written : RawSetting.in(environment.getPropertySources())) {
       if (written.isAtOrBelow(SecurityProperties.PREFIX) && !KNOWN.contains(written)) {
-        throw new AccessException(KNOWN.describeUnknown(written), "Correct or remove it.");
+        throw new SecuritySettingsException(
+            KNOWN.describeUnknown(written), "Correct or remove it.");
       }
     }
   }

@@ -64,7 +64,7 @@ public final class DeprecatedSettings implements EnvironmentPostProcessor, Order
   private static final Logger log = LoggerFactory.getLogger(DeprecatedSettings.class);
 
   /** Returns whether {@code written} is the old name of a renamed or removed setting. */
-  public static boolean contains(WrittenSetting written) {
+  public static boolean contains(RawSetting written) {
     return newName(written) != null || isRemoved(written);
   }
 
@@ -87,7 +87,7 @@ public final class DeprecatedSettings implements EnvironmentPostProcessor, Order
     Set<String> warnings = new LinkedHashSet<>();
     for (PropertySource<?> source : sources.stream().toList()) {
       Map<String, Object> values = new LinkedHashMap<>();
-      for (WrittenSetting written : WrittenSetting.in(List.of(source))) {
+      for (RawSetting written : RawSetting.in(List.of(source))) {
         String name = newName(written);
         if (name != null) {
           Object value = source.getProperty(written.name());
@@ -119,23 +119,23 @@ public final class DeprecatedSettings implements EnvironmentPostProcessor, Order
   }
 
   /** Returns the new name in the form of {@code written}, or null if it was not renamed. */
-  private static @Nullable String newName(WrittenSetting written) {
+  private static @Nullable String newName(RawSetting written) {
     for (Map.Entry<String, String> renamed : RENAMED.entrySet()) {
       String rest = restAfter(renamed.getKey(), written);
       if (rest != null) {
         String name = renamed.getValue();
-        return (written.isVariable() ? WrittenSetting.toVariable(name) : name) + rest;
+        return (written.isVariable() ? RawSetting.toVariable(name) : name) + rest;
       }
     }
     return null;
   }
 
-  private static boolean isRemoved(WrittenSetting written) {
+  private static boolean isRemoved(RawSetting written) {
     return REMOVED.stream().anyMatch(name -> restAfter(name, written) != null);
   }
 
   /** Returns what follows {@code prefix}, as it was written; null if the name is not below it. */
-  private static @Nullable String restAfter(String prefix, WrittenSetting written) {
+  private static @Nullable String restAfter(String prefix, RawSetting written) {
     if (!written.isAtOrBelow("varve")) {
       return null;
     }

@@ -49,7 +49,7 @@ public final class KnownSettings {
   }
 
   /** Returns the type of the setting that {@code written} names, or null if it names none. */
-  public @Nullable Class<?> typeOf(WrittenSetting written) {
+  public @Nullable Class<?> typeOf(RawSetting written) {
     return settings.stream()
         .filter(setting -> setting.isNamedBy(written))
         .map(Setting::type)
@@ -60,14 +60,14 @@ public final class KnownSettings {
   /**
    * Returns whether {@code written} is a setting, or an empty section of YAML that may have some.
    */
-  public boolean contains(WrittenSetting written) {
+  public boolean contains(RawSetting written) {
     return typeOf(written) != null
         || (written.text().isEmpty()
             && settings.stream().anyMatch(setting -> setting.isBelow(written)));
   }
 
   /** Returns a sentence that names an unknown setting and the nearest known one, but no value. */
-  public String describeUnknown(WrittenSetting written) {
+  public String describeUnknown(RawSetting written) {
     String wanted = String.join("", written.elements());
     String nearest =
         settings.stream()
@@ -75,8 +75,7 @@ public final class KnownSettings {
             .min(Comparator.comparingInt(name -> distance(wanted, name.replaceAll("[.-]", ""))))
             .orElseThrow();
     return "The setting %s is not known; the nearest one is %s."
-        .formatted(
-            written.name(), written.isVariable() ? WrittenSetting.toVariable(nearest) : nearest);
+        .formatted(written.name(), written.isVariable() ? RawSetting.toVariable(nearest) : nearest);
   }
 
   /** Returns the Levenshtein distance. */
@@ -99,7 +98,7 @@ public final class KnownSettings {
 
   private record Setting(String name, Class<?> type) {
     /** A variable has an underscore for every dash of the name, or for none. */
-    boolean isNamedBy(WrittenSetting written) {
+    boolean isNamedBy(RawSetting written) {
       return matches(elements(""), written.elements())
           || (written.isVariable() && matches(elements("."), written.elements()));
     }
@@ -113,7 +112,7 @@ public final class KnownSettings {
       return more.isEmpty() || isItem || name.endsWith(ANY); // such a key may have dots
     }
 
-    boolean isBelow(WrittenSetting section) {
+    boolean isBelow(RawSetting section) {
       List<String> own = elements("");
       int length = section.elements().size();
       return length < own.size() && agree(own, section.elements(), length);
@@ -133,7 +132,7 @@ public final class KnownSettings {
     }
 
     /** Returns the name, with the key of a map as {@code written} has it. */
-    String nameFor(WrittenSetting written) {
+    String nameFor(RawSetting written) {
       int key = elements("").indexOf(ANY);
       boolean hasKey = key >= 0 && key < written.elements().size();
       return name.replace(ANY, hasKey ? written.elements().get(key) : "name");

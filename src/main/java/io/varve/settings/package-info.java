@@ -1,4 +1,7 @@
-/** Knows the names of Varve's settings, and finds them in the sources of an environment. */
+/**
+ * Checks and adapts the environment of Spring before anything is bound: unknown, renamed and
+ * removed settings, and the settings of Spring Boot that the API depends on.
+ */
 @NullMarked
 package io.varve.settings;
 

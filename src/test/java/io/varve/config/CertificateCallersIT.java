@@ -7,7 +7,8 @@ import io.varve.FreePorts;
 import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
 import io.varve.security.AccessRules;
-import io.varve.security.KnownTokens;
+import io.varve.security.TestCertificate;
+import io.varve.security.TokenAuthenticator;
 import io.varve.web.TokenFixture;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -179,7 +180,7 @@ final class CertificateCallersIT {
   @Test
   @Timeout(120)
   void watch_endsWhenItsSubjectIsRemoved() throws Exception {
-    KnownTokens known = nodes.getFirst().getBean(KnownTokens.class);
+    TokenAuthenticator known = nodes.getFirst().getBean(TokenAuthenticator.class);
     HttpRequest watch = to(0, "/v1/watch?prefix=orders/&progress=PT1S").build();
     try (Stream<String> lines = billing.send(watch, BodyHandlers.ofLines()).body()) {
       known.replace(List.of());

@@ -8,6 +8,7 @@ import io.varve.RawMessage;
 import io.varve.VarveApplication;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterStatus;
+import io.varve.security.TestCertificate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -11,6 +11,7 @@ import io.varve.cluster.ClusterNode;
 import io.varve.evm.ChainException;
 import io.varve.evm.rpc.TestRpc;
 import io.varve.model.StoreException;
+import io.varve.security.TestCertificate;
 import io.varve.web.Api;
 import io.varve.web.evm.EvmPortFactory;
 import java.io.IOException;

@@ -104,7 +104,7 @@ final class MembersFileIT {
     var second = start(1);
     assertThat(exitCode).as("it serves until all nodes respond").isNotDone();
     var third = start(2);
-    assertThat(exitCode).succeedsWithin(PATIENCE).isEqualTo(ClusterRestart.EXIT_CODE);
+    assertThat(exitCode).succeedsWithin(PATIENCE).isEqualTo(RestartAsCluster.EXIT_CODE);
     var first = start(0);
     awaitMembers(third, 3);
     awaitValue(2);

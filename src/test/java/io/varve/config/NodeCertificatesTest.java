@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.peer.NodeCertificates;
+import io.varve.config.properties.ClusterProperties;
+import io.varve.security.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.varve.VarveApplication;
+import io.varve.security.TestCertificate;
 import io.varve.web.TokenFixture;
 import java.io.IOException;
 import java.net.InetAddress;

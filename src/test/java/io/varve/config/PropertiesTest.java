@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.admission.WriteRules;
+import io.varve.config.properties.BatchProperties;
+import io.varve.config.properties.LimitsProperties;
+import io.varve.config.properties.LogProperties;
+import io.varve.config.properties.StoreProperties;
+import io.varve.config.properties.TransactionProperties;
 import io.varve.jobs.JobIntervals;
 import io.varve.log.LogRetention;
 import io.varve.log.file.DiskLogDirectory;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.clock.StoreClock;
-import io.varve.config.AccessConfiguration;
+import io.varve.config.SecurityConfiguration;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -48,7 +48,7 @@ final class AccessRulesTest {
 
   private static void run(Consumer<AssertableApplicationContext> test, String... settings) {
     new ApplicationContextRunner()
-        .withUserConfiguration(AccessConfiguration.class, Servers.class)
+        .withUserConfiguration(SecurityConfiguration.class, Servers.class)
         .withBean(StoreClock.class, () -> new StoreClock(NOW, System::nanoTime))
         .withPropertyValues(settings)
         .run(test::accept);
@@ -68,20 +68,20 @@ final class AccessRulesTest {
   }
 
   /** What a start would end with, when the context is made or when the rules are checked. */
-  private static AccessException refusal(AssertableApplicationContext context) {
+  private static SecuritySettingsException refusal(AssertableApplicationContext context) {
     Throwable failure = context.getStartupFailure();
     if (failure == null) {
       try {
         context.getBean(AccessRules.class).check();
-      } catch (AccessException e) {
+      } catch (SecuritySettingsException e) {
         return e;
       }
       throw new AssertionError("accepted");
     }
-    while (!(failure instanceof AccessException)) {
+    while (!(failure instanceof SecuritySettingsException)) {
       failure = Objects.requireNonNull(failure.getCause(), "another failure");
     }
-    return (AccessException) failure;
+    return (SecuritySettingsException) failure;
   }
 
   @ParameterizedTest
@@ -137,7 +137,8 @@ final class AccessRulesTest {
     run(
         context -> {
           var analysis =
-              new AccessFailureAnalyzer().analyze(new IllegalStateException(), refusal(context));
+              new SecuritySettingsFailureAnalyzer()
+                  .analyze(new IllegalStateException(), refusal(context));
           assertThat(analysis.getDescription())
               .isEqualTo(
                   "varve.security.mode is none, and server.address is 0.0.0.0, which is not"
@@ -254,7 +255,7 @@ final class AccessRulesTest {
   void hashThatIsNone_isRefusedAndNotPrinted(String hash, CapturedOutput output) {
     run(
         context -> {
-          AccessException refusal = refusal(context);
+          SecuritySettingsException refusal = refusal(context);
           assertThat(refusal)
               .hasMessage(
                   "The setting varve.security.tokens.app.sha256 is not a SHA-256, which has 64 hex"
@@ -300,7 +301,7 @@ final class AccessRulesTest {
   void unknownKey_isRefusedAndItsValueIsNotPrinted(String key) {
     run(
         context -> {
-          AccessException refusal = refusal(context);
+          SecuritySettingsException refusal = refusal(context);
           assertThat(refusal).hasMessageContaining("The setting " + key + " is not known;");
           assertThat(stackTrace(refusal)).doesNotContain("the-token-itself");
         },
@@ -428,7 +429,7 @@ final class AccessRulesTest {
   private static void runWithEnvironment(
       Map<String, String> variables, Consumer<AssertableApplicationContext> test) {
     new ApplicationContextRunner()
-        .withUserConfiguration(AccessConfiguration.class, Servers.class)
+        .withUserConfiguration(SecurityConfiguration.class, Servers.class)
         .withBean(StoreClock.class, () -> new StoreClock(NOW, System::nanoTime))
         .withInitializer(
             context ->
@@ -497,7 +498,8 @@ final class AccessRulesTest {
           assertThat(callers.owner(new ClientCertificate("CN=app,O=Example", now.minusSeconds(1))))
               .isNull();
           var subjectAsToken = new BearerTokenAuthenticationToken("CN=app,O=Example");
-          assertThatThrownBy(() -> context.getBean(KnownTokens.class).authenticate(subjectAsToken))
+          assertThatThrownBy(
+                  () -> context.getBean(TokenAuthenticator.class).authenticate(subjectAsToken))
               .isInstanceOf(InvalidBearerTokenException.class);
         },
         TOKEN_MODE,

@@ -41,7 +41,7 @@ final class JwtSettingsTest {
   private static void assertRefused(String reason, String... lines) {
     assertThat(
             catchThrowableOfType(
-                AccessException.class, () -> settings(lines).check(JwtSettings.PREFIX)))
+                SecuritySettingsException.class, () -> settings(lines).check(JwtSettings.PREFIX)))
         .hasMessageContaining(reason);
   }
 

@@ -32,9 +32,9 @@ final class TokenSettingsTest {
     return settings.toKnownTokens("app", MAX_PREFIX_BYTES).getFirst().owner();
   }
 
-  private static AccessException refusal(TokenSettings settings) {
+  private static SecuritySettingsException refusal(TokenSettings settings) {
     return catchThrowableOfType(
-        AccessException.class, () -> settings.toKnownTokens("app", MAX_PREFIX_BYTES));
+        SecuritySettingsException.class, () -> settings.toKnownTokens("app", MAX_PREFIX_BYTES));
   }
 
   private static KeyRange below(String prefix) {
@@ -43,7 +43,7 @@ final class TokenSettingsTest {
 
   @Test
   void token_hasItsHashItsOwnerAndItsEnd() {
-    KnownToken known =
+    HashedToken known =
         new TokenSettings(
                 List.of(HASH), List.of("metrics"), null, null, "2027-01-31T00:00:00Z", null)
             .toKnownTokens("app", MAX_PREFIX_BYTES)
@@ -59,7 +59,7 @@ final class TokenSettingsTest {
   @Test
   void severalHashes_areOfOneOwner_andOneThatIsWrittenTwiceCountsOnce() {
     String other = HASH.replace(HASH.charAt(0), HASH.charAt(0) == '0' ? '1' : '0');
-    List<KnownToken> known =
+    List<HashedToken> known =
         new TokenSettings(
                 List.of(HASH, other, HASH.toUpperCase(java.util.Locale.ROOT)),
                 List.of("reader"),

@@ -4,7 +4,7 @@ import io.varve.model.AccessErrors;
 import io.varve.model.StoreException;
 import io.varve.security.AuthenticationMode;
 import io.varve.security.CallerAuthentication;
-import io.varve.security.CertificateCallers;
+import io.varve.security.CertificateAuthenticator;
 import io.varve.security.ClientCertificate;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
@@ -97,7 +97,7 @@ public final class AuthenticationFilter implements Filter {
         instanceof CallerAuthentication known) {
       return new Caller(known.caller());
     }
-    CertificateCallers callers = authentication.certificates();
+    CertificateAuthenticator callers = authentication.certificates();
     if (callers == null) {
       return null;
     }

@@ -1,6 +1,6 @@
 package io.varve.web.auth;
 
-import io.varve.security.CertificateCallers;
+import io.varve.security.CertificateAuthenticator;
 import io.varve.security.ClientCertificate;
 import io.varve.web.http.ForwardingHeaders;
 import io.varve.web.http.RequestOrigin;
@@ -27,7 +27,8 @@ public final class ClientCertificateResolver {
   private ClientCertificateResolver() {}
 
   /** Returns the certificate of the caller, or null. A request with other credentials has none. */
-  static @Nullable ClientCertificate of(HttpServletRequest request, CertificateCallers callers) {
+  static @Nullable ClientCertificate of(
+      HttpServletRequest request, CertificateAuthenticator callers) {
     if (request.getHeader(HttpHeaders.AUTHORIZATION) != null
         || RequestOrigin.isCrossOrigin(request)
         || !(request.getAttribute(VERIFIED_CHAIN) instanceof X509Certificate[] chain)

@@ -2,8 +2,8 @@ package io.varve.web.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.security.KnownToken;
-import io.varve.security.KnownTokens;
+import io.varve.security.HashedToken;
+import io.varve.security.TokenAuthenticator;
 import io.varve.security.access.Grant;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;
@@ -93,17 +93,17 @@ final class AccessMatrixIT {
 
   private final Api api;
 
-  AccessMatrixIT(@LocalServerPort int port, @Autowired KnownTokens tokens) {
+  AccessMatrixIT(@LocalServerPort int port, @Autowired TokenAuthenticator tokens) {
     api = new Api(port);
-    List<KnownToken> known = new ArrayList<>();
+    List<HashedToken> known = new ArrayList<>();
     ROLES.forEach((name, role) -> known.add(token(name, role, null)));
     known.add(token("expired", Role.WRITER, Instant.EPOCH));
     known.add(token("expired-admin", Role.ADMIN, Instant.EPOCH));
     tokens.replace(known);
   }
 
-  private static KnownToken token(String name, Role role, @Nullable Instant expiresAt) {
-    return new KnownToken(
+  private static HashedToken token(String name, Role role, @Nullable Instant expiresAt) {
+    return new HashedToken(
         HexFormat.of().parseHex(TokenFixture.sha256("token-of-" + name)),
         new Principal("token:" + name, name, List.of(Grant.everywhere(role))),
         expiresAt);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.security.KnownToken;
-import io.varve.security.KnownTokens;
+import io.varve.security.HashedToken;
+import io.varve.security.TokenAuthenticator;
 import io.varve.security.access.Action;
 import io.varve.security.access.Grant;
 import io.varve.security.access.Principal;
@@ -57,10 +57,10 @@ final class AccessPropertyIT {
   private static final Key FIRST_KEY = Key.copyOf(new byte[] {0});
 
   private final Api api;
-  private final KnownTokens tokens;
+  private final TokenAuthenticator tokens;
   private List<Grant> grants = List.of();
 
-  AccessPropertyIT(@LocalServerPort int port, @Autowired KnownTokens tokens) {
+  AccessPropertyIT(@LocalServerPort int port, @Autowired TokenAuthenticator tokens) {
     api = new Api(port);
     this.tokens = tokens;
   }
@@ -74,9 +74,9 @@ final class AccessPropertyIT {
             token(OTHER, given)));
   }
 
-  private static KnownToken token(String name, List<Grant> given) {
+  private static HashedToken token(String name, List<Grant> given) {
     byte[] hash = HexFormat.of().parseHex(TokenFixture.sha256(name));
-    return new KnownToken(hash, new Principal("token:" + name, name, given), null);
+    return new HashedToken(hash, new Principal("token:" + name, name, given), null);
   }
 
   @BeforeEach

@@ -3,8 +3,8 @@ package io.varve.web.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.Key;
-import io.varve.security.KnownToken;
-import io.varve.security.KnownTokens;
+import io.varve.security.HashedToken;
+import io.varve.security.TokenAuthenticator;
 import io.varve.security.access.Grant;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;
@@ -47,9 +47,9 @@ final class WatchAccessIT {
 
   private final int port;
   private final Api api;
-  private final KnownTokens tokens;
+  private final TokenAuthenticator tokens;
 
-  WatchAccessIT(@LocalServerPort int port, @Autowired KnownTokens tokens) {
+  WatchAccessIT(@LocalServerPort int port, @Autowired TokenAuthenticator tokens) {
     this.port = port;
     this.api = new Api(port);
     this.tokens = tokens;
@@ -60,9 +60,9 @@ final class WatchAccessIT {
     tokens.replace(List.of(token(OWNER, Grant.everywhere(Role.WRITER)), token(CALLER, grants)));
   }
 
-  private static KnownToken token(String name, Grant... grants) {
+  private static HashedToken token(String name, Grant... grants) {
     byte[] hash = HexFormat.of().parseHex(TokenFixture.sha256(name));
-    return new KnownToken(hash, new Principal("token:" + name, name, List.of(grants)), null);
+    return new HashedToken(hash, new Principal("token:" + name, name, List.of(grants)), null);
   }
 
   @BeforeEach

@@ -7,7 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.FreePorts;
-import io.varve.config.EvmProperties;
+import io.varve.config.properties.EvmProperties;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
-import io.varve.security.KnownToken;
-import io.varve.security.KnownTokens;
+import io.varve.security.HashedToken;
+import io.varve.security.TokenAuthenticator;
 import io.varve.security.access.Grant;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;
@@ -49,14 +49,14 @@ final class CallerRateLimitsIT {
   private final int port;
   private final Api api;
 
-  CallerRateLimitsIT(@LocalServerPort int port, @Autowired KnownTokens tokens) {
+  CallerRateLimitsIT(@LocalServerPort int port, @Autowired TokenAuthenticator tokens) {
     this.port = port;
     this.api = new Api(port);
     tokens.replace(List.of(writer(busy), writer(other)));
   }
 
-  private static KnownToken writer(String token) {
-    return new KnownToken(
+  private static HashedToken writer(String token) {
+    return new HashedToken(
         HexFormat.of().parseHex(TokenFixture.sha256(token)),
         new Principal(token, token, List.of(Grant.everywhere(Role.WRITER))),
         null);

@@ -1,0 +1,52 @@
+package io.varve.config;
+
+import io.varve.session.DelegatingTransactionManager;
+import io.varve.session.StoreManager;
+import io.varve.storage.DelegatingStorageService;
+import io.varve.storage.StorageService;
+import io.varve.txn.MvccTransactionManager;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures the beans through which other code uses the store, across restores (ADR 8). */
+@Configuration(proxyBeanMethods = false)
+final class DelegatingBeansConfiguration implements SmartInitializingSingleton {
+  /*
+   * The beans look StoreManager up at their first call. So injecting them does not open the store,
+   * and a bean that the store depends on may inject them without a cycle. The lookup happens at the
+   * end of the start at the latest: on a closed context, it would open the store a second time.
+   */
+  private final ObjectProvider<StoreManager> provider;
+  private volatile @Nullable StoreManager sessions;
+
+  DelegatingBeansConfiguration(ObjectProvider<StoreManager> provider) {
+    this.provider = provider;
+  }
+
+  @Bean
+  MvccTransactionManager mvccTransactionManager() {
+    return new DelegatingTransactionManager(() -> sessions().transactions());
+  }
+
+  @Bean
+  StorageService storageService() {
+    return new DelegatingStorageService(() -> sessions().store().storage());
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    var _ = sessions();
+  }
+
+  private StoreManager sessions() {
+    StoreManager found = sessions;
+    if (found == null) {
+      found = provider.getObject();
+      sessions = found;
+    }
+    return found;
+  }
+}

@@ -1,0 +1,105 @@
+package io.varve.config;
+
+import io.varve.clock.StoreClock;
+import io.varve.cluster.StandaloneMode;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.MembersFile;
+import io.varve.cluster.peer.NodeCertificates;
+import io.varve.config.properties.ClusterProperties;
+import io.varve.config.properties.StoreProperties;
+import io.varve.process.SigtermHandler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.ExitCodeGenerator;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * Stops a single store once its members file lists more nodes, and these are waiting for it. Its
+ * supervisor then starts it again, as the first node of their cluster. Until then it serves alone.
+ */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnProperty(ClusterProperties.MEMBERS_FILE)
+@ConditionalOnBooleanProperty(name = ClusterProperties.ENABLED, havingValue = false)
+@EnableConfigurationProperties(ClusterProperties.class)
+final class RestartAsCluster
+    implements ApplicationListener<ApplicationReadyEvent>, ExitCodeGenerator, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(RestartAsCluster.class);
+
+  /** EX_TEMPFAIL of sysexits.h. A supervisor may not restart a process that has exited with 0. */
+  static final int EXIT_CODE = 75;
+
+  private final ClusterProperties cluster;
+  private final StoreProperties store;
+  private final SslBundles bundles;
+
+  private final ConfigurableApplicationContext context;
+  private final MembersFile file;
+  private final StandaloneMode standalone;
+  private final Thread thread = Thread.ofVirtual().name("varve-members-file").unstarted(this::run);
+  private volatile boolean isRequested;
+
+  /** Read once, since each reading adds a handler to the bundle. Used by the one thread. */
+  private @Nullable NodeCertificates certificates;
+
+  RestartAsCluster(
+      ClusterProperties cluster,
+      StoreProperties store,
+      SslBundles bundles,
+      StoreClock clock,
+      ConfigurableApplicationContext context) {
+    this.cluster = cluster;
+    this.store = store;
+    this.bundles = bundles;
+
+    this.context = context;
+    this.file = cluster.readMembersFile(0);
+    this.standalone = new StandaloneMode(store.dataDir(), file, this::settings, clock);
+  }
+
+  @Override
+  public void onApplicationEvent(ApplicationReadyEvent event) {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      if (!standalone.awaitEnd()) {
+        return;
+      }
+    } catch (InterruptedException _) {
+      return; // the server stops
+    }
+    log.info("Exiting with {}, to be started again as the first node of a cluster", EXIT_CODE);
+    isRequested = true;
+    SigtermHandler.requestShutdown(context);
+  }
+
+  private ClusterSettings settings() {
+    if (store.checkpointToRestore() != null) {
+      throw new IllegalStateException(
+          "A node of a cluster restores no checkpoint: remove varve.restore");
+    }
+    if (certificates == null) {
+      certificates = cluster.certificates(bundles);
+    }
+    return cluster.toSettings(store, file, certificates);
+  }
+
+  @Override
+  public int getExitCode() {
+    return isRequested ? EXIT_CODE : 0;
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,143 @@
+package io.varve.config;
+
+import io.varve.clock.StoreClock;
+import io.varve.config.properties.AuditProperties;
+import io.varve.config.properties.LimitsProperties;
+import io.varve.security.AccessRules;
+import io.varve.security.AccessRules.Listener;
+import io.varve.security.AuditLogFile;
+import io.varve.security.AuthenticationMode;
+import io.varve.security.CertificateAuthenticator;
+import io.varve.security.IssuerMonitor;
+import io.varve.security.SecurityProperties;
+import io.varve.security.SecurityProperties.Mode;
+import io.varve.security.TokenAuthenticator;
+import io.varve.security.TokenReloader;
+import io.varve.security.TokenSettingsReader;
+import io.varve.security.TokenTable;
+import io.varve.security.UnknownPropertyCheck;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
+import org.springframework.boot.actuate.autoconfigure.web.server.ManagementServerProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.security.authentication.ProviderManager;
+
+/** Configures who may use the service. The store opens only after these rules are checked. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties({
+  AuditProperties.class,
+  SecurityProperties.class,
+  LimitsProperties.class,
+  ManagementServerProperties.class
+})
+public final class SecurityConfiguration {
+  @Bean
+  AccessRules accessRules(
+      ConfigurableEnvironment environment,
+      ObjectProvider<SecurityProperties> security,
+      LimitsProperties limits,
+      ServerProperties server,
+      ManagementServerProperties management,
+      StoreClock clock) {
+    UnknownPropertyCheck.check(environment); // before they are bound, which may print them
+    SecurityProperties written = security.getObject();
+    return new AccessRules(
+        written,
+        TokenTable.of(written.tokens(), limits.keyBytes().toBytes()),
+        listeners(server, management, ManagementPortType.get(environment)),
+        clock.system());
+  }
+
+  @Bean
+  AuditLogFile auditLogFile(AuditProperties properties) {
+    return AuditLogFile.open(
+        properties.file(), properties.maxFileSize().toBytes(), properties.maxTotalSize().toBytes());
+  }
+
+  /** The tokens of mode "token"; none in any other mode. */
+  @Bean
+  TokenAuthenticator knownTokens(AccessRules rules, StoreClock clock) {
+    return new TokenAuthenticator(rules.tokens().all(), clock.system());
+  }
+
+  /** Rereads the token settings at an interval in mode "token"; idle in any other mode. */
+  @Bean
+  TokenReloader tokenReload(
+      ConfigurableEnvironment environment,
+      AccessRules rules,
+      TokenAuthenticator tokens,
+      LimitsProperties limits) {
+    Duration interval = rules.security().reloadInterval();
+    boolean isOn = rules.security().mode() == Mode.TOKEN && !interval.isZero();
+    return new TokenReloader(
+        new TokenSettingsReader(environment)::tokens,
+        tokens,
+        rules,
+        limits.keyBytes().toBytes(),
+        isOn ? () -> Thread.sleep(interval) : null);
+  }
+
+  @Bean
+  IssuerMonitor issuerWatch() {
+    return new IssuerMonitor();
+  }
+
+  @Bean
+  AuthenticationMode identification(
+      AccessRules rules,
+      TokenAuthenticator tokens,
+      IssuerMonitor issuers,
+      ServerProperties server,
+      Environment environment) {
+    rules.checkCertificates(
+        asksForCertificates(server.getSsl()),
+        environment.getProperty("varve.cluster.enabled", Boolean.class, false));
+    return switch (rules.security().mode()) {
+      case NONE -> AuthenticationMode.NOT_NEEDED;
+      case TOKEN ->
+          new AuthenticationMode(
+              new ProviderManager(tokens), new CertificateAuthenticator(tokens, rules));
+      case JWT -> new AuthenticationMode(rules.jwtCallers(issuers), null);
+    };
+  }
+
+  private static boolean asksForCertificates(@Nullable Ssl ssl) {
+    return ssl != null
+        && ssl.isEnabled()
+        && (ssl.getClientAuth() == Ssl.ClientAuth.WANT
+            || ssl.getClientAuth() == Ssl.ClientAuth.NEED);
+  }
+
+  private static List<Listener> listeners(
+      ServerProperties server, ManagementServerProperties management, ManagementPortType type) {
+    List<Listener> listeners = new ArrayList<>();
+    listeners.add(
+        new Listener("server.address", server.getAddress(), Ssl.isEnabled(server.getSsl())));
+    if (type == ManagementPortType.DIFFERENT) {
+      // It does not inherit the address of the other server.
+      listeners.add(
+          new Listener(
+              "management.server.address",
+              management.getAddress(),
+              isEncrypted(management, server)));
+    }
+    return listeners;
+  }
+
+  /** Uses the Actuator's own SSL settings, or else the other server's, as Spring Boot does. */
+  private static boolean isEncrypted(
+      ManagementServerProperties management, ServerProperties server) {
+    Ssl own = management.getSsl();
+    return Ssl.isEnabled(own == null ? server.getSsl() : own);
+  }
+}

@@ -1,0 +1,206 @@
+package io.varve.config.properties;
+
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MembersFile;
+import io.varve.cluster.peer.NodeCertificates;
+import io.varve.model.Durability;
+import jakarta.validation.constraints.NotNull;
+import jakarta.validation.constraints.Pattern;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import org.hibernate.validator.constraints.time.DurationMin;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.validation.annotation.Validated;
+
+/**
+ * Settings of a cluster, whose nodes replicate one store. Not bound for a standalone store without
+ * a members file.
+ *
+ * @param enabled whether this node is a member of a cluster
+ * @param name name of the cluster, the same on all members
+ * @param nodeId id of this node among the members
+ * @param members initial members, each as id=host:port; append /port for a different HTTP port
+ * @param membersFile file of members that the leader applies continually; replaces enabled and
+ *     members
+ * @param port port on which this node listens for members; from members by default
+ * @param dir directory of the Raft log; "raft" in varve.data-dir by default
+ * @param electionTimeout how long a follower waits for its leader before starting an election
+ * @param maxLag lag behind the leader above which a node is not ready
+ * @param leaderLease whether the leader serves reads for 100 ms after a majority's confirmation
+ * @param compareInterval how often the leader compares the stores of all nodes; 0 for never
+ * @param stopTimeout how long a stopping node waits for a majority without it
+ * @param sslBundle SSL bundle with which nodes authenticate each other; required beyond loopback
+ * @param allowUnencrypted whether nodes may communicate beyond loopback without an SSL bundle
+ */
+@Validated
+@ConfigurationProperties("varve.cluster")
+public record ClusterProperties(
+    @DefaultValue("false") boolean enabled,
+    @NotNull @Pattern(regexp = "[A-Za-z0-9_.-]{1,64}") @DefaultValue("varve") String name,
+    @NotNull @Pattern(regexp = "[A-Za-z0-9_.-]{1,64}") String nodeId,
+    @DefaultValue List<String> members,
+    @Nullable Path membersFile,
+    @Nullable Integer port,
+    @Nullable Path dir,
+    @NotNull @DurationMin(millis = 50) @DefaultValue("1s") Duration electionTimeout,
+    @NotNull @DurationMin(millis = 1) @DefaultValue("10s") Duration maxLag,
+    @DefaultValue("true") boolean leaderLease,
+    @NotNull @DurationMin @DefaultValue("6h") Duration compareInterval,
+    @NotNull @DurationMin @DefaultValue("0s") Duration stopTimeout,
+    @Nullable String sslBundle,
+    @DefaultValue("false") boolean allowUnencrypted) {
+  public static final String ENABLED = "varve.cluster.enabled";
+  public static final String MEMBERS_FILE = "varve.cluster.members-file";
+
+  private static final java.util.regex.Pattern MEMBER =
+      java.util.regex.Pattern.compile("([A-Za-z0-9_.-]{1,64})=(.+):([0-9]{1,5})(?:/([0-9]{1,5}))?");
+
+  public ClusterSettings toSettings(StoreProperties store, int httpPort, SslBundles bundles) {
+    return membersFile == null
+        ? toSettings(store, parse(members, httpPort), null, certificates(bundles))
+        : toSettings(store, readMembersFile(httpPort), certificates(bundles));
+  }
+
+  public ClusterSettings toSettings(
+      StoreProperties store, MembersFile file, @Nullable NodeCertificates certificates) {
+    return toSettings(store, file.members(), file, certificates);
+  }
+
+  private ClusterSettings toSettings(
+      StoreProperties store,
+      List<Member> all,
+      @Nullable MembersFile file,
+      @Nullable NodeCertificates certificates) {
+    if (store.wal().toDurability() != Durability.SYNC_ON_COMMIT) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.wal.sync",
+          store.wal().sync(),
+          "In a cluster every commit is synced: it must be \"commit\", and varve.wal.enabled"
+              + " true.");
+    }
+    try {
+      return new ClusterSettings(
+          name,
+          nodeId,
+          all,
+          file,
+          port == null ? portOf(nodeId, all) : port,
+          directory(store),
+          electionTimeout,
+          maxLag,
+          leaderLease,
+          compareInterval,
+          certificates == null ? null : certificates.forClusterPort());
+    } catch (IllegalArgumentException e) {
+      throw invalidMembers(all, "In these, " + e.getMessage() + ".");
+    }
+  }
+
+  /** Returns null without an SSL bundle. */
+  public @Nullable NodeCertificates certificates(SslBundles bundles) {
+    return sslBundle == null ? null : certificates(bundles, sslBundle);
+  }
+
+  /** Reads a bundle, and again whenever it is updated. */
+  public static NodeCertificates certificates(SslBundles bundles, String name) {
+    SslBundle bundle = bundles.getBundle(name);
+    var managers = bundle.getManagers();
+    var certificates =
+        new NodeCertificates(
+            bundle.getProtocol(), managers.getKeyManagers()[0], managers.getTrustManagers()[0]);
+    bundles.addBundleUpdateHandler(
+        name,
+        updated -> {
+          var next = updated.getManagers();
+          certificates.rotate(next.getKeyManagers()[0], next.getTrustManagers()[0]);
+        });
+    return certificates;
+  }
+
+  /** Commas or line breaks separate the members in the file. */
+  public MembersFile readMembersFile(int httpPort) {
+    try {
+      return new MembersFile(
+          Objects.requireNonNull(membersFile),
+          text -> parse(List.of(text.strip().split("\\s*[,\\n][,\\s]*", -1)), httpPort));
+    } catch (IOException e) {
+      throw invalidMembers(membersFile, "The file cannot be read: " + e + ".");
+    }
+  }
+
+  private List<Member> parse(List<String> texts, int httpPort) {
+    if (texts.size() % 2 == 0) {
+      throw invalidMembers(
+          texts, "Their number must be odd: one more would make the cluster no safer.");
+    }
+    List<Member> all = texts.stream().map(text -> member(text, httpPort)).toList();
+    if (all.stream().map(Member::id).distinct().count() < all.size()) {
+      throw invalidMembers(texts, "Each member needs an id of its own.");
+    }
+    if (sslBundle == null && !allowUnencrypted) {
+      all.forEach(ClusterProperties::requireLoopback);
+    }
+    return all;
+  }
+
+  private RuntimeException invalidMembers(@Nullable Object value, String reason) {
+    return new InvalidConfigurationPropertyValueException(
+        membersFile == null ? "varve.cluster.members" : MEMBERS_FILE, value, reason);
+  }
+
+  public Path directory(StoreProperties store) {
+    return directory(store, dir == null ? "" : dir.toString());
+  }
+
+  /** The directory of the cluster's log; {@code dir} is empty if it is not set. */
+  public static Path directory(StoreProperties store, String dir) {
+    return dir.isEmpty() ? store.dataDir().resolve("raft") : Path.of(dir);
+  }
+
+  private static int portOf(String node, List<Member> members) {
+    return members.stream()
+        .filter(member -> member.id().equals(node))
+        .mapToInt(member -> member.address().getPort())
+        .findFirst()
+        .orElse(0);
+  }
+
+  private static void requireLoopback(Member member) {
+    String host = member.address().getHostString();
+    InetAddress address = new InetSocketAddress(host, 0).getAddress();
+    if (address == null || !address.isLoopbackAddress()) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.cluster.ssl-bundle",
+          null,
+          ("Node %s is at %s, on another machine, and any client of the nodes can write to the"
+                  + " store. Name an SSL bundle, or set varve.cluster.allow-unencrypted=true in a"
+                  + " closed network.")
+              .formatted(member.id(), host));
+    }
+  }
+
+  private Member member(String text, int httpPort) {
+    Matcher parts = MEMBER.matcher(text.trim());
+    if (!parts.matches()) {
+      throw invalidMembers(text, "A member is written as id=host:port.");
+    }
+    String host = parts.group(2);
+    int http = parts.group(4) == null ? httpPort : Integer.parseInt(parts.group(4));
+    return new Member(
+        parts.group(1),
+        InetSocketAddress.createUnresolved(host, Integer.parseInt(parts.group(3))),
+        host + ":" + http);
+  }
+}

@@ -1,0 +1,218 @@
+package io.varve.config.properties;
+
+import io.varve.evm.ChainSettings;
+import io.varve.evm.EvmMemoryBudget;
+import io.varve.evm.model.Address;
+import io.varve.evm.model.Fork;
+import io.varve.evm.rpc.RpcLimits;
+import io.varve.model.Key;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.Max;
+import jakarta.validation.constraints.Min;
+import jakarta.validation.constraints.NotNull;
+import jakarta.validation.constraints.Pattern;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.hibernate.validator.constraints.time.DurationMax;
+import org.hibernate.validator.constraints.time.DurationMin;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.util.unit.DataSize;
+import org.springframework.validation.annotation.Validated;
+
+/**
+ * Settings of the chain of this service.
+ *
+ * @param enabled whether the service runs a chain of Ethereum contracts
+ * @param chain name of the chain, in its prefix evm/NAME/ and endpoint /v1/evm/NAME
+ * @param chainId chain id with which transactions are signed (EIP-155)
+ * @param fork hard fork: shanghai, cancun, prague or osaka
+ * @param dev whether the chain has publicly known funded accounts and the evm_* methods
+ * @param stateRoot whether the chain maintains a Merkle-Patricia trie, for state roots and
+ *     eth_getProof
+ * @param directWrites whether the key-value API may write the keys of the chain
+ * @param port additional port that serves only JSON-RPC, at the path /
+ * @param balances genesis balances in wei, by address
+ */
+@Validated
+@ConfigurationProperties("varve.evm")
+public record EvmProperties(
+    @DefaultValue("false") boolean enabled,
+    @Pattern(regexp = "[a-z0-9][a-z0-9-]{0,31}") @DefaultValue("main") String chain,
+    @Min(1) @Max(MAX_CHAIN_ID) @DefaultValue("1337") long chainId,
+    @NotNull @DefaultValue("osaka") Fork fork,
+    @DefaultValue("false") boolean dev,
+    @DefaultValue("false") boolean stateRoot,
+    @DefaultValue("false") boolean directWrites,
+    @Min(1) @Max(65_535) @Nullable Integer port,
+    @DefaultValue Map<String, BigInteger> balances,
+    @Valid @DefaultValue Block block,
+    @Valid @DefaultValue Mempool mempool,
+    @Valid @DefaultValue Call call,
+    @Valid @DefaultValue Rpc rpc) {
+
+  /** The largest integer that clients in JavaScript read exactly. */
+  private static final long MAX_CHAIN_ID = (1L << 53) - 1;
+
+  /** Gas bounds the memory of a contract, so it has a bound itself. */
+  private static final long MAX_GAS = 1_000_000_000;
+
+  private static final long TRANSFER_GAS = 21_000;
+
+  /** With balances of so many bits, no sum of them overflows a word. */
+  private static final int BALANCE_BITS = 224;
+
+  private static final String ADDRESS = "0x[0-9a-fA-F]{40}";
+
+  /**
+   * Settings of blocks.
+   *
+   * @param interval time between two blocks; 0 mines each transaction at once
+   * @param maxTransactions maximum transactions of a block
+   * @param gasLimit maximum gas of a block
+   * @param baseFee fixed base fee in wei per gas
+   * @param coinbase address that receives the tips; the zero address by default
+   * @param threads threads that execute a block; by default one per processor, heap permitting
+   */
+  public record Block(
+      @NotNull @DurationMin @DurationMax(days = 1) @DefaultValue("0s") Duration interval,
+      @Min(1) @Max(10_000) @DefaultValue("1000") int maxTransactions,
+      @Min(TRANSFER_GAS) @Max(MAX_GAS) @DefaultValue("60000000") long gasLimit,
+      @Min(0) @DefaultValue("1000000000") long baseFee,
+      @Pattern(regexp = ADDRESS) @Nullable String coinbase,
+      @Min(1) @Max(256) @Nullable Integer threads) {
+
+    ChainSettings.Blocks toSettings(int fittingThreads) {
+      return new ChainSettings.Blocks(
+          interval,
+          maxTransactions,
+          gasLimit,
+          BigInteger.valueOf(baseFee),
+          coinbase == null ? Address.ZERO : Address.parse(coinbase),
+          threads == null ? fittingThreads : threads);
+    }
+  }
+
+  /**
+   * Limits on transactions that wait for a block.
+   *
+   * @param maxCount maximum transactions in the mempool
+   * @param maxBytes maximum bytes of all transactions in the mempool
+   * @param maxPerAccount maximum transactions of one sender in the mempool
+   * @param maxTransactionBytes maximum size of one signed transaction
+   * @param expiry how long a transaction may wait in the mempool
+   */
+  public record Mempool(
+      @Min(1) @DefaultValue("5000") int maxCount,
+      @NotNull @MinDataSize("1KB") @DefaultValue("32MB") DataSize maxBytes,
+      @Min(1) @DefaultValue("256") int maxPerAccount,
+      @NotNull @MinDataSize("1KB") @DefaultValue("128KB") DataSize maxTransactionBytes,
+      @NotNull @DurationMin(seconds = 1) @DurationMax(days = 365) @DefaultValue("3h")
+          Duration expiry) {
+
+    ChainSettings.Pool toSettings() {
+      int eachBytes =
+          LimitsProperties.bounded(
+              "varve.evm.mempool.max-transaction-bytes",
+              maxTransactionBytes,
+              DataSize.ofMegabytes(2));
+      return new ChainSettings.Pool(maxCount, maxBytes.toBytes(), maxPerAccount, eachBytes, expiry);
+    }
+  }
+
+  /**
+   * Limits on calls that read the chain.
+   *
+   * @param gasCap maximum gas of one eth_call, estimate or trace
+   * @param timeout maximum duration of one call or log search
+   * @param maxLogs maximum logs in one result
+   * @param maxLogBytes maximum bytes of the logs in one result
+   */
+  public record Call(
+      @Min(TRANSFER_GAS) @Max(MAX_GAS) @DefaultValue("50000000") long gasCap,
+      @NotNull @DurationMin(millis = 1) @DurationMax(hours = 1) @DefaultValue("5s")
+          Duration timeout,
+      @Min(1) @DefaultValue("10000") int maxLogs,
+      @NotNull @MinDataSize("1KB") @DefaultValue("8MB") DataSize maxLogBytes) {
+
+    ChainSettings.Calls toSettings() {
+      return new ChainSettings.Calls(gasCap, timeout, maxLogs, maxLogBytes.toBytes());
+    }
+  }
+
+  /**
+   * Limits on requests of JSON-RPC.
+   *
+   * @param maxBatch maximum calls in one JSON-RPC request
+   * @param maxRequestBytes maximum size of a JSON-RPC request
+   * @param maxResponseBytes maximum size of a JSON-RPC response, traces included
+   * @param timeout age of a request after which none of its calls starts
+   * @param maxFilters maximum filters of all callers
+   * @param maxFiltersPerCaller maximum filters per caller
+   * @param filterExpiry how long an unused filter is retained
+   */
+  public record Rpc(
+      @Min(1) @Max(10_000) @DefaultValue("1000") int maxBatch,
+      @NotNull @MinDataSize("1KB") @DefaultValue("5MB") DataSize maxRequestBytes,
+      @NotNull @MinDataSize("4KB") @DefaultValue("32MB") DataSize maxResponseBytes,
+      @NotNull @DurationMin(millis = 1) @DurationMax(hours = 1) @DefaultValue("30s")
+          Duration timeout,
+      @Min(0) @DefaultValue("512") int maxFilters,
+      @Min(0) @DefaultValue("128") int maxFiltersPerCaller,
+      @NotNull @DurationMin(seconds = 1) @DurationMax(days = 365) @DefaultValue("5m")
+          Duration filterExpiry) {
+
+    public RpcLimits toLimits() {
+      DataSize max = DataSize.ofGigabytes(1);
+      return new RpcLimits(
+          maxBatch,
+          LimitsProperties.bounded("varve.evm.rpc.max-request-bytes", maxRequestBytes, max),
+          LimitsProperties.bounded("varve.evm.rpc.max-response-bytes", maxResponseBytes, max),
+          timeout,
+          maxFilters,
+          maxFiltersPerCaller,
+          filterExpiry);
+    }
+  }
+
+  public ChainSettings toSettings(int blockThreads) {
+    return new ChainSettings(
+        chain,
+        Key.of("evm/" + chain + "/"),
+        chainId,
+        fork,
+        dev,
+        stateRoot,
+        genesis(),
+        block.toSettings(blockThreads),
+        mempool.toSettings(),
+        call.toSettings());
+  }
+
+  /** Returns how many threads may execute contracts in a heap of {@code heapBytes}. */
+  public EvmMemoryBudget toMemoryBudget(long heapBytes) {
+    return new EvmMemoryBudget(
+        heapBytes, fork, block.gasLimit(), call.gasCap(), rpc.maxResponseBytes().toBytes());
+  }
+
+  private Map<Address, BigInteger> genesis() {
+    Map<Address, BigInteger> genesis = new HashMap<>();
+    balances.forEach(
+        (address, wei) -> {
+          if (!address.matches(ADDRESS) || wei.signum() < 0 || wei.bitLength() > BALANCE_BITS) {
+            throw new FailureAnalyzedException(
+                "varve.evm.balances cannot give " + wei + " wei to " + address + ".",
+                "Name an address of 0x and 40 hex digits, quoted in YAML, and a balance from 0 to"
+                    + " below 2^"
+                    + BALANCE_BITS
+                    + ".");
+          }
+          genesis.put(Address.parse(address), wei);
+        });
+    return genesis;
+  }
+}

@@ -1,0 +1,64 @@
+package io.varve.config.properties;
+
+import io.varve.mirror.MirrorSettings;
+import io.varve.model.Key;
+import io.varve.security.access.KeyPrefixParser;
+import jakarta.validation.Valid;
+import jakarta.validation.constraints.NotEmpty;
+import jakarta.validation.constraints.NotNull;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.validation.annotation.Validated;
+
+/**
+ * Settings of mirrors, which copy ranges of other stores.
+ *
+ * @param mirrors mirrors by name, each with url, prefix, into, token-file, ssl-bundle, enabled,
+ *     overwrite
+ */
+@Validated
+@ConfigurationProperties("varve")
+public record MirrorProperties(@DefaultValue Map<String, @Valid Mirror> mirrors) {
+  /**
+   * The source of one mirror, and where its keys are stored.
+   *
+   * @param url URL of the source, or several URLs of the nodes of a cluster
+   * @param tokenFile file with the token for the source, if it requires one
+   * @param sslBundle name of the SSL bundle (spring.ssl.bundle) to connect with
+   * @param prefix prefix of the keys in the source, as text, or as base64url after "b64:"
+   * @param into prefix of the keys in this store; the same as in the source by default
+   * @param enabled whether the mirror runs; the range stays read-only in any case
+   * @param overwrite whether keys that exist in the range when the mirror starts may be deleted
+   */
+  public record Mirror(
+      @NotEmpty List<URI> url,
+      @Nullable Path tokenFile,
+      @Nullable String sslBundle,
+      @NotNull String prefix,
+      @Nullable String into,
+      @DefaultValue("true") boolean enabled,
+      @DefaultValue("false") boolean overwrite) {
+    public MirrorSettings toSettings(String name) {
+      Key sourcePrefix = key(name, "prefix", prefix);
+      Key localPrefix = into == null ? sourcePrefix : key(name, "into", into);
+      String source = url.stream().map(URI::toString).collect(Collectors.joining(","));
+      return new MirrorSettings(name, source, sourcePrefix, localPrefix, overwrite);
+    }
+
+    private static Key key(String mirror, String setting, String text) {
+      try {
+        return KeyPrefixParser.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new InvalidConfigurationPropertyValueException(
+            "varve.mirrors." + mirror + "." + setting, text, "It " + e.getMessage() + ".");
+      }
+    }
+  }
+}

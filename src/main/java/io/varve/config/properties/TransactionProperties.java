@@ -1,0 +1,94 @@
+package io.varve.config.properties;
+
+import io.varve.txn.TransactionSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.interactive.RegistrySettings;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionLimits;
+import io.varve.txn.options.TransactionOptions;
+import jakarta.validation.constraints.AssertTrue;
+import jakarta.validation.constraints.Min;
+import jakarta.validation.constraints.NotNull;
+import java.time.Duration;
+import org.hibernate.validator.constraints.time.DurationMin;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.util.unit.DataSize;
+import org.springframework.validation.annotation.Validated;
+
+/**
+ * Limits and defaults of transactions.
+ *
+ * @param defaultIsolation isolation level of a transaction whose request sets none
+ * @param timeout how long a transaction may stay open before it is rolled back
+ * @param maxTimeout longest timeout that a client may request
+ * @param maxActive maximum open transactions; as many more may run within single requests
+ * @param maxActivePerCaller maximum open interactive transactions per caller; unlimited by default
+ * @param maxOpenBytes heap for the reads and writes of all open transactions
+ * @param maxOperations maximum reads and writes of one transaction
+ * @param maxBytes maximum bytes of keys and values that one transaction writes
+ * @param maxAttempts maximum attempts of a conflicting request on the server
+ * @param stallTimeout how long a commit waits for a flush or a prioritized transaction
+ * @param commitTimeout how long a commit waits for the log until its outcome is unknown
+ * @param slowThreshold duration above which a transaction is logged as slow; 0 for never
+ */
+@Validated
+@ConfigurationProperties("varve.transaction")
+public record TransactionProperties(
+    @NotNull @DefaultValue("SERIALIZABLE") Isolation defaultIsolation,
+    @NotNull @DurationMin(millis = 1) @DefaultValue("10s") Duration timeout,
+    @NotNull @DurationMin(millis = 1) @DefaultValue("5m") Duration maxTimeout,
+    @Min(1) @DefaultValue("10000") int maxActive,
+    @Nullable @Min(1) Integer maxActivePerCaller,
+    @NotNull @MinDataSize("1B") @DefaultValue("128MB") DataSize maxOpenBytes,
+    @Min(1) @DefaultValue("10000") int maxOperations,
+    @NotNull @MinDataSize("1B") @DefaultValue("16MB") DataSize maxBytes,
+    @Min(1) @DefaultValue("16") int maxAttempts,
+    @NotNull @DurationMin @DefaultValue("5s") Duration stallTimeout,
+    @NotNull @DurationMin(millis = 1) @DefaultValue("30s") Duration commitTimeout,
+    @NotNull @DurationMin @DefaultValue("1s") Duration slowThreshold) {
+
+  /** Ended transactions that are remembered, not counting committed ones. */
+  private static final int MAX_ENDED = 100_000;
+
+  /**
+   * Whether transactions may write by default: a single write cannot ask for another isolation
+   * level.
+   */
+  @AssertTrue(message = "default-isolation must let transactions write: SERIALIZABLE or SNAPSHOT")
+  public boolean isDefaultIsolationForWrites() {
+    return defaultIsolation != Isolation.READ_ONLY;
+  }
+
+  TransactionLimits toLimits(LimitsProperties limits) {
+    return new TransactionLimits(
+        limits.keyBytesAsInt(),
+        limits.valueBytesAsInt(),
+        maxOperations,
+        maxBytes.toBytes(),
+        maxActive);
+  }
+
+  public TransactionSettings toSettings(
+      LimitsProperties limits, AdaptiveBatchSettings batch, Duration syncInterval) {
+    return new TransactionSettings(
+        toLimits(limits), maxAttempts, syncInterval, stallTimeout, commitTimeout, batch);
+  }
+
+  public RegistrySettings toRegistrySettings(Duration keep) {
+    if (maxTimeout.compareTo(timeout) < 0) {
+      throw new InvalidConfigurationPropertyValueException(
+          "varve.transaction.max-timeout",
+          maxTimeout,
+          "It must not be below varve.transaction.timeout, which is " + timeout + ".");
+    }
+    return new RegistrySettings(
+        maxTimeout, maxOpenBytes.toBytes(), keep, MAX_ENDED, commitTimeout, maxActivePerCaller);
+  }
+
+  public TransactionOptions toOptions() {
+    return new TransactionOptions(defaultIsolation, timeout, null, null);
+  }
+}

@@ -1,0 +1,25 @@
+package io.varve.security;
+
+import io.varve.security.access.Principal;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A token that the service accepts, known by its hash.
+ *
+ * @param sha256 the SHA-256 of the token, 32 bytes; for a certificate see {@link
+ *     TokenAuthenticator#hashOfSubject}
+ * @param owner the caller that the token authenticates
+ * @param expiresAt when the token expires, or null for never
+ */
+@SuppressWarnings("ArrayRecordComponent") // compared by hand, in constant time
+public record HashedToken(byte[] sha256, Principal owner, @Nullable Instant expiresAt) {
+  public boolean isExpired(Instant now) {
+    return expiresAt != null && !now.isBefore(expiresAt);
+  }
+
+  @Override
+  public String toString() {
+    return "KnownToken[" + owner + "]";
+  }
+}

@@ -1,0 +1,64 @@
+package io.varve.security;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.oauth2.core.OAuth2Error;
+import org.springframework.security.oauth2.core.OAuth2TokenValidator;
+import org.springframework.security.oauth2.core.OAuth2TokenValidatorResult;
+import org.springframework.security.oauth2.jwt.Jwt;
+
+/**
+ * Validates the claims of a signed token: its issuer, its audience, and its period of validity.
+ *
+ * @param issuer the exact "iss" of valid tokens; null to accept any, where the key identifies the
+ *     issuer
+ * @param audiences the accepted audiences, one of which must be in a token's "aud"
+ * @param skew the tolerated difference between the clocks
+ * @param clock the source of the current time
+ */
+record JwtClaimsValidator(
+    @Nullable String issuer, Set<String> audiences, Duration skew, InstantSource clock)
+    implements OAuth2TokenValidator<Jwt> {
+  JwtClaimsValidator {
+    audiences = Set.copyOf(audiences);
+  }
+
+  @Override
+  public OAuth2TokenValidatorResult validate(Jwt token) {
+    String fault = fault(token);
+    return fault == null
+        ? OAuth2TokenValidatorResult.success()
+        : OAuth2TokenValidatorResult.failure(new OAuth2Error("invalid_token", fault, null));
+  }
+
+  /** Whether a token that expires at {@code end} has expired. */
+  boolean isOver(Instant end) {
+    return !clock.instant().isBefore(end.plus(skew));
+  }
+
+  private @Nullable String fault(Jwt token) {
+    Instant end = token.getExpiresAt();
+    Instant begin = token.getNotBefore();
+    List<String> meant = token.getAudience();
+    if (end == null) {
+      return "the token never expires";
+    }
+    if (isOver(end)) {
+      return "the token has expired";
+    }
+    if (begin != null && clock.instant().isBefore(begin.minus(skew))) {
+      return "the token is not valid yet";
+    }
+    if (issuer != null && !issuer.equals(token.getClaimAsString("iss"))) {
+      return "the token is of another issuer";
+    }
+    return meant == null || Collections.disjoint(meant, audiences)
+        ? "the token is for another audience"
+        : null;
+  }
+}

@@ -1,0 +1,139 @@
+package io.varve.security;
+
+import io.varve.model.Key;
+import io.varve.security.access.Grant;
+import io.varve.security.access.KeyPrefixParser;
+import io.varve.security.access.Principal;
+import io.varve.security.access.Role;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.oauth2.jwt.Jwt;
+import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
+
+/**
+ * Derives a {@link Principal} from the claims of a verified token. A malformed claim makes the
+ * whole token invalid: a part of it could grant more than its issuer meant.
+ *
+ * @param settings the names of the claims
+ * @param idPrefix begins the ids of the callers of this issuer, and no others
+ */
+record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
+  private static final int LONGEST_NAME = 256;
+
+  /**
+   * Returns the owner of the token. Throws {@link InvalidBearerTokenException} if the claims name
+   * no owner or are malformed.
+   */
+  Principal principal(Jwt token) {
+    String name = name(token);
+    List<Key> prefixes = prefixes(token, settings.prefixesClaim());
+    if (prefixes == null && settings.prefixesRequired()) {
+      prefixes = List.of();
+    }
+    List<Key> writePrefixes = within(prefixes, prefixes(token, settings.writePrefixesClaim()));
+    return new Principal(idPrefix + name, name, Grant.of(roles(token), prefixes, writePrefixes));
+  }
+
+  /**
+   * Returns the owner's name. It is written to logs, so it must be one line of visible characters.
+   */
+  private String name(Jwt token) {
+    if (token.getClaims().get(settings.principalClaim()) instanceof String name
+        && !name.isBlank()
+        && name.length() <= LONGEST_NAME
+        && name.codePoints().allMatch(JwtPrincipalMapper::isVisible)) {
+      return name;
+    }
+    throw new InvalidBearerTokenException(
+        "The claim " + settings.principalClaim() + " is not a name fit for a line of a log.");
+  }
+
+  private static boolean isVisible(int character) {
+    return switch (Character.getType(character)) {
+      case Character.CONTROL,
+          Character.FORMAT,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR,
+          Character.SURROGATE,
+          Character.UNASSIGNED ->
+          false;
+      default -> true;
+    };
+  }
+
+  /** Returns the roles that this service knows; others may be meant for other services. */
+  private Set<Role> roles(Jwt token) {
+    String name = settings.rolesClaim();
+    Object claim = find(token.getClaims(), name);
+    List<String> names =
+        claim instanceof String text ? List.of(text.split(" ", -1)) : texts(claim, name);
+    String prefix = Objects.requireNonNullElse(settings.rolesPrefix(), "");
+    Set<Role> roles = EnumSet.noneOf(Role.class);
+    for (String each : names) {
+      Role role = each.startsWith(prefix) ? Role.of(each.substring(prefix.length())) : null;
+      if (role != null) {
+        roles.add(role);
+      }
+    }
+    return roles;
+  }
+
+  /** Returns the key prefixes in a claim, or null if the token does not have the claim. */
+  private static @Nullable List<Key> prefixes(Jwt token, String name) {
+    Object claim = find(token.getClaims(), name);
+    if (claim == null) {
+      return null;
+    }
+    List<Key> prefixes = new ArrayList<>();
+    for (String text : claim instanceof String one ? List.of(one) : texts(claim, name)) {
+      try {
+        prefixes.add(KeyPrefixParser.parse(text));
+      } catch (IllegalArgumentException e) {
+        throw new InvalidBearerTokenException(
+            "A prefix in the claim " + name + " " + e.getMessage());
+      }
+    }
+    return prefixes;
+  }
+
+  /**
+   * Returns the write prefixes that lie within {@code prefixes}: write access includes read access.
+   */
+  private static @Nullable List<Key> within(
+      @Nullable List<Key> prefixes, @Nullable List<Key> writePrefixes) {
+    if (prefixes == null || writePrefixes == null) {
+      return writePrefixes;
+    }
+    return writePrefixes.stream()
+        .filter(key -> prefixes.stream().anyMatch(key::startsWith))
+        .toList();
+  }
+
+  private static List<String> texts(@Nullable Object claim, String name) {
+    if (claim == null) {
+      return List.of();
+    }
+    if (claim instanceof List<?> items && items.stream().allMatch(String.class::isInstance)) {
+      return items.stream().map(String.class::cast).toList();
+    }
+    throw new InvalidBearerTokenException("The claim " + name + " is neither a list nor a text.");
+  }
+
+  /** Returns the claim of this name, or else the nested claim that the dots in the name lead to. */
+  private static @Nullable Object find(Map<?, ?> claims, String name) {
+    Object claim = claims.get(name);
+    if (claim != null) {
+      return claim;
+    }
+    Object place = claims;
+    for (String step : name.split("\\.", -1)) {
+      place = place instanceof Map<?, ?> map ? map.get(step) : null;
+    }
+    return place;
+  }
+}

@@ -1,0 +1,93 @@
+package io.varve.security;
+
+import io.varve.security.access.Principal;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.authentication.AuthenticationProvider;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
+import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
+
+/**
+ * The tokens that the service accepts, which can be replaced while it runs. Only their SHA-256 is
+ * known here, so neither the settings nor a heap dump reveals a token. Thread-safe.
+ *
+ * <p>A plain hash is enough for tokens that are long and random; one that a person made up could be
+ * guessed from it.
+ */
+public final class TokenAuthenticator implements AuthenticationProvider {
+  /** Only cloned, never used itself: looking it up costs more than hashing a token. */
+  private static final MessageDigest SHA256 = newSha256();
+
+  private final InstantSource clock;
+  private volatile List<HashedToken> tokens;
+
+  /** Accepts these tokens until they expire by {@code clock}. */
+  public TokenAuthenticator(List<HashedToken> tokens, InstantSource clock) {
+    this.tokens = List.copyOf(tokens);
+    this.clock = clock;
+  }
+
+  /** Replaces all tokens. Requests that are under way go on. */
+  public void replace(List<HashedToken> others) {
+    tokens = List.copyOf(others);
+  }
+
+  @Override
+  public boolean supports(Class<?> authentication) {
+    return BearerTokenAuthenticationToken.class.isAssignableFrom(authentication);
+  }
+
+  @Override
+  public Authentication authenticate(Authentication shown) {
+    String token = ((BearerTokenAuthenticationToken) shown).getToken();
+    Principal owner = owner(sha256(token.getBytes(StandardCharsets.UTF_8)));
+    if (owner == null) {
+      throw new InvalidBearerTokenException("This token is not known.");
+    }
+    return new CallerAuthentication(owner);
+  }
+
+  /**
+   * Returns the owner of a hash, or null. The time it takes reveals nothing about the known tokens.
+   */
+  @Nullable Principal owner(byte[] presented) {
+    HashedToken found = null;
+    for (HashedToken known : tokens) {
+      if (MessageDigest.isEqual(known.sha256(), presented)) {
+        found = known; // no break: the time must not depend on the match
+      }
+    }
+    return found == null || found.isExpired(clock.instant()) ? null : found.owner();
+  }
+
+  /**
+   * Returns the hash under which the subject of a certificate is known. A subject is public, so no
+   * token may have that hash: the hashed bytes begin with one that UTF-8 never has.
+   */
+  static byte[] hashOfSubject(String subject) {
+    byte[] text = subject.getBytes(StandardCharsets.UTF_8);
+    return sha256(ByteBuffer.allocate(1 + text.length).put((byte) 0xff).put(text).array());
+  }
+
+  private static byte[] sha256(byte[] bytes) {
+    try {
+      return ((MessageDigest) SHA256.clone()).digest(bytes);
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException("that of the JDK can be cloned", e);
+    }
+  }
+
+  private static MessageDigest newSha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+}

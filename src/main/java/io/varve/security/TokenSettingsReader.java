@@ -1,0 +1,64 @@
+package io.varve.security;
+
+import java.util.Map;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.ConfigTreePropertySource;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/**
+ * The configuration files, which can be read again while the service runs. They are the files of
+ * {@code spring.config.location} and similar properties, and their imports, such as the directory
+ * of a Secret.
+ */
+public final class TokenSettingsReader {
+  private static final Bindable<Map<String, TokenSettings>> TOKENS =
+      Bindable.mapOf(String.class, TokenSettings.class);
+
+  private final ConfigurableEnvironment started;
+
+  /** The files from which {@code started} was built. */
+  public TokenSettingsReader(ConfigurableEnvironment started) {
+    this.started = started;
+  }
+
+  /**
+   * Returns the tokens that a start would find now. Throws {@link SecuritySettingsException} for an
+   * unknown access setting, and the exceptions of Spring Boot for files that it cannot read.
+   */
+  public Map<String, TokenSettings> tokens() {
+    ConfigurableEnvironment read = readAgain();
+    UnknownPropertyCheck.check(read);
+    return Binder.get(read).bind(SecurityProperties.PREFIX + ".tokens", TOKENS).orElseGet(Map::of);
+  }
+
+  /**
+   * Reads the files again. Other sources, such as arguments and variables, stay as at the start.
+   */
+  private ConfigurableEnvironment readAgain() {
+    ConfigurableEnvironment read = new StandardEnvironment();
+    MutablePropertySources sources = read.getPropertySources();
+    sources.forEach(source -> sources.remove(source.getName()));
+    for (PropertySource<?> source : started.getPropertySources()) {
+      if (!isOfFile(source)
+          && !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
+        sources.addLast(source);
+      }
+    }
+    ConfigDataEnvironmentPostProcessor.applyTo(read);
+    ConfigurationPropertySources.attach(read);
+    return read;
+  }
+
+  /** Only the configuration files of Spring Boot become sources of these two types. */
+  private static boolean isOfFile(PropertySource<?> source) {
+    return source instanceof OriginTrackedMapPropertySource
+        || source instanceof ConfigTreePropertySource;
+  }
+}

@@ -1,0 +1,145 @@
+package io.varve.config.properties;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.evm.EvmMemoryBudget;
+import io.varve.process.MemoryBudget;
+import io.varve.storage.rocksdb.RocksDbSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+
+/** Tests for {@link SmallMemoryDefaults}. */
+final class SmallMemoryDefaultsTest {
+  private static final long MIB = 1 << 20;
+
+  @ParameterizedTest
+  @CsvSource({"1750, 4096", "2048, 4096", "16384, 65536"})
+  void muchMemory_leavesEveryDefault(long heapMib, long limitMib) {
+    assertThat(SmallMemoryDefaults.fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB)).isEmpty();
+  }
+
+  /** A watcher costs as much as any request in progress, and there may be thousands. */
+  @Test
+  void heapOfAGibibyte_hasFewerWatchers() {
+    Map<String, Object> values = SmallMemoryDefaults.fitting(1024 * MIB, 4096 * MIB, 16_384 * MIB);
+    assertThat(values).containsOnlyKeys("varve.watch.max-watchers");
+    assertThat(bind(WatchProperties.class, "varve.watch", values).maxWatchers()).isEqualTo(2496);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"180, 448", "205, 512", "307, 768", "410, 1024", "614, 1536"})
+  void container_getsASumThatFits(long heapMib, long limitMib) {
+    Map<String, Object> values =
+        SmallMemoryDefaults.fitting(heapMib * MIB, limitMib * MIB, 16_384 * MIB);
+    RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
+    MemoryBudget budget = MemoryBudget.of(engine, heapMib * MIB, limitMib * MIB);
+    assertThat(budget.check().sum()).isLessThanOrEqualTo(limitMib * MIB);
+    assertThat(engine.blockCacheBytes()).isBetween(16 * MIB, 128 * MIB);
+    assertThat(engine.metaWriteBufferBytes()).isBetween(MIB, 4 * MIB);
+    assertThat(engine.blockCacheBytes())
+        .as("pages of the log have room beside the cache")
+        .isLessThanOrEqualTo(MemoryBudget.engineBytes(heapMib * MIB, limitMib * MIB) * 3 / 4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "205, 17913173, 1, 1",
+    "410, 35826346, 1, 3",
+    "1024, 50000000, 2, 8",
+    "16384, 50000000, 16, 16"
+  })
+  void contracts_getGasAndThreadsByTheHeap(long heapMib, long gas, int calls, int ofBlock) {
+    Map<String, Object> values =
+        SmallMemoryDefaults.fitting(heapMib * MIB, 65_536 * MIB, 16_384 * MIB);
+    EvmProperties evm = bind(EvmProperties.class, "varve.evm", values);
+    EvmMemoryBudget memory = evm.toMemoryBudget(heapMib * MIB);
+
+    assertThat(evm.call().gasCap()).isEqualTo(gas);
+    assertThat(memory.callThreads(16)).isEqualTo(calls);
+    assertThat(memory.blockThreads(16)).isEqualTo(ofBlock);
+  }
+
+  @Test
+  void heapOf205Megabytes_isSharedOut() {
+    Map<String, Object> values = SmallMemoryDefaults.fitting(205 * MIB, 512 * MIB, 16_384 * MIB);
+    StoreProperties store = bind(StoreProperties.class, "varve", values);
+    StoreProperties.Flush flush = store.flush();
+    assertThat(store.memtable().maxBytes().toBytes()).isEqualTo(205 * MIB / 10);
+    assertThat(flush.maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
+    assertThat(flush.maxBytes()).isGreaterThan(flush.minBytes());
+    assertThat(store.cache().maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
+    TransactionProperties transaction =
+        bind(TransactionProperties.class, "varve.transaction", values);
+    assertThat(transaction.maxOpenBytes().toBytes()).isEqualTo(205 * MIB / 8);
+    assertThat(bind(BatchProperties.class, "varve.batch", values).maxBytes().toBytes())
+        .isEqualTo(205 * MIB / 64);
+  }
+
+  /**
+   * Half the reserve, which begins where the alarm does, must hold two flushes and a compaction.
+   */
+  @ParameterizedTest
+  @CsvSource({"700", "1024", "4096", "8191", "16384"})
+  void smallDisk_hasRoomForMaintenanceInItsReserve(long diskMib) {
+    Map<String, Object> values =
+        SmallMemoryDefaults.fitting(16_384 * MIB, 65_536 * MIB, diskMib * MIB);
+    long flush = bind(StoreProperties.class, "varve", values).flush().maxBytes().toBytes();
+    RocksDbSettings engine = bind(StoreProperties.class, "varve", values).toEngineSettings();
+    assertThat(2 * flush + 8 * engine.sstTargetBytes()).isLessThanOrEqualTo(diskMib * MIB / 16);
+    assertThat(bind(StoreProperties.class, "varve", values).memtable().maxBytes().toBytes())
+        .isLessThanOrEqualTo(diskMib * MIB / 16)
+        .isGreaterThan(flush);
+  }
+
+  /** A default that is changed in its record must be changed here too. */
+  @Test
+  void defaultsNotGoneAbove_areThoseOfTheSettings() throws IOException {
+    Map<String, String> defaults = new HashMap<>();
+    Path described = Path.of("target", "classes", "META-INF", "spring-configuration-metadata.json");
+    try (InputStream metadata = Files.newInputStream(described)) {
+      for (JsonNode property : new ObjectMapper().readTree(metadata).get("properties")) {
+        defaults.put(property.get("name").asString(), property.path("defaultValue").asString());
+      }
+    }
+    assertThat(defaults.get("varve.watch.max-watchers")).isEqualTo("4096");
+    SmallMemoryDefaults.GAS_DEFAULTS.forEach(
+        (name, gas) -> assertThat(defaults).containsEntry(name, gas.toString()));
+    assertThat(SmallMemoryDefaults.SETTINGS)
+        .allSatisfy(
+            setting ->
+                assertThat(defaults.get(setting.name()))
+                    .as(setting.name())
+                    .isEqualTo(setting.defaultBytes() / MIB + "MB"));
+  }
+
+  @Test
+  void whatSomebodyHasSet_wins() {
+    StandardEnvironment environment = new StandardEnvironment();
+    environment.getSystemProperties().put("varve.memtable.max-bytes", "7MB");
+    try {
+      new SmallMemoryDefaults().postProcessEnvironment(environment, new SpringApplication());
+      assertThat(environment.getProperty("varve.memtable.max-bytes")).isEqualTo("7MB");
+    } finally {
+      environment.getSystemProperties().remove("varve.memtable.max-bytes");
+    }
+  }
+
+  private static <T> T bind(Class<T> type, String prefix, Map<String, Object> values) {
+    var source = new MapConfigurationPropertySource(new HashMap<>(values));
+    return new Binder(source).bindOrCreate(prefix, Bindable.of(type));
+  }
+}

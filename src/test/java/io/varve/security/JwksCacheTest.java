@@ -1,0 +1,159 @@
+package io.varve.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.RemoteKeySourceException;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSelector;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jwt.JWTClaimsSet;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.springframework.security.authentication.AuthenticationServiceException;
+import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
+import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
+
+/** When keys are fetched, by a clock and an issuer that the test moves. */
+final class JwksCacheTest {
+  private static final RSAKey ONE = TestIssuer.rsaKey("one");
+  private static final RSAKey TWO = TestIssuer.rsaKey("two");
+
+  private final List<JWK> offered = new ArrayList<>(List.of(ONE));
+  private long now = -5;
+  private int fetches;
+  private boolean down;
+  private final JwksCache keys = new JwksCache(this::fetch, () -> now);
+
+  private JWKSet fetch() throws IOException {
+    fetches++;
+    if (down) {
+      throw new IOException("down");
+    }
+    return new JWKSet(List.copyOf(offered));
+  }
+
+  private List<JWK> get(String name) throws RemoteKeySourceException {
+    return keys.get(new JWKSelector(new JWKMatcher.Builder().keyID(name).build()), null);
+  }
+
+  private void pass(Duration time) {
+    now += time.toNanos();
+  }
+
+  @Test
+  void keys_areFetchedOnceAndThenKept() throws Exception {
+    assertThat(fetches).isZero();
+    for (int i = 0; i < 10; i++) {
+      assertThat(get("one")).containsExactly(ONE);
+    }
+    assertThat(fetches).isEqualTo(1);
+  }
+
+  @Test
+  void watch_reportsAFailedFetchUntilOneSucceeds() throws Exception {
+    IssuerMonitor watch = new IssuerMonitor();
+    var _ = watch.watch(keys);
+    assertThat(get("one")).containsExactly(ONE);
+    assertThat(watch.isFailing()).isFalse();
+    down = true;
+    pass(Duration.ofMinutes(5));
+    assertThat(get("one")).containsExactly(ONE);
+    assertThat(watch.isFailing()).isTrue();
+    down = false;
+    assertThat(get("one")).containsExactly(ONE);
+    assertThat(watch.isFailing()).isFalse();
+  }
+
+  @Test
+  void newKey_isFound() throws Exception {
+    assertThat(get("one")).containsExactly(ONE);
+    offered.add(TWO);
+    assertThat(get("two")).containsExactly(TWO);
+    assertThat(fetches).isEqualTo(2);
+  }
+
+  @Test
+  void unknownNames_fetchOnlySoOften() throws Exception {
+    for (int i = 0; i < 100; i++) {
+      assertThat(get("nobody-" + i)).isEmpty();
+    }
+    assertThat(fetches).isEqualTo(3);
+    offered.add(TWO);
+    assertThat(get("two")).isEmpty();
+    pass(Duration.ofSeconds(10));
+    assertThat(get("two")).containsExactly(TWO);
+    assertThat(fetches).isEqualTo(4);
+  }
+
+  @Test
+  void keyThatWasTakenBack_isForgottenAfterMinutes() throws Exception {
+    assertThat(get("one")).containsExactly(ONE);
+    offered.clear();
+    pass(Duration.ofMinutes(4));
+    assertThat(get("one")).containsExactly(ONE);
+    pass(Duration.ofMinutes(1));
+    assertThat(get("one")).isEmpty();
+  }
+
+  @Test
+  void issuerThatIsDown_isAskedOnlySoOften() {
+    down = true;
+    for (int i = 0; i < 100; i++) {
+      assertThatThrownBy(() -> get("one")).isInstanceOf(RemoteKeySourceException.class);
+    }
+    assertThat(fetches).isEqualTo(3);
+  }
+
+  @Test
+  void keys_areKeptForAnHourWhileTheIssuerIsDown() throws Exception {
+    assertThat(get("one")).containsExactly(ONE);
+    down = true;
+    pass(Duration.ofMinutes(59));
+    assertThat(get("one")).containsExactly(ONE);
+    pass(Duration.ofMinutes(1));
+    assertThatThrownBy(() -> get("one")).isInstanceOf(RemoteKeySourceException.class);
+    down = false;
+    pass(Duration.ofSeconds(10));
+    assertThat(get("one")).containsExactly(ONE);
+  }
+
+  /** A watch asks again and again whether its token is good, and ends only if that is denied. */
+  @Test
+  void expiredToken_isRefusedThoughTheIssuerIsDown() {
+    Instant end = Instant.EPOCH.plus(Duration.ofHours(2));
+    JwtAuthenticator callers =
+        new JwtAuthenticator(
+            new JWSVerificationKeySelector<>(JWSAlgorithm.RS256, keys),
+            new JwtClaimsValidator(
+                null, Set.of("varve"), Duration.ZERO, () -> Instant.EPOCH.plusNanos(now)),
+            new JwtPrincipalMapper(JwtPrincipalMapperTest.claims("roles", "", true), "jwt:"));
+    JWTClaimsSet claims =
+        new JWTClaimsSet.Builder()
+            .subject("watcher")
+            .audience("varve")
+            .expirationTime(Date.from(end))
+            .build();
+    var token =
+        new BearerTokenAuthenticationToken(TestIssuer.sign(claims, ONE, JWSAlgorithm.RS256));
+    assertThat(callers.authenticate(token).isAuthenticated()).isTrue();
+
+    down = true;
+    pass(Duration.ofMinutes(61));
+    assertThatThrownBy(() -> callers.authenticate(token))
+        .isInstanceOf(AuthenticationServiceException.class);
+    pass(Duration.ofHours(1));
+    assertThatThrownBy(() -> callers.authenticate(token))
+        .isInstanceOf(InvalidBearerTokenException.class);
+  }
+}
