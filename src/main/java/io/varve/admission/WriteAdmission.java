@@ -15,14 +15,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which writes are admitted. Every commit asks it first; the watch over the disk and the
- * engine sets the ruling. Thread-safe.
+ * Decides which writes are admitted. Every commit asks it first; the write monitor sets the policy.
+ * Thread-safe.
  *
  * <p>It acts before the engine is affected: once that has run out of space or stops its writers, it
  * is too late for an orderly refusal.
  */
 public final class WriteAdmission {
-  /** The longest wait for a ruling. If no more come, writers proceed slowly. */
+  /** The longest wait for a policy. If no more come, writers proceed slowly. */
   private static final long LONGEST_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private volatile Period period = new Period(Policy.OPEN, Long.MAX_VALUE);
@@ -50,12 +50,12 @@ public final class WriteAdmission {
     /** Admits all writes without delay. */
     public static final Policy OPEN = delayed(0);
 
-    /** Returns a ruling that admits all writes after a delay. */
+    /** Returns a policy that admits all writes after a delay. */
     public static Policy delayed(long delayNanos) {
       return new Policy(
           Admitted.ALL,
           () -> {
-            throw new IllegalStateException("everything is let in");
+            throw new IllegalStateException("A policy that admits all writes has no refusal.");
           },
           delayNanos);
     }
@@ -66,7 +66,7 @@ public final class WriteAdmission {
     }
   }
 
-  /** The period for which a ruling holds, with the bytes admitted in it. */
+  /** The period for which a policy holds, with the bytes admitted in it. */
   private static final class Period {
     private final Policy policy;
     private final long capacityBytes;
@@ -83,14 +83,15 @@ public final class WriteAdmission {
     }
 
     /**
-     * Whether there is room for {@code more} bytes. The first write of a term is always admitted.
+     * Whether there is capacity for {@code more} bytes. The first write of a period is always
+     * admitted.
      */
     boolean tryReserve(long more) {
       long all = bytes.addAndGet(more);
       return all <= capacityBytes || all == more;
     }
 
-    /** Waits for the end of the term; returns false on timeout. */
+    /** Waits for the end of the period; returns false on timeout. */
     boolean awaitEnd() {
       try {
         return over.await(LONGEST_WAIT_NANOS, TimeUnit.NANOSECONDS);
@@ -102,9 +103,9 @@ public final class WriteAdmission {
   }
 
   /**
-   * Sets the ruling from now on, with a bound on the bytes admitted.
+   * Sets the policy from now on, with a bound on the bytes admitted.
    *
-   * @param capacityBytes how many bytes may be admitted before the next ruling; further writes wait
+   * @param capacityBytes how many bytes may be admitted before the next policy; further writes wait
    *     for it, so that a fast writer cannot fill the disk between two checks
    */
   public void setPolicy(Policy next, long capacityBytes) {
@@ -141,7 +142,7 @@ public final class WriteAdmission {
     }
   }
 
-  /** Returns false if the write must wait for the end of the term. */
+  /** Returns false if the write must wait for the end of the period. */
   private static boolean isAdmitted(WriteSet writes, Period now) {
     Policy policy = now.policy;
     return switch (policy.admitted()) {

@@ -4,9 +4,9 @@ import io.varve.admission.WriteRules.Reading;
 import io.varve.admission.WriteRules.Verdict;
 
 /**
- * The findings of the watch over writes.
+ * The findings of the write monitor.
  *
- * @param verdict which writes are let in, and why not all of them
+ * @param verdict which writes are admitted, and why not all of them
  * @param reading the readings on which the verdict is based
  * @param reserveBytes the space of the disk that must stay free
  * @param maxStoreBytes the size that the store may reach; 0 for no limit

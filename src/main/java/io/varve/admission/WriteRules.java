@@ -5,13 +5,13 @@ import io.varve.model.LimitErrors;
 import java.time.Duration;
 
 /**
- * Decides which writes are let in, by the room on disk and the state of the engine. Pure.
+ * Decides which writes are admitted, by the free disk space and the state of the engine. Pure.
  *
  * @param reserveBytes the bytes that must stay free on the disk, at most an eighth of it
  * @param maxStoreBytes the size that the store may reach; 0 for no limit
- * @param level0Slow files at level 0 from which writers are held up
+ * @param level0Slow files at level 0 from which writers are delayed
  * @param level0Stop files at level 0 from which they are refused
- * @param compactionSlowBytes the bytes waiting for compaction from which writers are held up
+ * @param compactionSlowBytes the bytes waiting for compaction from which writers are delayed
  * @param compactionStopBytes the bytes waiting for compaction from which they are refused
  */
 public record WriteRules(
@@ -22,9 +22,9 @@ public record WriteRules(
     long compactionSlowBytes,
     long compactionStopBytes) {
   /*
-   * Room. What matters is not what is free now, but what will be free once all admitted writes are
-   * on disk: unflushed data is still to come. Below the reserve only deletes are let in, below half
-   * of it nothing; that half is for flushes and a compaction under way, which make room. An alarm
+   * Disk space. What matters is not what is free now, but what will be free once all admitted writes are
+   * on disk: unflushed data is still to come. Below the reserve only deletes are admitted, below half
+   * of it nothing; that half is for flushes and a compaction under way, which free space. An alarm
    * ends by itself a quarter above where it began, so that it does not flutter.
    *
    * A compaction of level 0 takes all of it at once and gives nothing back before it is done. If
@@ -32,11 +32,11 @@ public record WriteRules(
    * as well. Otherwise it fills the disk, together with a flush and another compaction, and the
    * engine fails.
    *
-   * The limit on the size of the store never refuses deletes, since there is still room on disk.
+   * The limit on the size of the store never refuses deletes, since there is still free disk space.
    * Its alarm ends at 85 % of the limit.
    *
    * The engine. A read looks into each file at level 0, and compaction that is too far behind never
-   * catches up. So writers are held up, the longer the more there is to do, and refused in the end.
+   * catches up. So writers are delayed, the longer the more there is to do, and refused in the end.
    * The limits of RocksDB's own stalls lie far above: these would hold up the log, and all at once.
    */
   private static final int CLEAR_NUMERATOR = 5;
@@ -55,7 +55,7 @@ public record WriteRules(
   private static final long LONGEST_DELAY_NANOS = Duration.ofMillis(100).toNanos();
   private static final long STALL_RETRY_MS = 5_000;
 
-  /** Why writes are held up or refused. */
+  /** Why writes are delayed or refused. */
   public enum Alarm {
     NONE,
     /** The disk is nearly full. */
@@ -69,7 +69,7 @@ public record WriteRules(
   /**
    * The readings on which a verdict is based.
    *
-   * @param pendingBytes the bytes that were let in and are still to be written
+   * @param pendingBytes the bytes that were admitted and are still to be written
    * @param level0CompactionBytes the bytes that a compaction of level 0 writes before it frees any
    * @param compactionBytes the bytes waiting for compaction
    */
@@ -85,7 +85,7 @@ public record WriteRules(
   /**
    * A decision on writes.
    *
-   * @param alarm why writes are held up or refused
+   * @param alarm why writes are delayed or refused
    * @param policy what writers are told
    */
   public record Verdict(Alarm alarm, WriteAdmission.Policy policy) {
@@ -98,7 +98,7 @@ public record WriteRules(
   }
 
   /**
-   * Returns how many bytes of writes the disk has room for before the next check, whatever the
+   * Returns how many bytes of writes the disk has space for before the next check, whatever the
    * verdict. Each write is stored in the commit log, in SST files, and once more by a compaction.
    */
   public long capacityBytes(Reading reading) {

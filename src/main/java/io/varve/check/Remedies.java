@@ -23,7 +23,7 @@ record Remedies(List<OfflineVerifier.Result> intact, Path database, boolean isOf
 
   private static final String REPAIR =
       "Delete the file db/SCRUB, if there is one, and start the node. It finds the damage, and"
-          + " takes a copy from another node.";
+          + " copies the store from another node.";
 
   /** The remedy for a store that cannot be used as it is. */
   String replace() {
@@ -69,8 +69,8 @@ record Remedies(List<OfflineVerifier.Result> intact, Path database, boolean isOf
     }
     return isReadable
         ? replace()
-            + " Before that, or instead, start as usual and save the keys with varve export. If"
-            + " some are affected, run it with --end below them, and again with --start above them."
+            + " To save the readable keys first, start as usual and run varve export. If some keys"
+            + " are affected, run it with --end below them, and again with --start above them."
         : replace();
   }
 

@@ -129,9 +129,9 @@ final class StoreCheck {
     return new Finding(
         subject,
         store.stateReason(),
-        "Whatever is missing there. The store opens read-only at revision %s."
+        "The keys of the missing commits. The store opens read-only at revision %s."
             .formatted(store.visible()),
-        "%s Or start once with --varve.recovery.accept-data-loss=true, to go on from revision %s."
+        "%s Or start once with --varve.recovery.accept-data-loss=true, to continue from revision %s."
             .formatted(remedies.replace(), store.visible()));
   }
 
@@ -194,7 +194,7 @@ final class StoreCheck {
 
     @Override
     public void delete(String name) {
-      throw new UnsupportedOperationException("A check changes nothing.");
+      throw new UnsupportedOperationException("varve check is read-only and cannot delete a log.");
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class CommitPipeline {
    * write and one sync for all that has queued up: group commit.
    *
    * So what is visible is a prefix of what is ordered, and what a crash leaves is a prefix too. Two
-   * commits to one key may be in one group: the second is checked against the first, which is in a memtable although it is not logged yet.
+   * commits to one key may be in one batch: the second is checked against the first, which is in a memtable although it is not logged yet.
    *
    * A failed write or sync is never tried again: the kernel may have dropped the pages and would
    * report success for nothing. The store becomes read-only, and all waiting callers are told that
@@ -53,7 +53,7 @@ public final class CommitPipeline {
   /** A commit is overdue when more rounds than this have ended since it was ordered. */
   public static final int ROUNDS_TO_WAIT = 8;
 
-  /** The most bytes that a record takes in addition to its keys, values and outcomes. */
+  /** The most bytes that a record takes in addition to its keys, values and idempotency records. */
   private static final int RECORD_BYTES = 256;
 
   /** A record of a change of state takes less: its longest part is the label of a hold. */
@@ -77,7 +77,7 @@ public final class CommitPipeline {
   /** Commits that are ordered and not settled, in order. */
   private final Queue<CommitTicket> pending = new ConcurrentLinkedQueue<>();
 
-  /** Rounds of the watch that have ended. Written by one thread. */
+  /** Rounds of the commit monitor that have ended. Written by one thread. */
   private volatile long round;
 
   /** Freezes of the active memtable when a flush was last asked for. Guarded by the commit lock. */
@@ -124,7 +124,8 @@ public final class CommitPipeline {
    */
   public void awaitCapacity(Duration timeout) throws InterruptedException {
     state.requireWritable();
-    // Once writes are refused, nothing frees room: waiting writers are let through, to be refused.
+    // Once writes are refused, nothing frees capacity: waiting writers are let through, to be
+    // refused.
     boolean hasCapacity =
         stall.await(() -> memTables.view().bytes() < limits.maxBytes() || !state.isOpen(), timeout);
     state.requireWritable();
@@ -136,17 +137,17 @@ public final class CommitPipeline {
 
   /**
    * Prepares writes for {@link #commit}, as far as that can be done before they have a revision.
-   * The outcomes are kept if and only if the writes are; either may be empty.
+   * The idempotency records are stored if and only if the writes are; either may be empty.
    */
-  public PreparedWrites prepare(WriteSet changes, List<IdempotencyRecord> outcomes) {
-    return PreparedWrites.of(changes, outcomes, limits.largeCommit());
+  public PreparedWrites prepare(WriteSet changes, List<IdempotencyRecord> records) {
+    return PreparedWrites.of(changes, records, limits.largeCommit());
   }
 
   /**
    * Gives a transaction its place in the order and hands it to the log. Returns the ticket to wait
-   * with, or null if {@code attempt} refuses. Throws WRITE_STALL if the commit lock or room in the
-   * log is not available within {@code timeout}, and TRANSACTION_TOO_LARGE if the log cannot take
-   * so large a record.
+   * with, or null if {@code attempt} refuses. Throws WRITE_STALL if the commit lock or capacity in
+   * the log is not available within {@code timeout}, and TRANSACTION_TOO_LARGE if the log cannot
+   * take so large a record.
    *
    * @param id the id of the transaction, or null if clients cannot ask for it
    * @param label what the client calls it, or null
@@ -162,7 +163,7 @@ public final class CommitPipeline {
     if (bytes > log.maxRecordBytes()) {
       throw LimitErrors.tooLarge(
           ErrorCode.TRANSACTION_TOO_LARGE,
-          "The record of the commit",
+          "The commit's log record",
           "bytes large",
           log.maxRecordBytes(),
           bytes);
@@ -189,7 +190,7 @@ public final class CommitPipeline {
       memTables.apply(logged);
       return append(logged, CommitCallbacks.BLIND);
     } catch (RuntimeException | Error e) {
-      becomeReadOnly("Ordering a change failed.", e);
+      becomeReadOnly("Applying a metadata change failed.", e);
       throw e;
     } finally {
       lock.unlock();
@@ -206,11 +207,12 @@ public final class CommitPipeline {
     for (KeyRange range : prepared.deletedRanges()) {
       bytes += WRITE_BYTES + MemTable.estimateBytes(range);
     }
-    for (IdempotencyRecord outcome : prepared.idempotencyRecords()) {
-      bytes += outcome.estimateBytes();
+    for (IdempotencyRecord record : prepared.idempotencyRecords()) {
+      bytes += record.estimateBytes();
     }
     for (Key pending : prepared.changes().appended()) {
-      bytes += WRITE_BYTES + pending.length(); // the final key may be kept as an outcome
+      bytes +=
+          WRITE_BYTES + pending.length(); // the final key may be stored in an idempotency record
     }
     return bytes;
   }
@@ -221,7 +223,7 @@ public final class CommitPipeline {
     }
   }
 
-  /** Takes the commit lock at a moment when the log has room for {@code bytes}. */
+  /** Takes the commit lock at a moment when the log has capacity for {@code bytes}. */
   private void lockWithLogCapacity(long bytes, Duration timeout) throws InterruptedException {
     boolean hasCapacity = false;
     while (!hasCapacity) {
@@ -254,7 +256,7 @@ public final class CommitPipeline {
       return append(commit, attempt);
     } catch (RuntimeException | Error e) {
       // The memtables may hold what the log never gets: nothing may become visible above it.
-      becomeReadOnly("Ordering a commit failed.", e);
+      becomeReadOnly("Applying a commit failed.", e);
       throw e;
     }
   }
@@ -317,7 +319,7 @@ public final class CommitPipeline {
 
     private void leave() {
       CommitTicket first = pending.remove();
-      Invariant.check(first == ticket, "commits are settled in order");
+      Invariant.check(first == ticket, "commits must complete in revision order");
     }
   }
 
@@ -326,7 +328,10 @@ public final class CommitPipeline {
     return pending.size();
   }
 
-  /** Ends a round of the watch, and gives up on overdue commits. Called by one thread at a time. */
+  /**
+   * Ends a round of the commit monitor, and gives up on overdue commits. Called by one thread at a
+   * time.
+   */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
   public void endRound() {
     round++;
@@ -388,13 +393,13 @@ public final class CommitPipeline {
     }
   }
 
-  /** Ends all waits: nothing more will become visible, and no room will be freed. */
+  /** Ends all waits: nothing more will become visible, and no capacity will be freed. */
   public void stop() {
     watermarks.stop();
     stall.freed();
   }
 
-  /** To be called after a flush, and when the log has made room. */
+  /** To be called after a flush, and when the log has freed capacity. */
   public void signalCapacity() {
     stall.freed();
   }

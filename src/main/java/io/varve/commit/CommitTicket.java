@@ -58,7 +58,7 @@ public final class CommitTicket {
     settle(State.FAILED);
   }
 
-  /** Ends the wait, while the commit goes on. */
+  /** Ends the wait, while the commit continues. */
   void giveUp() {
     settle(State.OVERDUE);
   }
@@ -73,8 +73,8 @@ public final class CommitTicket {
   }
 
   /**
-   * Waits, even when interrupted: the commit goes on in any case, and its caller must learn how it
-   * ends. Returns true if it is logged and visible, false if that was not known in time or never
+   * Waits, even when interrupted: the commit continues in any case, and its caller must learn how
+   * it ends. Returns true if it is logged and visible, false if that was not known in time or never
    * will be. Any thread may wait, one at a time.
    */
   public boolean await() {

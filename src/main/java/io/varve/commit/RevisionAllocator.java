@@ -57,7 +57,10 @@ public final class RevisionAllocator {
     commitLock.lock();
     try {
       Invariant.check(
-          handedOut >= lastCommit, "commits lie below the ceiling", handedOut, lastCommit);
+          handedOut >= lastCommit,
+          "the last assigned revision must not be below the last commit",
+          handedOut,
+          lastCommit);
       lastAssigned = handedOut;
       lastCommitted = lastCommit;
       lastTimeMs = lastCommitTimeMs;
@@ -89,11 +92,16 @@ public final class RevisionAllocator {
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
   private void advance() {
-    Invariant.check(commitLock.isHeldByCurrentThread(), "revisions are given out in turn");
+    Invariant.check(
+        commitLock.isHeldByCurrentThread(), "assigning a revision requires the commit lock");
     long revision = lastAssigned + 1;
     if (revision > ceiling) {
       long raised = Math.min(lastAssigned + block, Revision.MAX_VALUE);
-      Invariant.check(raised >= revision, "revisions are exhausted", raised, revision);
+      Invariant.check(
+          raised >= revision,
+          "the next revision must not exceed the largest possible one",
+          raised,
+          revision);
       reservation.accept(raised);
       ceiling = raised;
     }
@@ -108,7 +116,10 @@ public final class RevisionAllocator {
   /** Notes that a record is in a memtable, where later transactions may build on it. */
   void committed(LogRecord logged) {
     Invariant.check(
-        logged.revision() > lastCommitted, "commits rise", lastCommitted, logged.revision());
+        logged.revision() > lastCommitted,
+        "the revisions of commits must increase",
+        lastCommitted,
+        logged.revision());
     lastCommitted = logged.revision();
   }
 

@@ -48,7 +48,7 @@ public final class StoreStateMachine {
     if (isLive()) {
       status =
           new Status(
-              StoreState.FOLLOWING, "It follows another node, which takes the writes.", false);
+              StoreState.FOLLOWING, "This node is a follower; send writes to the leader.", false);
     }
   }
 
@@ -83,7 +83,8 @@ public final class StoreStateMachine {
     switch (now.state()) {
       case OPEN -> {}
       case CLOSED -> throw closed(now);
-      case FOLLOWING -> throw StoreErrors.unavailable("The store takes no writes. " + now.reason());
+      case FOLLOWING ->
+          throw StoreErrors.unavailable("The store does not accept writes. " + now.reason());
       default -> throw StoreErrors.unavailable("The store is read-only. " + now.reason());
     }
   }

@@ -45,7 +45,7 @@ public final class Watermarks {
 
   /** Lets readers see {@code revision}; one thread at a time publishes, in commit order. */
   public void publish(long revision) {
-    Invariant.check(revision > visible, "visible revision must rise", visible, revision);
+    Invariant.check(revision > visible, "the visible revision must increase", visible, revision);
     visible = revision;
     if (durable >= revision) {
       onSettled.run();

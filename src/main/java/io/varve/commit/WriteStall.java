@@ -5,12 +5,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-/** Makes writers wait until there is room for their data. Thread-safe. */
+/** Makes writers wait until there is capacity for their data. Thread-safe. */
 final class WriteStall {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition freed = lock.newCondition();
 
-  /** Waits until there is room. Returns false if there is none within {@code limit}. */
+  /** Waits until there is capacity. Returns false if there is none within {@code limit}. */
   boolean await(BooleanSupplier hasCapacity, Duration limit) throws InterruptedException {
     if (hasCapacity.getAsBoolean()) {
       return true;
@@ -30,7 +30,7 @@ final class WriteStall {
     }
   }
 
-  /** To be called when there may be more room. */
+  /** To be called when there may be more capacity. */
   void freed() {
     lock.lock();
     try {

@@ -188,7 +188,7 @@ public final class ChangeFeed {
     return routed;
   }
 
-  /** Reserves room for an event in the mailbox of a watcher; returns false if there is none. */
+  /** Reserves capacity for an event in the mailbox of a watcher; returns false if there is none. */
   boolean tryReserve(int events, long watcherBytes, long more) {
     if (events >= limits.watcherEvents()
         || (events > 0 && watcherBytes + more > limits.watcherBytes())) {

@@ -55,8 +55,8 @@ public final class FeedEvent {
 
   /** The stores that the commit has passed through, oldest first; empty if it was made here. */
   public List<StoreId> origins() {
-    for (IdempotencyRecord outcome : commit.outcomes()) {
-      MirrorPosition position = MirrorPosition.of(outcome);
+    for (IdempotencyRecord record : commit.outcomes()) {
+      MirrorPosition position = MirrorPosition.of(record);
       if (position != null) {
         return position.origins();
       }

@@ -138,9 +138,10 @@ public final class Watcher implements AutoCloseable {
   }
 
   /**
-   * As {@link #take()}. Events from the mailbox are within the limits of the feed. For those from
-   * the log, {@code hasCapacity} is asked with the heap bytes that this watcher would hold until
-   * the next call. If it refuses, the batch is empty, and the next call reads them again.
+   * Takes the available commits as {@link #take()} does. Events from the mailbox are within the
+   * limits of the feed. For those from the log, {@code hasCapacity} is asked with the heap bytes
+   * that this watcher would hold until the next call. If it refuses, the batch is empty, and the
+   * next call reads them again.
    */
   public Batch take(LongPredicate hasCapacity) {
     releaseTaken();

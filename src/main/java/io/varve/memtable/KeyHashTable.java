@@ -113,7 +113,9 @@ final class KeyHashTable {
         }
         at = (at + 1) & (array.length - 1);
       }
-      Invariant.check(overflow.put(entry.key(), entry) == null, "a key is inserted once");
+      Invariant.check(
+          overflow.put(entry.key(), entry) == null,
+          "a key must be inserted into a memtable only once");
     }
 
     private int home(int hash) {

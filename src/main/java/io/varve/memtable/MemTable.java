@@ -14,8 +14,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of a stretch of the commit order, in the heap: hashed for single keys, sorted on
- * demand.
+ * The versions of consecutive commits, in the heap: hashed for single keys, sorted on demand.
  *
  * <p>One thread at a time applies commits, under the commit lock; any number reads without a lock.
  * Commits are applied when they are ordered, before they are visible: readers never see them, since
@@ -31,7 +30,7 @@ public final class MemTable {
   /** Bytes that a deleted range takes in a log record in addition to its bounds. */
   private static final int LOG_OVERHEAD_BYTES = 24;
 
-  /** Heap that a deleted range takes for each stretch of keys that others divide it into. */
+  /** Heap that a deleted range takes for each fragment that others divide it into. */
   private static final int FRAGMENT_BYTES = 100;
 
   private static final int DEFAULT_CAPACITY = 16;
@@ -71,7 +70,7 @@ public final class MemTable {
 
   /** Gives the versions of a prepared memtable their revision. */
   void stamp(Commit commit) {
-    Invariant.check(isEmpty(), "a memtable is stamped once");
+    Invariant.check(isEmpty(), "a prepared memtable must get its revision only once");
     for (VersionNode node : unstamped) {
       node.revision = commit.revision();
     }
@@ -88,7 +87,7 @@ public final class MemTable {
   void apply(LogRecord logged) {
     Invariant.check(
         logged.revision() > lastRevision,
-        "revisions must rise in a memtable",
+        "revisions must increase within a memtable",
         lastRevision,
         logged.revision());
     // First of all: a check without the lock must not take a memtable for an old one.
@@ -120,8 +119,8 @@ public final class MemTable {
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
   private void addIdempotencyRecords(LogRecord logged) {
     long added = 0;
-    for (IdempotencyRecord outcome : logged.outcomes()) {
-      added += outcome.estimateBytes();
+    for (IdempotencyRecord record : logged.outcomes()) {
+      added += record.estimateBytes();
     }
     bytes += added;
   }

@@ -16,7 +16,10 @@ public record MemTableLimits(long flushBytes, long flushCommits, long maxBytes, 
   public MemTableLimits {
     if (flushBytes < 1 || flushCommits < 1 || maxBytes <= flushBytes || largeCommit < 1) {
       throw new IllegalArgumentException(
-          "Flush thresholds must be positive and lie below the bound of " + maxBytes + " bytes.");
+          ("The flush thresholds (%s bytes, %s commits) and the size of a large commit (%s writes)"
+               + " must be positive, and the byte threshold must be below the memtable limit of %s"
+               + " bytes.")
+              .formatted(flushBytes, flushCommits, largeCommit, maxBytes));
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memtables at one moment. Immutable; the memtables in it go on growing.
+ * The memtables at one moment. Immutable; the memtables in it continue growing.
  *
  * <p>A reader takes a view <em>before</em> it looks into the flushed versions: a memtable leaves
  * the view only after its versions can be read there, so that nothing is missed in between.
@@ -62,7 +62,7 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
   }
 
   /**
-   * Returns a view without the oldest immutable memtable; {@code nowFlushed} replaces the retired
+   * Returns a view without the oldest immutable memtable; {@code nowFlushed} replaces the flushed
    * ones.
    */
   MemTableView dropOldestImmutable(List<MemTable> nowFlushed) {

@@ -12,13 +12,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The MVCC memtable: every version that is not flushed, and, for conflict checks, those that were
- * flushed lately.
+ * The memtables of a store: every version that is not flushed, and, for conflict checks, those that
+ * were flushed lately.
  */
 public final class MemTables {
   /*
-   * A memtable goes through three states. Active: it takes commits. Frozen: a flush writes it
-   * out; readers still need it. Retired: it is flushed, and a transaction that began before its
+   * A memtable goes through three states. Active: it takes commits. Immutable: it is frozen, and a flush writes it
+   * out; readers still need it. Flushed: it is in SST files, but a transaction that began before its
    * last commit is still open, so conflict checks need it. A memtable that is dropped altogether
    * raises the conflict horizon: a transaction below the horizon cannot be checked any more and is told
    * to run again. That also covers a transaction that took its snapshot just before the drop and
@@ -61,16 +61,18 @@ public final class MemTables {
 
   /** Adds a record. Must be called under the commit lock. */
   public void apply(LogRecord logged) {
-    Invariant.check(commitLock.isHeldByCurrentThread(), "commits are applied in turn");
+    Invariant.check(
+        commitLock.isHeldByCurrentThread(), "applying a commit requires the commit lock");
     view.active().apply(logged);
   }
 
   /** Adds a memtable that was prepared for this commit. Must be called under the commit lock. */
   public void insert(MemTable prepared, Commit commit) {
-    Invariant.check(commitLock.isHeldByCurrentThread(), "commits are applied in turn");
+    Invariant.check(
+        commitLock.isHeldByCurrentThread(), "applying a commit requires the commit lock");
     Invariant.check(
         commit.revision() > newestRevision(),
-        "revisions must rise in a memtable",
+        "revisions must increase within a memtable",
         newestRevision(),
         commit.revision());
     prepared.stamp(commit);
@@ -115,7 +117,7 @@ public final class MemTables {
     conflictHorizon = revision;
   }
 
-  /** Freezes the active memtable, unless it is empty, and returns the oldest frozen one. */
+  /** Freezes the active memtable, unless it is empty, and returns the oldest immutable one. */
   public @Nullable MemTable freeze() {
     commitLock.lock();
     try {
@@ -137,7 +139,7 @@ public final class MemTables {
   public void drop(MemTable flushed, long oldestSnapshot) {
     commitLock.lock();
     try {
-      Invariant.check(view.oldestImmutable() == flushed, "memtables are flushed oldest first");
+      Invariant.check(view.oldestImmutable() == flushed, "memtables must be flushed oldest first");
       List<MemTable> candidates = new ArrayList<>(view.flushed().size() + 1);
       candidates.add(flushed);
       candidates.addAll(view.flushed());

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * load does not delay other commits.
  *
  * @param changes the changes, in which keys may lack their revision
- * @param idempotencyRecords the outcomes that are kept with them
+ * @param idempotencyRecords the idempotency records that are stored with them
  * @param memTable the memtable of a large commit, or null
  */
 public record PreparedWrites(
@@ -22,13 +22,13 @@ public record PreparedWrites(
    * Prepares the changes of a commit. {@code large} writes or more, without deleted ranges and
    * appended keys, get a memtable of their own.
    */
-  public static PreparedWrites of(WriteSet changes, List<IdempotencyRecord> outcomes, int large) {
+  public static PreparedWrites of(WriteSet changes, List<IdempotencyRecord> records, int large) {
     boolean isLarge =
         changes.writes().size() >= large
             && changes.appended().isEmpty()
             && changes.deletedRanges().isEmpty();
     return new PreparedWrites(
-        changes, List.copyOf(outcomes), isLarge ? MemTable.prepare(changes.writes()) : null);
+        changes, List.copyOf(records), isLarge ? MemTable.prepare(changes.writes()) : null);
   }
 
   public List<Write> writes() {

@@ -8,12 +8,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges that were deleted in a stretch of the commit order. One thread at a time adds ranges;
+ * The ranges that were deleted by the commits of one memtable. One thread at a time adds ranges;
  * any number read without a lock.
  */
 final class RangeTombstones {
   /*
-   * The keys are divided into stretches that were deleted at the same revisions. To divide one in
+   * The keys are divided into fragments that were deleted at the same revisions. To divide one in
    * two, its upper part is put first: until the lower one is replaced, a reader finds either part
    * where it was before.
    */
@@ -39,7 +39,7 @@ final class RangeTombstones {
 
   /**
    * Adds a range, which must not be empty; {@code revision} must be above all before it. Returns
-   * the number of stretches that it added or replaced.
+   * the number of fragments that it added or replaced.
    */
   int add(KeyRange range, long revision) {
     int fragments = 0;

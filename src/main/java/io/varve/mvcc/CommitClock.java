@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * A clock that shows the time of the newest commit. Stores of a group that have the same commits
+ * A clock that shows the time of the newest commit. Stores of a cluster that have the same commits
  * agree on it, whatever their own clocks say. Written under the commit lock, read by all.
  */
 final class CommitClock implements InstantSource {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Flusher {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
-   * and must not outrun it. Then one synced batch writes the time index, the outcomes, the
+   * and must not outrun it. Then one synced batch writes the time index, the idempotency records, the
    * expiries, and the changes of state. Last come the versions, in one ingestion that has the
    * flushed revision among its first rows. A crash in between leaves the flushed revision where it
    * was, and the next start replays the log from there: every step can be done twice.
@@ -92,7 +92,8 @@ final class Flusher {
    */
   FlushResult flush(LongConsumer prepare) {
     FlushResult result = FlushResult.none(new Revision(flushed));
-    long[] held = registry.held(); // before the freeze, for what is frozen may hold some of these
+    long[] held =
+        registry.held(); // before the freeze, for the frozen memtables may hold some of these
     if (memTables.freeze() != null) {
       List<MemTable> oldestFirst = memTables.view().immutable();
       ImmutableMemTables immutable = new ImmutableMemTables(oldestFirst);
@@ -105,8 +106,7 @@ final class Flusher {
   }
 
   /**
-   * Writes out the immutable memtables of the memtables, all of whose commits are visible and
-   * synced in the log.
+   * Writes out the immutable memtables, all of whose commits are visible and synced in the log.
    *
    * @param held the revisions in use before they were frozen. A hold whose row is written here may
    *     have been released since, and a checkpoint will have the row without the release

@@ -37,7 +37,9 @@ final class LogEventForwarder implements LogListener {
     listener.logSynced(nanos);
   }
 
-  /** Asks for a flush: the heap has the only sound copy of a damaged record that is not flushed. */
+  /**
+   * Asks for a flush: the heap has the only intact copy of a damaged record that is not flushed.
+   */
   @Override
   public void damaged(String segment, long after, long upTo) {
     if (damage.add(upTo)) {

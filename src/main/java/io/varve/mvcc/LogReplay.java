@@ -34,7 +34,7 @@ final class LogReplay {
   private final StoreStateMachine state;
   private final MaintenanceCoordinator maintenance;
 
-  /** Estimated heap bytes at which the memtables are written out before the start goes on. */
+  /** Estimated heap bytes at which the memtables are written out before the start continues. */
   private final long flushThresholdBytes;
 
   /** Leases for holds that may still have to be replayed; null until a flush needs them. */
@@ -77,7 +77,7 @@ final class LogReplay {
 
   /**
    * Passes on the records above the flushed revision: those that {@code read} takes from the log,
-   * then those carried over from the store before.
+   * then those carried over from the previous store.
    */
   private void forEachUnflushed(
       Function<LogCursor, @Nullable LogRecord> read,
@@ -96,7 +96,7 @@ final class LogReplay {
   }
 
   /**
-   * Flushes the memtables only if it is large: no request waits for the first flush after the
+   * Flushes the memtables only if they are large: no request waits for the first flush after the
    * start.
    */
   private void flushIfLarge() {

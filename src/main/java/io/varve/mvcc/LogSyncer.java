@@ -22,7 +22,7 @@ record LogSyncer(
 
   /**
    * Puts every record up to {@code revision} on stable storage here, even if other stores of the
-   * group have it on theirs: a flush must not outrun the log of its own store.
+   * cluster have it on theirs: a flush must not outrun the log of its own store.
    */
   void syncLocally(long revision) {
     if (revision > log.bounds().durable()) {
@@ -35,13 +35,13 @@ record LogSyncer(
     }
   }
 
-  /** Notes the durable revision in the side file, if it moved. One thread at a time. */
+  /** Notes the durable revision in the file SYNCED, if it moved. One thread at a time. */
   void recordSyncedRevision() {
     state.requireLive();
     try {
       syncedFile.raiseTo(log.bounds().durable());
     } catch (RuntimeException | Error e) {
-      commits.becomeReadOnly("Noting how far the log is synced failed.", e);
+      commits.becomeReadOnly("Writing the file SYNCED failed.", e);
       throw e;
     }
   }

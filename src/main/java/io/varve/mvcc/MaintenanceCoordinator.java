@@ -75,7 +75,7 @@ final class MaintenanceCoordinator {
     logSync.syncLocally(revision);
     Invariant.check(
         log.bounds().durable() >= revision,
-        "the log is durable before a flush",
+        "the commit log must be synced before a flush",
         revision,
         log.bounds().durable());
   }

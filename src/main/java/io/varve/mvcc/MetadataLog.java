@@ -24,8 +24,7 @@ final class MetadataLog {
    * Each change is a record of the log, with a revision of its own and in order with the commits,
    * so a store that applies the log is the same store. The record stays in a memtable until a
    * flush writes its row to `meta`, in the synced batch that precedes the flushed revision. It may
-   * be replayed or flushed twice, since it holds the new state and not a difference. The caller is
-   * answered once the record is on stable storage, whatever the durability of commits.
+   * be replayed or flushed twice, since it holds the new state and not a difference. The call returns once the record is on stable storage, whatever the durability of commits.
    */
   static final long STANDALONE = Long.MAX_VALUE;
 
@@ -76,7 +75,7 @@ final class MetadataLog {
 
   /**
    * Makes a change; durable when this returns. Before the first record it is written to {@code
-   * meta} directly, so that the first commit of a new store has revision 1. A store of a group
+   * meta} directly, so that the first commit of a new store has revision 1. A store of a cluster
    * always writes the record, since the others would miss the change.
    */
   void write(MetadataChange change) {
@@ -99,7 +98,7 @@ final class MetadataLog {
   }
 
   /**
-   * The revision from which reads stay the same on all stores of the group: only versions
+   * The revision from which reads stay the same on all stores of the cluster: only versions
    * superseded up to it may go. {@link #STANDALONE} if no other store has to agree.
    */
   long clusterSafePoint() {

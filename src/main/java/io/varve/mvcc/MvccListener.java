@@ -11,7 +11,7 @@ public interface MvccListener {
   /** The memtables have reached a flush threshold. */
   default void flushNeeded() {}
 
-  /** Records were written to the log as one group, which takes {@code bytes} there. */
+  /** Records were written to the log as one batch, which takes {@code bytes} there. */
   default void logWritten(int commits, long bytes) {}
 
   /** The log was synced, alone or after a write; that took {@code nanos}. */

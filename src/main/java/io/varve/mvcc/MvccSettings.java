@@ -13,17 +13,17 @@ import java.time.Duration;
 /**
  * Settings of an {@link MvccStore}.
  *
- * @param directory where the side file lives; the parent of the engine's own directory
+ * @param directory where the file SYNCED lives; the parent of the engine's own directory
  * @param durability what an acknowledged commit has survived
  * @param memTableLimits how large unflushed data may grow
  * @param cacheMaxBytes heap bytes of the read cache
  * @param retention which superseded versions stay
  * @param log how much of the log stays
  * @param acceptDataLoss open for writing although synced commits are missing
- * @param idempotencyLimits how many outcomes of requests may be kept
+ * @param idempotencyLimits how many idempotency records may be stored
  * @param holds how many revisions may be held, and for how long
  * @param revisionBlock revisions reserved at a time; after a crash as many may be skipped
- * @param logs where its log is kept
+ * @param logs the location and replication of the commit log
  */
 public record MvccSettings(
     Path directory,
@@ -39,7 +39,10 @@ public record MvccSettings(
     CommitLogOptions logs) {
   private static final long MEBIBYTE = 1L << 20;
 
-  /** Settings with the default limits of outcomes and holds, and the log in the directory. */
+  /**
+   * Settings with the default limits of idempotency records and holds, and the log in the
+   * directory.
+   */
   public MvccSettings(
       Path directory,
       Durability durability,

@@ -73,8 +73,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A multi-version key-value store over one storage engine and one log: reads the state at any
- * revision that is kept, and flushes, prunes and copies itself. Commits go through {@link
- * #commits()}.
+ * retained revision, and flushes, prunes and copies itself. Commits go through {@link #commits()}.
  *
  * <p>Thread-safe. Lock order: pruning, maintenance, commit lock, the engine.
  */
@@ -227,7 +226,7 @@ public final class MvccStore implements AutoCloseable {
 
   private static LongConsumer reservation(StoreMeta meta, MvccSettings settings) {
     if (settings.isReplica()) {
-      // Revisions that the group has not agreed on were never seen, so the next leader may assign
+      // Revisions that the cluster has not agreed on were never seen, so the next leader may assign
       // them again.
       return _ -> {};
     }
@@ -238,7 +237,7 @@ public final class MvccStore implements AutoCloseable {
   /**
    * Recovers the state from the files, and from what the previous store has left.
    *
-   * @param synced the revision in the side file
+   * @param synced the revision in the file SYNCED
    * @param unwritable why no file may be changed, or null if files may
    */
   void recover(
@@ -246,7 +245,7 @@ public final class MvccStore implements AutoCloseable {
       @Nullable ReopenState before,
       @Nullable StoreException unwritable,
       MvccListener listener) {
-    // A log that is only read is not synced again; the side file says how much of it was.
+    // A log that is only read is not synced again; the file SYNCED says how much of it was.
     watermarks.markDurable(Math.min(synced, commitLog().bounds().last()));
     LogReplay replay =
         new LogReplay(
@@ -370,8 +369,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * As {@link Snapshot#renew}, after all ordered commits, visible or not. The caller must be the
-   * only writer of {@code key}. An expired key is renewed too.
+   * Renews a key as {@link Snapshot#renew} does, after all ordered commits, visible or not. The
+   * caller must be the only writer of {@code key}. An expired key is renewed too.
    */
   public @Nullable Value renewNewest(Key key, long expiresAtMs) {
     return snapshots.renewNewest(key, expiresAtMs);
@@ -484,12 +483,13 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Returns this store as one of a group. Throws {@link IllegalStateException} if its settings name
-   * no group.
+   * Returns this store as a replica in its cluster. Throws {@link IllegalStateException} if its
+   * settings name no cluster.
    */
   public Replica replica() {
     if (!settings.isReplica()) {
-      throw new IllegalStateException("The store is alone.");
+      throw new IllegalStateException(
+          "The store is standalone; only the store of a cluster node has a replica.");
     }
     return new Replica(
         settings,
@@ -537,7 +537,7 @@ public final class MvccStore implements AutoCloseable {
     logSync.sync(watermarks.visible());
   }
 
-  /** Notes the durable revision in the side file, if it moved. One thread at a time. */
+  /** Notes the durable revision in the file SYNCED, if it moved. One thread at a time. */
   public void recordSyncedRevision() {
     logSync.recordSyncedRevision();
   }
@@ -546,7 +546,9 @@ public final class MvccStore implements AutoCloseable {
     return idempotency;
   }
 
-  /** Removes expired outcomes and returns how many; none while the store takes no writes. */
+  /**
+   * Removes expired idempotency records and returns how many; none while the store takes no writes.
+   */
   public int expireIdempotencyRecords() {
     return state.isLive() ? idempotency.expireOverdue() : 0;
   }
@@ -608,9 +610,9 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Makes a copy of the engine's files in {@code directory}, which must not exist yet. Flush and
-   * prune wait until it is made, so everything up to its revision is in SST files, and it needs no
-   * log.
+   * Creates a copy of the engine's files in {@code directory}, which must not exist yet. Flush and
+   * prune wait until it is complete, so everything up to its revision is in SST files, and it needs
+   * no log.
    */
   public CheckpointDescriptor checkpoint(Path directory) {
     return maintenance.betweenSteps(() -> flushAndCopy(directory));
@@ -645,8 +647,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /**
-   * Like {@link #compact}, but rewrites only files of which at least a quarter is removed rows, if
-   * they fit into {@code freeBytes}. Returns the bytes of all SST files afterwards.
+   * Compacts like {@link #compact}, but rewrites only files of which at least a quarter is removed
+   * rows, if they fit into {@code freeBytes}. Returns the bytes of all SST files afterwards.
    */
   public long compactGarbage(long freeBytes) {
     compacting(() -> garbage.compact(freeBytes));
@@ -663,7 +665,7 @@ public final class MvccStore implements AutoCloseable {
     }
   }
 
-  /** Bytes of the outcomes and expiries that were removed since the store was opened. */
+  /** Bytes of the idempotency records and expiries that were removed since the store was opened. */
   public long removedMetaBytes() {
     return idempotency.expiredBytes() + expiries.removedBytes();
   }
@@ -741,7 +743,7 @@ public final class MvccStore implements AutoCloseable {
 
   /**
    * Makes a standalone store read-only for good if its engine has met a damaged file, and returns
-   * whether it has. Reopening would not cure that. A node of a cluster goes on until it is
+   * whether it has. Reopening would not cure that. A node of a cluster continues until it is
    * repaired, and damage to the log does not count, since flushed records are redundant.
    */
   public boolean stopIfDamaged() {
@@ -750,13 +752,18 @@ public final class MvccStore implements AutoCloseable {
       return false;
     }
     if (state.stayReadOnly(damage.detail())) {
-      log.error("The store stays read-only. {}", damage.getMessage());
+      log.error(
+          "The store is read-only until its corrupt file is repaired. {}", damage.getMessage());
       commits.stop();
       commits.awaitSettled();
       try {
         logSync.sync(watermarks.visible()); // no flush will follow
       } catch (StoreException e) {
-        log.error("Commits above revision {} may be lost at the next start.", durable(), e);
+        log.error(
+            "Cannot sync the commit log; commits above revision {} may be lost at the next start."
+                + " Check the disk.",
+            durable(),
+            e);
       }
     }
     return true;
@@ -823,7 +830,7 @@ public final class MvccStore implements AutoCloseable {
       closeEngine(); // first, so that a flush or prune under way ends at its next call
     } finally {
       maintenance.exclusively(
-          () -> Invariant.check(!state.isLive(), "an abandoned store takes no writes"));
+          () -> Invariant.check(!state.isLive(), "an abandoned store must not accept writes"));
       openedLog.close();
     }
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RangeDeleteExpander {
   /*
    * Deleting a range costs one record, however many keys are in it. The flush pays for them: it
-   * steps over the flushed keys of the range and writes, for each live one, the tombstone that a
+   * scans the flushed keys of the range and writes, for each live one, the tombstone that a
    * delete of this key would have brought. So nothing but the memtables and the log knows of ranges.
    *
    * The read cache gets the tombstones before the rows are ingested. That is early, but correct:

@@ -16,9 +16,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as one of a group of replicas. It follows a leader, whose records it applies, until it is
- * told to lead. A store that has led is opened again before it follows, since it may hold commits
- * that the group never agreed on. Used by one thread at a time unless a method says otherwise.
+ * A store in its role as a replica in a cluster. It follows a leader, whose records it applies,
+ * until it is told to lead. A store that has led is opened again before it follows, since it may
+ * hold commits that the cluster never agreed on. Used by one thread at a time unless a method says
+ * otherwise.
  */
 public final class Replica {
   private final MvccSettings settings;
@@ -119,7 +120,7 @@ public final class Replica {
 
   /**
    * Puts the retention in force and releases expired holds, as a new leader must. Waits for the
-   * group; used while the store leads.
+   * cluster; used while the store leads.
    */
   public void initializeLeader() {
     metadataLog.applyRetention(settings.retention());
@@ -127,8 +128,8 @@ public final class Replica {
   }
 
   /**
-   * Lets the stores of the group drop what the retention does not keep, if that is more than they
-   * may drop already. Waits for the group; used while the store leads.
+   * Lets the stores of the cluster drop what the retention does not keep, if that is more than they
+   * may drop already. Waits for the cluster; used while the store leads.
    *
    * @param atMost the {@link #oldestRead} of the other stores
    */
@@ -155,14 +156,14 @@ public final class Replica {
   }
 
   /**
-   * Notes the position of this store in the log of the group, on stable storage; every copy of the
-   * store includes it. The store must have flushed everything before the position. Thread-safe.
+   * Stores the position of this store in the Raft log, on stable storage; every copy of the store
+   * includes it. The store must have flushed everything before the position. Thread-safe.
    */
   public void storePosition(byte[] position) {
     meta.writePosition(position);
   }
 
-  /** Forgets the position, on stable storage: the store is no longer the one of a group. */
+  /** Deletes the position, on stable storage: the store is no longer part of a cluster. */
   public void deletePosition() {
     meta.deletePosition();
   }

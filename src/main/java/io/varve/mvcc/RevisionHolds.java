@@ -164,7 +164,7 @@ public final class RevisionHolds {
     requireTtl(ttl);
     writing.lock();
     try {
-      Invariant.check(!entries.containsKey(id), "no two holds have the same id");
+      Invariant.check(!entries.containsKey(id), "hold ids must be unique");
       requireCapacity();
       Instant now = now();
       SnapshotRegistry.Lease lease = register.apply(revision);
@@ -186,7 +186,8 @@ public final class RevisionHolds {
   }
 
   /**
-   * Throws REVISION_PRUNED if another store of the group may have dropped versions of the revision.
+   * Throws REVISION_PRUNED if another store of the cluster may have dropped versions of the
+   * revision.
    */
   private void requireRetainedByCluster(SnapshotRegistry.Lease lease) {
     long safePoint = metadataLog.clusterSafePoint();
@@ -200,9 +201,9 @@ public final class RevisionHolds {
   }
 
   /**
-   * Lets the stores of the group drop versions that were superseded up to {@code upTo}. Takes turns
-   * with changes of holds, since the group cannot keep an older revision for a later hold. Returns
-   * the revision of the log record.
+   * Lets the stores of the cluster drop versions that were superseded up to {@code upTo}. Is
+   * serialized with changes of holds, since the cluster cannot keep an older revision for a later
+   * hold. Returns the revision of the log record.
    */
   long raiseSafePoint(long upTo) {
     writing.lock();

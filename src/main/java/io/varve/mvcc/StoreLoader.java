@@ -41,13 +41,13 @@ final class StoreLoader {
       loss.requireNoLoss(); // the node takes a copy from another
     }
     boolean isOther = before == null || !before.storeId().equals(id);
-    // In a group, the others have what this store promised, and what they lack was never seen.
+    // In a cluster, the others have what this store promised, and what they lack was never seen.
     ReopenState left = isOther || isReplica ? null : before;
     if (left != null && unwritable == null) {
       meta.probe(); // what has failed may fail again, and should do so here
     }
     SyncedRevisionFile synced = new SyncedRevisionFile(settings.directory(), id);
-    // After a restore, the side file is that of the store before.
+    // After a restore, the file SYNCED is that of the previous store.
     Consumer<String> warning = meta.log().isCreated() ? listener::harmlessDamage : _ -> {};
     long syncedRevision = isReplica ? 0 : synced.read(warning); // a cluster has what it vouches for
     LogEventForwarder events = new LogEventForwarder(listener);

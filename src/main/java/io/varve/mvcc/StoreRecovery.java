@@ -47,9 +47,9 @@ record StoreRecovery(
     IdempotencyTable idempotency) {
   /** Unless the operator has to decide on a loss, asks for a reopening, which may write again. */
   void recoverReadOnly(StoreException unwritable, MvccListener listener) {
-    boolean isIsTransient = plan.readOnlyReason() == null && state.failed(unwritable.detail());
+    boolean isTransient = plan.readOnlyReason() == null && state.failed(unwritable.detail());
     recover();
-    if (isIsTransient) {
+    if (isTransient) {
       listener.becameReadOnly(unwritable.detail(), unwritable);
     }
   }
@@ -61,8 +61,8 @@ record StoreRecovery(
     long safePoint = Math.min(safePointOnDisk(), plan.recovered());
     long metadataEnd = new TimeIndex(storage).lastRevision();
     if (metadataEnd < flushed) {
-      safePoint =
-          Math.max(safePoint, flushed); // a read by time or by a hold could be wrong below it
+      // A read by time or by a hold could be wrong below the flushed revision.
+      safePoint = Math.max(safePoint, flushed);
     }
     registry.raiseSafePoint(safePoint);
     if (settings.isReplica()) {
@@ -83,13 +83,13 @@ record StoreRecovery(
     revisions.startAt(plan.lastAssigned(), plan.recovered(), log.bounds().lastTimeMs());
     if (state.isOpen()) {
       if (meta().position() != null) {
-        meta().deletePosition(); // the group will not have what is written here
+        meta().deletePosition(); // the cluster will not have what is written here
       }
       noteLoss();
       metadataLog.applyRetention(settings.retention());
     }
     if (settings.isReplica()) {
-      watermarks.markDurable(plan.recovered()); // the group had it before this store did
+      watermarks.markDurable(plan.recovered()); // the cluster had it before this store did
     } else {
       // The release of a hold may be among the records that are missing.
       holds.releaseInvalid(plan.recovered(), plan.isDamaged() ? safePoint : 0);
@@ -120,7 +120,7 @@ record StoreRecovery(
   /** Notes on disk which revisions were lost, before the store writes again. */
   private void noteLoss() {
     if (plan.lost() != null) {
-      // The side file, which is about to be lowered, may be all that names the highest assigned
+      // The file SYNCED, which is about to be lowered, may be all that names the highest assigned
       // revision.
       meta().writeCeiling(new StoreMeta.Ceiling(plan.lastAssigned(), true));
       lost.add(plan.lost());

@@ -5,7 +5,8 @@ public enum ColumnFamily {
   /** All flushed versions of all keys. Only ingested, never written through a memtable. */
   VERSIONS("versions"),
   /**
-   * All other data, such as the format version, the store id, the time index, outcomes and holds.
+   * All other data, such as the format version, the store id, the time index, idempotency records
+   * and holds.
    */
   META("meta");
 

@@ -92,7 +92,7 @@ public final class ReadOnlyStorage implements StorageService {
 
   @Override
   public void checkpoint(Path directory) {
-    throw readOnly("Make a checkpoint with CheckpointService, which includes unflushed commits.");
+    throw readOnly("Create a checkpoint with CheckpointService, which includes unflushed commits.");
   }
 
   /** Closes all cursors of this view, and refuses further calls. Idempotent. */
@@ -109,7 +109,7 @@ public final class ReadOnlyStorage implements StorageService {
 
   private void requireOpen() {
     if (closed) {
-      throw StoreErrors.unavailable("The store was closed or replaced. Begin the read again.");
+      throw StoreErrors.unavailable("The store was closed or replaced. Retry the read.");
     }
   }
 

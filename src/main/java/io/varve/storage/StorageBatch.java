@@ -33,7 +33,8 @@ public final class StorageBatch {
 
   private StorageBatch add(Mutation mutation) {
     if (mutation.family() == ColumnFamily.VERSIONS) {
-      throw new IllegalArgumentException("Versions are ingested, never written in a batch.");
+      throw new IllegalArgumentException(
+          "A batch cannot write the column family VERSIONS; use ingest.");
     }
     mutations.add(mutation);
     return this;

@@ -48,7 +48,10 @@ public interface StorageService extends AutoCloseable {
     compact(family, null, null);
   }
 
-  /** Like {@link #compact(ColumnFamily)} for the files with rows in a range; null is no bound. */
+  /**
+   * Compacts like {@link #compact(ColumnFamily)}, but only the files with rows in a range; null is
+   * no bound.
+   */
   void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last);
 
   /**

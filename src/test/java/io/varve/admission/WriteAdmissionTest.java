@@ -95,7 +95,7 @@ final class WriteAdmissionTest {
   }
 
   @Test
-  void deletes_areLetIn_wherePutsAreNot() {
+  void deletes_areAdmitted_wherePutsAreNot() {
     write(view -> view.put(KEY, VALUE));
     admit(Admitted.DELETES);
     refuses(() -> write(view -> view.put(KEY, VALUE)));
@@ -123,7 +123,7 @@ final class WriteAdmissionTest {
   }
 
   @Test
-  void nothing_isLetIn_andReadsGoOn() {
+  void nothing_isAdmitted_andReadsContinue() {
     write(view -> view.put(KEY, VALUE));
     admit(Admitted.NONE);
     refuses(() -> write(view -> view.put(KEY, VALUE)));
@@ -147,9 +147,9 @@ final class WriteAdmissionTest {
 
   /** A fast writer must not fill the disk between two looks at it. */
   @Test
-  void writesWithoutRoom_waitForTheNextRuling() throws Exception {
+  void writesWithoutCapacity_waitForTheNextPolicy() throws Exception {
     admission.setPolicy(Policy.OPEN, 1);
-    write(view -> view.put(KEY, VALUE)); // the first is let in, however large
+    write(view -> view.put(KEY, VALUE)); // the first is admitted, however large
 
     FutureTask<Void> second =
         new FutureTask<>(() -> write(view -> view.put(Key.of("second"), VALUE)), null);

@@ -53,7 +53,7 @@ final class WriteRulesTest {
 
   /** It takes all of level 0 at once, and what it replaces stays until it is done. */
   @Test
-  void disk_hasRoomForACompactionOfLevel0() {
+  void disk_hasSpaceForACompactionOfLevel0() {
     assertThat(judge(new Reading(1_000, DISK, 0, 0, 4, 250, 0)).alarm()).isEqualTo(Alarm.NONE);
     assertThat(judge(new Reading(1_000, DISK, 0, 0, 4, 251, 0)).alarm()).isEqualTo(Alarm.DISK);
     assertThat(verdict.policy().admitted()).isEqualTo(Admitted.DELETES);
@@ -65,7 +65,7 @@ final class WriteRulesTest {
   }
 
   @Test
-  void roomBytes_areAThirdOfWhatNothingElseNeeds() {
+  void capacityBytes_areAThirdOfWhatNothingElseNeeds() {
     assertThat(rules.capacityBytes(new Reading(6_000, DISK, 0, 0, 0, 0, 0))).isEqualTo(2_000);
     assertThat(rules.capacityBytes(new Reading(5_000, DISK, 1_000, 0, 4, 600, 0))).isEqualTo(800);
     assertThat(rules.capacityBytes(new Reading(5_000, DISK, 1_000, 0, 4, 9_000, 0))).isZero();

@@ -122,7 +122,7 @@ final class CommitPipelineTest {
 
   /** A commit of many small writes needs the bytes that it takes, and no larger file for them. */
   @Test
-  void commit_smallWritesNeedNoMoreRoomThanTheyTake() throws Exception {
+  void commit_smallWritesNeedNoMoreSpaceThanTheyTake() throws Exception {
     List<Write> writes = new ArrayList<>();
     for (int i = 1000; i < 1400; i++) {
       writes.add(put("" + i, "v"));
@@ -133,7 +133,7 @@ final class CommitPipelineTest {
     assertThat(store().status().logBytes()).isLessThanOrEqualTo(2 * SEGMENT_BYTES);
   }
 
-  /** Whoever waits too long hears that the outcome is not known; the commit goes on. */
+  /** Whoever waits too long hears that the outcome is not known; the commit continues. */
   @Test
   void endRound_givesUpOnWhatIsOverdue() throws Exception {
     logs.shut();

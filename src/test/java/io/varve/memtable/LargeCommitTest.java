@@ -96,7 +96,7 @@ final class LargeCommitTest {
   }
 
   @Test
-  void frozen_allInOne() {
+  void immutable_allInOne() {
     apply(commit(1, put("a", "1"), put("c", "1")));
     insert(commit(2, put("b", "2"), put("a", "2")));
     apply(commit(3, put("a", "3")));
@@ -128,7 +128,7 @@ final class LargeCommitTest {
   }
 
   @Test
-  void frozen_largeIsShownByTwoThreads() {
+  void immutable_largeIsShownByTwoThreads() {
     List<Write> writes =
         IntStream.range(0, 30_000).mapToObj(i -> put("k" + (100_000 + i), "v")).toList();
     insert(commit(1, writes.toArray(Write[]::new)));

@@ -105,7 +105,7 @@ final class MemTablesTest {
   }
 
   @Test
-  void drop_nobodyNeedsItForConflicts() {
+  void drop_notNeededForConflicts() {
     apply(commit(1, put("a", "1")));
     drop(1);
 
@@ -132,7 +132,7 @@ final class MemTablesTest {
   }
 
   @Test
-  void drop_retiredOnesAreBounded() {
+  void drop_flushedOnesAreBounded() {
     memTables = new MemTables(commitLock, 2 * MemTable.OVERHEAD_BYTES + 10);
     apply(commit(1, put("a", "1")));
     drop(0);

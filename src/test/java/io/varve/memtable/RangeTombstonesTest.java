@@ -27,7 +27,7 @@ final class RangeTombstonesTest {
 
   /** What the heap takes follows from it: a range over many others is noted in each. */
   @Test
-  void add_countsStretches() {
+  void add_countsFragments() {
     RangeTombstones ranges = new RangeTombstones();
     assertThat(ranges.add(KeyRange.single(Key.of("b")), 1)).isEqualTo(1);
     assertThat(ranges.add(KeyRange.single(Key.of("d")), 2)).isEqualTo(1);

@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests for {@link MvccStore#checkpoint}, {@link RestorePreparer} and {@link StateDigest}: a copy,
- * prepared and opened, has exactly the state of its revision, and goes on above everything.
+ * prepared and opened, has exactly the state of its revision, and continues above everything.
  */
 @NullMarked
 @Timeout(120)
@@ -420,7 +420,7 @@ final class CheckpointedStoreTest {
     return revision;
   }
 
-  /** Commits go on while a checkpoint is made. */
+  /** Commits continue while a checkpoint is made. */
   private final class CommittingStorage extends ForwardingStorageService {
     CommittingStorage(StorageService delegate) {
       super(delegate);

@@ -84,7 +84,7 @@ final class HeldViewsTest extends CrashFixture {
 
   /** A thinned second leads to an earlier revision, here one of the empty store. */
   @Test
-  void prunedTime_isNotAnsweredFromAnEarlierStateInUse() {
+  void prunedTime_isNotReadFromAnEarlierStateInUse() {
     open(AMPLE_BYTES);
     store().holds().release(store().holds().add(HOLD, null, SECOND, null).id());
     clock.advance(SECOND);

@@ -355,7 +355,7 @@ abstract class HoldsContract extends CrashFixture {
   // Until when.
 
   @Test
-  void expire_letsPruneGoOn() {
+  void expire_letsPruneContinue() {
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(put("a", "1"));
     Hold hold = hold(1, HOUR);

@@ -180,7 +180,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
   @ParameterizedTest
   @EnumSource
-  void flush_ofNothingButOutcomes(Durability durability) {
+  void flush_ofNothingButIdempotencyRecords(Durability durability) {
     open(settings(durability));
     commit(List.of(outcome("a", HOUR, "x")));
 
@@ -197,7 +197,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
   @ParameterizedTest
   @EnumSource
-  void largeCommit_bringsItsOutcomes(Durability durability) {
+  void largeCommit_bringsItsIdempotencyRecords(Durability durability) {
     MemTableLimits limits = new MemTableLimits(16 << 20, 1_000_000, 64 << 20, 2);
     open(settings(durability).with(limits));
     long before = store().memTableBytes();
@@ -219,7 +219,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
   }
 
   @Test
-  void replay_isFlushedWithItsOutcomesWhenItIsLarge() {
+  void replay_isFlushedWithItsIdempotencyRecordsWhenItIsLarge() {
     open(settings(Durability.SYNC_ON_COMMIT));
     for (int i = 0; i < 20; i++) {
       commit(List.of(outcome("o" + i, HOUR, "x".repeat(100))));
@@ -487,7 +487,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void requireRoom_upToTheCount(boolean flushed) {
+  void requireCapacity_upToTheCount(boolean flushed) {
     open(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(3, 1 << 20)));
     outcomes().requireCapacity();
     commit(List.of(outcome("a", Duration.ofMillis(1_500), "x"), outcome("b", HOUR, "x")));
@@ -514,7 +514,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void requireRoom_upToTheBytes(boolean flushed) {
+  void requireCapacity_upToTheBytes(boolean flushed) {
     open(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(1_000, 200)));
     commit(List.of(outcome("a", HOUR, "x".repeat(100))));
     if (flushed) {
@@ -535,7 +535,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
   }
 
   @Test
-  void requireRoom_asksNobodyToWaitForDays() {
+  void requireCapacity_asksNoClientToWaitForDays() {
     open(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(1, 1 << 20)));
     commit(List.of(outcome("a", Duration.ofDays(1), "x")));
     store().flush();
@@ -547,7 +547,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
   @ParameterizedTest
   @EnumSource
-  void order_manyOutcomesAskForAFlush(Durability durability) {
+  void order_manyIdempotencyRecordsAskForAFlush(Durability durability) {
     open(settings(durability).with(new MemTableLimits(10_000, 1_000_000, 100_000)));
     for (int i = 0; i < 9; i++) {
       commit(List.of(outcome("o" + i, HOUR, "x".repeat(900))));
@@ -566,7 +566,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
   /** A flush wrote its outcomes and no more; then the log it had synced went missing. */
   @Test
-  void open_commitsThatWereLostHadNoOutcomes() {
+  void open_commitsThatWereLostHadNoIdempotencyRecords() {
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(List.of(outcome("a", HOUR, "x")), put("k", "1"));
     MemoryLogs before = disks.copy();

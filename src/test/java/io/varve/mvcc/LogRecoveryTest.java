@@ -263,7 +263,7 @@ final class LogRecoveryTest {
   /** With the log off, what was seen is in the heap alone: the new log gets it first. */
   @ParameterizedTest
   @EnumSource
-  void survivors_areInTheNewLog(Durability next) {
+  void unflushedCommits_areInTheNewLog(Durability next) {
     open(Durability.FLUSH_ONLY);
     commit(put("a", "1"));
     store().flush();

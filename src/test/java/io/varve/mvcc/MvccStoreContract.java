@@ -587,7 +587,7 @@ abstract class MvccStoreContract extends CrashFixture {
   }
 
   @Test
-  void flush_collapsesWhatNobodyNeeds() {
+  void flush_collapsesUnneededVersions() {
     open(settings(Durability.SYNC_ON_COMMIT).with(KEEP_ONE));
     for (int i = 1; i <= 10; i++) {
       commit(put("hot", "v" + i), put("k" + i, "v"));
@@ -659,8 +659,9 @@ abstract class MvccStoreContract extends CrashFixture {
   }
 
   /**
-   * Whatever call of a flush fails, before or after its effect: the running store goes on answering
-   * right, a second flush makes up for it, and a start afterwards finds what was acknowledged.
+   * Whatever call of a flush fails, before or after its effect: the running store continues
+   * answering right, a second flush makes up for it, and a start afterwards finds what was
+   * acknowledged.
    */
   @ParameterizedTest
   @CsvSource({
@@ -1222,7 +1223,7 @@ abstract class MvccStoreContract extends CrashFixture {
   /** The log can no longer name what becomes old enough, so a scan must find it. */
   @ParameterizedTest
   @ValueSource(strings = {"running", "pruned", "crashed", "crashed and pruned"})
-  void prune_makingRoom_forgetsNothing(String how) {
+  void prune_reclaimingSpace_forgetsNothing(String how) {
     MvccSettings settings = openWithYoungVersions();
 
     PruneResult result = store().prune(PruneRequest.reclaimingSpace(BUDGET));

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** A RocksDB that goes on, after a crash, with a copy of the files of that moment. */
+/** A RocksDB that continues, after a crash, with a copy of the files of that moment. */
 @NullMarked
 final class RestartableRocksDb implements RestartableStorage {
   private final Path directory;
@@ -36,7 +36,7 @@ final class RestartableRocksDb implements RestartableStorage {
             .withMetaWriteBufferBytes(256 << 10));
   }
 
-  /** Goes on with a copy of the files as they are at this moment. */
+  /** Continues with a copy of the files as they are at this moment. */
   @Override
   public void crash(StorageService abandoned) {
     Path before = database();

@@ -648,7 +648,7 @@ final class CommitterTest {
     assertRefused(ErrorCode.STORAGE_IO, () -> commitHere("k", "3"));
 
     // A failed sync is not tried again.
-    assertReadOnly("Ordering a commit failed.");
+    assertReadOnly("Applying a commit failed.");
     assertThat(manager.value("k")).isEqualTo("2");
 
     manager.close();

@@ -159,7 +159,7 @@ public final class GarbageCollector {
   private boolean prune(PruneRequest request, Runnable yieldPoint, VersionPruner.Counts counts) {
     PruneRun run = run(retention, request, yieldPoint);
     pruner.retryDeferred(run, counts);
-    // A scan for what was skipped judges the keys of newer records too: these come after it.
+    // A scan for what was skipped evaluates the keys of newer records too: these come after it.
     boolean scansFirst = skippedTo > 0 && meta.fullPrune() != null;
     boolean complete = scansFirst || pruner.pruneByLog(run, counts, this::scheduleScan);
     StoreMeta.FullPrune pending = meta.fullPrune();

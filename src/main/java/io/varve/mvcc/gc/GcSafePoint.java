@@ -6,7 +6,8 @@ import io.varve.mvcc.schema.StoreMeta;
 import java.util.stream.LongStream;
 
 /**
- * The smallest revision at which every read is exact, on disk and in memory.
+ * The safe point: the oldest revision at which every read is exact. Raises it on disk and in
+ * memory.
  *
  * <p>To drop versions, a caller plans with {@link #held()}, calls {@link #raise} with the safe
  * point of the plan, and keeps what the returned revisions need. Used by one maintenance thread.
@@ -23,11 +24,15 @@ public record GcSafePoint(StoreMeta meta, SnapshotRegistry snapshots) {
 
   /**
    * Persists and publishes a safe point, and returns every revision in use before or after, sorted.
-   * The answer includes readers that registered in between; later ones are refused below the safe
+   * The result includes readers that registered in between; later ones are refused below the safe
    * point.
    */
   public long[] raise(long safePoint, long visible, long[] plannedWith) {
-    Invariant.check(safePoint <= visible, "the safe point is visible", visible, safePoint);
+    Invariant.check(
+        safePoint <= visible,
+        "the safe point must not exceed the visible revision",
+        visible,
+        safePoint);
     if (safePoint > snapshots.safePoint()) {
       meta.writePrunedTo(safePoint);
     }

@@ -25,7 +25,7 @@ public record PruneRequest(
     return new PruneRequest(null, false, budget, LogTrimPolicy.BY_SETTINGS);
   }
 
-  /** The prune that is run when there is no room left. */
+  /** The prune that is run when the disk or the store is full. */
   public static PruneRequest reclaimingSpace(Duration budget) {
     return new PruneRequest(null, false, budget, LogTrimPolicy.FLUSHED);
   }

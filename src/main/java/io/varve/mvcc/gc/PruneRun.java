@@ -17,8 +17,8 @@ final class PruneRun {
    * @param retention the rule
    * @param cutoff the last revision that is old enough by the rule
    * @param flushed the flushed revision, which a flush may move between two steps
-   * @param dry whether to judge only
-   * @param budget how long it may take, not counting the time that it gives way
+   * @param dry whether to only count
+   * @param budget how long it may take, not counting the time that it yields to flushes
    * @param yieldPoint called between two steps to let other work go first
    */
   PruneRun(

@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the flushed versions of some keys and removes those that are no longer needed. Used by one
- * thread.
+ * Evaluates the flushed versions of some keys and removes those that are no longer needed. Used by
+ * one thread.
  *
  * @param storage the engine
  * @param safePoint the safe point to raise before anything is removed
@@ -47,14 +47,14 @@ record PruneStep(
    * @param cutoff the last revision whose commit is older than keep-age
    * @param flushed the flushed revision, or an earlier one; versions above it are ignored
    * @param position what to store as the prune position along with removals
-   * @param dryRun whether to judge only
+   * @param dryRun whether to only count
    */
   record Rule(int keepVersions, long cutoff, long flushed, long position, boolean dryRun) {}
 
   /**
    * What a step did.
    *
-   * @param keys keys judged
+   * @param keys keys evaluated
    * @param versions versions removed
    * @param bytes bytes of their keys and values
    * @param deferred keys of which something would have gone but for a snapshot
@@ -78,7 +78,7 @@ record PruneStep(
     }
   }
 
-  /** Judges all of {@code keys}, and removes what may go in one ingestion. */
+  /** Evaluates all of {@code keys}, and removes what may go in one ingestion. */
   Result run(Collection<Key> keys, Rule rule) {
     List<Chain> chains = read(keys, rule.flushed());
     long[] held = safePoint.held();
@@ -186,7 +186,7 @@ record PruneStep(
    * expensive.
    *
    * <p>An open cursor keeps every file that compactions replace meanwhile. A long history takes
-   * seconds to read, and where prune is to make room, these files could fill the disk. So the
+   * seconds to read, and where prune is to free disk space, these files could fill the disk. So the
    * cursor is opened again now and then; only this thread changes flushed versions.
    */
   private static final class ForwardCursor implements AutoCloseable {

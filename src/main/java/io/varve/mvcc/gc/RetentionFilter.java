@@ -24,6 +24,8 @@ public final class RetentionFilter {
   private final long[] snapshots;
 
   /**
+   * Creates the filter of one flush or prune step.
+   *
    * @param keepVersions newest versions that stay in any case
    * @param cutoff the last revision whose commit is older than keep-age
    * @param snapshots revisions in use, sorted
@@ -47,7 +49,7 @@ public final class RetentionFilter {
   record Verdict(boolean[] drops, int dropped, long safePoint, boolean deferred) {}
 
   /**
-   * Judges the versions of a key, newest first.
+   * Evaluates the versions of a key, newest first.
    *
    * @param renewed for each version the revision that it renews, or 0
    */

@@ -35,11 +35,11 @@ final class VersionPruner {
   /*
    * Candidates come from the log: only a commit can supersede a version, so the keys of the records
    * since the last run are all there are, and the cost follows the writes and not the size of the
-   * store. A record counts once it is flushed and older than keep-age. Judging looks at the whole
+   * store. A record counts once it is flushed and older than keep-age. Evaluating looks at the whole
    * history of its keys, so that a version which keep-versions protected until now is found by the
    * record that pushed it out.
    *
-   * If a snapshot still needs a version, its key is kept in memory and judged again in each later
+   * If a snapshot still needs a version, its key is kept in memory and evaluated again in each later
    * run; the position that is stored, and above which the log is not trimmed, stays below the
    * record that brought it. So a restart finds it again.
    *
@@ -55,15 +55,13 @@ final class VersionPruner {
   private final CommitLog log;
   private final PruneStep step;
 
-  /** Keys to be judged again, each with the revision of the first record that named it. */
+  /** Keys to be evaluated again, each with the revision of the first record that named it. */
   private final Map<Key, Long> deferred = new LinkedHashMap<>();
 
   /** The revision up to which every record was looked at. */
   private long scannedTo;
 
-  /**
-   * The commit whose deleted ranges are being looked through, or 0, and the ranges that are left.
-   */
+  /** The commit whose deleted ranges are being scanned, or 0, and the ranges that are left. */
   private long rangesOf;
 
   private final Deque<KeyRange> rangesLeft = new ArrayDeque<>();
@@ -103,7 +101,7 @@ final class VersionPruner {
     return scannedTo;
   }
 
-  /** Notes that a scan has judged the key of every record up to {@code revision}. */
+  /** Notes that a scan has evaluated the key of every record up to {@code revision}. */
   void scanned(long revision) {
     scannedTo = Math.max(scannedTo, revision);
   }
@@ -144,7 +142,7 @@ final class VersionPruner {
       Map<Key, Long> candidates = new HashMap<>();
       long reached = collect(limit, candidates, scheduleScan);
       long partOf = rangesOf;
-      rangesOf = 0; // should the step fail, the next one begins these ranges anew
+      rangesOf = 0; // should the step fail, the next one begins these ranges again
       PruneStep.Result result = step.run(candidates.keySet(), run.rule(position()));
       rangesOf = partOf;
       counts.add(result);
@@ -172,7 +170,7 @@ final class VersionPruner {
         }
         if (next instanceof Commit commit) {
           if (!collectDeleted(commit, candidates)) {
-            return reached; // the next step goes on with this one
+            return reached; // the next step continues with this one
           }
           for (Write write : commit.writes()) {
             candidates.putIfAbsent(write.key(), commit.revision());

@@ -169,7 +169,7 @@ public final class CommitReader {
       return after;
     }
 
-    /** As {@link LogCursor#bufferBytes}. */
+    /** The bytes that the log cursor buffers; see {@link LogCursor#bufferBytes}. */
     public long bufferBytes() {
       return cursor == null ? 0 : cursor.bufferBytes();
     }
@@ -254,7 +254,7 @@ public final class CommitReader {
       return isBegun || logged.previous() <= after;
     }
 
-    /** Adds a record if it is a commit. Returns whether there is room for more. */
+    /** Adds a record if it is a commit. Returns whether more may be added. */
     boolean add(LogRecord logged) {
       if (logged.revision() > newest) {
         return false;

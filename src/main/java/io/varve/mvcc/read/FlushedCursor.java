@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Does not own the iterator. Used by one thread.
  */
 public final class FlushedCursor {
-  /** Rows to step over one by one before a seek is cheaper. */
+  /** Rows to skip one by one before a seek is cheaper. */
   private static final int STEPS_BEFORE_SEEK = 8;
 
   /** In a run of keys with many versions, stepping is tried again after this many keys. */

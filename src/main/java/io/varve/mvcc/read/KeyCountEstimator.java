@@ -45,7 +45,7 @@ public final class KeyCountEstimator {
     starts.sort(Arrays::compareUnsigned);
     int stride = Math.max(1, starts.size() / SAMPLES);
     if (!starts.isEmpty()) {
-      // What was counted at the beginning would outweigh the stretches.
+      // What was counted at the beginning would outweigh the samples.
       rows = 0;
       keys = 0;
     }

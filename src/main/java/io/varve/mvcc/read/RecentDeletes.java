@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentDeletes {
   /*
-   * Deletes are counted as they are ordered; after so many, the stretch from the lowest to the
-   * highest of their keys is looked through once, by the thread whose commit became visible. So a
+   * Deletes are counted as they are ordered; after so many, the span from the lowest to the
+   * highest of their keys is scanned once, by the thread whose commit became visible. So a
    * job that deletes a million keys pays for what the next scan would have paid, a little with each
    * of its commits.
    *
-   * A stretch with live keys in it is given up soon, since keys that were deleted here and there
+   * A span with live keys in it is given up soon, since keys that were deleted here and there
    * would cost a walk through everything that lies between them.
    */
   private static final int MAX_LIVE = 64;
 
-  /** Deletes after which a stretch is looked through. */
+  /** Deletes after which a span is scanned. */
   static final int DELETES_PER_SCAN = 1024;
 
   private final TombstoneRunCache runs;
@@ -36,13 +36,13 @@ final class RecentDeletes {
   /** The deletes counted since the last span was complete. Used under the commit lock. */
   private @Nullable Span counted;
 
-  /** The span to be looked through next, or null. */
+  /** The span to be scanned next, or null. */
   private final AtomicReference<@Nullable Span> waiting = new AtomicReference<>();
 
-  /** The last range that was looked through to its end. A hint: any thread may have set it. */
+  /** The last range that was scanned to its end. A hint: any thread may have set it. */
   private volatile @Nullable KeyRange lastScanned;
 
-  /** {@code deletes}: the number of deletes after which a stretch is looked through. */
+  /** {@code deletes}: the number of deletes after which a span is scanned. */
   RecentDeletes(
       TombstoneRunCache runs,
       VersionScan scan,
@@ -101,8 +101,8 @@ final class RecentDeletes {
   }
 
   /**
-   * Looks through the waiting stretch, if all of its deletes are visible. Never throws: an error
-   * there shows when a client reads.
+   * Scans the waiting span, if all of its deletes are visible. Never throws: an error there shows
+   * when a client reads.
    */
   void scanPending() {
     Span span = waiting.get();
@@ -120,7 +120,7 @@ final class RecentDeletes {
     }
   }
 
-  /** Extends a range up to the one looked through before, if no live key lies between them. */
+  /** Extends a range up to the one scanned before, if no live key lies between them. */
   private KeyRange joined(KeyRange range, long snapshot) {
     KeyRange before = lastScanned;
     if (before == null || before.end() == null || range.start() == null) {

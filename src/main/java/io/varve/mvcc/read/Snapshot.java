@@ -55,7 +55,7 @@ public final class Snapshot implements AutoCloseable {
     return new Snapshot(lease, snapshots, new ExpiryFilter(filter.timeMs(), listener));
   }
 
-  /** The time at which expiries are judged, in ms since 1970, or {@link Value#NEVER}. */
+  /** The time at which expiries are evaluated, in ms since 1970, or {@link Value#NEVER}. */
   public long readTimeMs() {
     return filter.timeMs();
   }

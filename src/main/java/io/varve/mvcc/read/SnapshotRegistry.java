@@ -14,7 +14,7 @@ public final class SnapshotRegistry {
    * concurrent, so the four steps have one order.
    *
    * Below the safe point a revision can still be read if another confirmed reader holds that
-   * revision, or an earlier one with the same keys, since its versions were kept for that one. Only
+   * revision, or an earlier one with the same keys, since its versions were retained for that one. Only
    * confirmed readers count: two that were both about to be refused must not vouch for each other.
    */
   private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
@@ -51,7 +51,7 @@ public final class SnapshotRegistry {
       return revision;
     }
 
-    /** Marks a lease whose holder only keeps versions, and never commits on what it read. */
+    /** Marks a lease whose holder only retains versions, and never commits on what it read. */
     public void retentionOnly() {
       retentionOnly = true;
     }
@@ -92,7 +92,7 @@ public final class SnapshotRegistry {
 
   /**
    * Registers a revision again, whatever the safe point is. It must have been registered whenever
-   * versions could be dropped. The lease only keeps versions.
+   * versions could be dropped. The lease only retains versions.
    */
   public Lease resume(long revision) {
     Lease lease = new Lease(revision);
@@ -151,9 +151,9 @@ public final class SnapshotRegistry {
   }
 
   /**
-   * The age of the oldest reader, except those that only keep versions; 0 if there is none. It
+   * The age of the oldest reader, except those that only retain versions; 0 if there is none. It
    * counts from the last call of this method before the reader came: reading the clock for each
-   * reader would cost more than the answer is worth.
+   * reader would cost more than the precision is worth.
    */
   public long oldestReaderAgeNanos() {
     long now = System.nanoTime();

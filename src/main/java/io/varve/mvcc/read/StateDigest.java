@@ -122,7 +122,8 @@ public record StateDigest(long keys, String sha256) {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256.", e);
+      throw new IllegalStateException(
+          "This JVM does not provide SHA-256, which every Java platform must.", e);
     }
   }
 }

@@ -5,11 +5,11 @@ import io.varve.model.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The run of deleted keys that a scan is stepping over, from the last live key or the start of the
- * scan. Skips runs that are known, and remembers new ones. Used by one thread.
+ * The run of deleted keys that a scan is skipping, from the last live key or the start of the scan.
+ * Skips runs that are known, and remembers new ones. Used by one thread.
  */
 final class TombstoneRun {
-  /** Deleted keys to step over between two lookups of a known run. */
+  /** Deleted keys to skip between two lookups of a known run. */
   private static final int KEYS_PER_LOOKUP = 16;
 
   private final TombstoneRunCache runs;
@@ -42,7 +42,7 @@ final class TombstoneRun {
   }
 
   /**
-   * Steps over a deleted key. Returns the rest of {@code range} behind its run if that is known, or
+   * Skips a deleted key. Returns the rest of {@code range} behind its run if that is known, or
    * null.
    */
   @Nullable KeyRange dead(Key key, KeyRange range) {

@@ -111,8 +111,8 @@ final class TombstoneRunCache {
   }
 
   /**
-   * Learns that a scan found no live key in {@code range} and stepped over {@code keys} deleted
-   * ones. Its {@code snapshot} must still be registered.
+   * Learns that a scan found no live key in {@code range} and skipped {@code keys} deleted ones.
+   * Its {@code snapshot} must still be registered.
    */
   void learn(KeyRange range, long keys, long snapshot) {
     Key from = range.first();

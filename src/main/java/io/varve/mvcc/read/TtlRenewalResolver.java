@@ -27,7 +27,7 @@ record TtlRenewalResolver(MemTables memTables, StorageService storage) {
     return version.isRenewal() ? required(find(key, version), version) : version;
   }
 
-  /** As {@link #resolve}, for a store whose versions are all flushed. */
+  /** Resolves like {@link #resolve}, for a store whose versions are all flushed. */
   static Value resolveFlushed(StorageService storage, Key key, Value version) {
     return version.isRenewal() ? required(findFlushed(storage, key, version), version) : version;
   }
@@ -54,7 +54,10 @@ record TtlRenewalResolver(MemTables memTables, StorageService storage) {
   private static Value required(@Nullable Value value, Value renewal) {
     if (value == null) {
       throw StoreErrors.corrupted(
-          "the renewed version of revision " + renewal.renewedRevision() + " is missing.", null);
+          "a TTL renewal refers to the version of revision "
+              + renewal.renewedRevision()
+              + ", which is missing.",
+          null);
     }
     return value;
   }

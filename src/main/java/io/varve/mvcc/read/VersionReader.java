@@ -42,7 +42,7 @@ record VersionReader(
     return new TtlRenewalResolver(memTables, storage);
   }
 
-  /** As {@link #get}, but the value may be a renewal. */
+  /** Reads like {@link #get}, but the value may be a renewal. */
   @Nullable Entry stored(Key key, long snapshot) {
     int stamp = cache.stamp(key);
     MemTableView view = memTables.view();
@@ -76,7 +76,10 @@ record VersionReader(
     }
     long revision = VersionedKeyCodec.revision(row.key());
     Invariant.check(
-        revision > 0 && revision <= snapshot, "a seek finds no newer version", revision, snapshot);
+        revision > 0 && revision <= snapshot,
+        "a seek must not find a version above its snapshot",
+        revision,
+        snapshot);
     return new ReadCache.Cached(revision, VersionValueCodec.decode(row.value()));
   }
 

@@ -67,7 +67,7 @@ record VersionScan(
   }
 
   boolean hasKeys(KeyRange range, long snapshot) {
-    // A few flushed keys usually give the answer, and then the unflushed ones need not be sorted.
+    // A few flushed keys usually decide it, and then the unflushed ones need not be sorted.
     MemTableView view = memTables.view();
     try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
       FlushedCursor flushed = new FlushedCursor(rows, range, snapshot, KEYS);
@@ -112,8 +112,8 @@ record VersionScan(
   }
 
   /**
-   * Steps over {@code range} so that its runs of deleted keys are known. Returns whether it reached
-   * the end: it gives up at {@code maxLive} live keys, and after far more keys than the {@code
+   * Scans {@code range} so that its runs of deleted keys are known. Returns whether it reached the
+   * end: it gives up at {@code maxLive} live keys, and after far more keys than the {@code
    * expected} ones.
    */
   boolean cacheTombstoneRuns(KeyRange range, long snapshot, int maxLive, long expected) {
@@ -256,7 +256,7 @@ record VersionScan(
     }
   }
 
-  /** Takes live keys, and steps over runs of deleted ones. */
+  /** Takes live keys, and skips runs of deleted ones. */
   private abstract static class LiveKeys implements Visitor {
     final TombstoneRun run;
     final ExpiryFilter filter;

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directory where the directory of the log is
  * @param segmentBytes the size that its files grow to
- * @param replication replicates its records to other stores; null if the store is alone
+ * @param replication replicates its records to other stores; null if the store is standalone
  */
 public record CommitLogOptions(
     LogDirectory directory, long segmentBytes, @Nullable LogReplication replication) {
-  /** The log of a store that is alone. */
+  /** The log of a standalone store. */
   public CommitLogOptions(LogDirectory directory, long segmentBytes) {
     this(directory, segmentBytes, null);
   }
 
-  /** The log of a store that is one of a group. */
+  /** The log of a store in a cluster. */
   public CommitLogOptions with(LogReplication group) {
     return new CommitLogOptions(directory, segmentBytes, group);
   }

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class LogOpener {
   /*
    * The row `log` in `meta` names the log of the store. A store that is new or restored
-   * names a log that is still to be made: then no commit was ever written to it, whatever its
-   * directory holds, and it is made from nothing. The row that says that it was made is on stable
-   * storage before the first commit. So a log that was made and is not there is missing, and
+   * names a log that is still to be created: then no commit was ever written to it, whatever its
+   * directory holds, and it is created from nothing. The row that says that it was created is on stable
+   * storage before the first commit. So a log that was created and is not there is missing, and
    * nothing is ever put in its place, unless the operator accepts the loss.
    */
   private final StorageService storage;
@@ -58,7 +58,7 @@ public final class LogOpener {
   /** Why the log that this one replaces is missing, or else what the engine has lost; or null. */
   private @Nullable String missing;
 
-  /** The log that was read or made last; closed if the start fails. */
+  /** The log that was read or created last; closed if the start fails. */
   private @Nullable SegmentedCommitLog current;
 
   /**
@@ -93,7 +93,7 @@ public final class LogOpener {
   /**
    * Opens the log, for writing unless commits are missing.
    *
-   * @param synced the revision in the side file
+   * @param synced the revision in the file SYNCED
    * @param before what the store that this one replaces has left, or null
    * @param lostMetadata describes rows that the engine has lost, or null
    * @param mayWrite whether files may be changed; if not, the log is only read
@@ -153,7 +153,7 @@ public final class LogOpener {
   }
 
   private String whereMissing(StoreException noLog) {
-    return StoreErrors.damage(noLog) + " It was looked for in " + logs.directory() + ".";
+    return StoreErrors.damage(noLog) + " Expected location: " + logs.directory() + ".";
   }
 
   private OpenedLog open(
@@ -191,7 +191,7 @@ public final class LogOpener {
     return opened(log, threads, synced, before);
   }
 
-  /** Makes another log in place of one that is given up for {@code damage}. */
+  /** Creates another log in place of one that is given up for {@code damage}. */
   private OpenedLog replaced(
       StoreMeta.LogRow row,
       LogThreads threads,
@@ -208,8 +208,9 @@ public final class LogOpener {
   }
 
   /**
-   * Opens the log of a store in a group. A log that is damaged or not trusted, or does not reach
-   * the flushed revision, is made anew: the group has all of its records and sends what came after.
+   * Opens the log of a store in a cluster. A log that is damaged or not trusted, or does not reach
+   * the flushed revision, is created again: the cluster has all of its records and sends what came
+   * after.
    */
   private OpenedLog openAsReplica(StoreMeta.LogRow row, LogThreads threads) throws IOException {
     boolean isKept = row.isCreated() && requireNonNull(logs.replication()).trustsOwnLog();
@@ -257,8 +258,8 @@ public final class LogOpener {
   }
 
   /**
-   * Returns a log that has records although its row says that it was not made, or null. The disk
-   * has lost the row then, and the log must not be made anew.
+   * Returns a log that has records although its row says that it was not created, or null. The disk
+   * has lost the row then, and the log must not be created again.
    */
   private @Nullable SegmentedCommitLog findUsed(StoreMeta.LogRow row, LogThreads threads)
       throws IOException {
@@ -363,8 +364,8 @@ public final class LogOpener {
   }
 
   /**
-   * Whether the store is one of a group. Then its members have the records on stable storage, and a
-   * flush syncs the log here.
+   * Whether the store belongs to a cluster. Then its members have the records on stable storage,
+   * and a flush syncs the log here.
    */
   private boolean isReplica() {
     return logs.replication() != null;
@@ -393,7 +394,7 @@ public final class LogOpener {
     if (before == null) {
       found = new RecoveryPlan.Found(flushed, end, 0, synced, meta.ceiling(), damage);
     } else {
-      // The store before knew exactly which revisions it had assigned and which were visible.
+      // The previous store knew exactly which revisions it had assigned and which were visible.
       long carried = before.lastCommit();
       boolean lostSight = before.visible() > Math.max(Math.max(flushed, end), carried);
       found =

@@ -87,8 +87,8 @@ public record LostWriteDetector(StorageService storage, CommitLogOptions logs, P
   }
 
   /**
-   * Returns the id that a store had before it lost all of its metadata, or null if it has not. Its
-   * side file and its log still have the id; with a new one, that log would be ignored.
+   * Returns the id that a store had before it lost all of its metadata, or null if it has not. The
+   * file SYNCED and its log still have the id; with a new one, that log would be ignored.
    */
   public @Nullable StoreId formerStoreId() {
     if (new StoreMeta(storage).storeId() != null || logs.replication() != null) {

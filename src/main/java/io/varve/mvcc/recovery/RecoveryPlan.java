@@ -30,7 +30,7 @@ public record RecoveryPlan(
    * @param flushed the flushed revision, which stands with the flushed versions
    * @param logEnd the revision of the last log record, 0 if there is none
    * @param carried the last commit that a store before this one has left in the heap, or 0
-   * @param synced the revision in the side file
+   * @param synced the revision in the file SYNCED
    * @param ceiling up to where revisions were reserved, and whether readers saw them early
    * @param damage which file lacks something that was on stable storage, or null
    */
@@ -43,7 +43,7 @@ public record RecoveryPlan(
       @Nullable String damage) {}
 
   /**
-   * Plans a start. What was flushed had been logged before, and what the side file names had been
+   * Plans a start. What was flushed had been logged before, and what the file SYNCED names had been
    * synced, so where either is missing, data is lost: the store then opens read-only until the
    * operator accepts that. Revisions above what was recovered count as lost if a client may have
    * seen commits there.

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 public final class RestorePreparer {
   /*
    * The copy has, in SST files, everything up to the revision of the checkpoint; flushes of
-   * later commits waited until it was made. So nothing above that revision is there, and it needs
-   * no log: its own is made when it is first opened.
+   * later commits waited until it was complete. So nothing above that revision is there, and it needs
+   * no log: its own is created when it is first opened.
    *
    * The new store continues above every revision that the replaced store, or the one the checkpoint
    * was made of, may have assigned. What lies between counts as lost, and the store id is new, so
-   * no ETag, page token or revision of the earlier store is ever answered from this one.
+   * no ETag, page token or revision of the earlier store is ever accepted by this one.
    */
   private RestorePreparer() {}
 
@@ -31,7 +31,7 @@ public final class RestorePreparer {
    * Prepares {@code copy}; durable when it returns. Throws {@code STORAGE_CORRUPTED} if it is no
    * copy of a checkpoint of {@code revision}, and {@code UNKNOWN_FORMAT}.
    *
-   * @param createdAt when the making of the checkpoint began: up to then nothing is missing
+   * @param createdAt when the creation of the checkpoint started: up to then nothing is missing
    * @param lastAssigned the highest revision that the replaced store may have assigned
    * @param replacedLog the name of the log of that store, which is deleted when the new one is
    *     first opened; null if it is not known
@@ -70,7 +70,7 @@ public final class RestorePreparer {
     return new StoreMeta(storage).logName();
   }
 
-  /** The revision in the side file of the last store in {@code directory}; 0 if there is none. */
+  /** The revision in the file SYNCED of the last store in {@code directory}; 0 if there is none. */
   public static long lastSynced(Path directory) {
     return SyncedRevisionFile.readOfAnyStore(directory);
   }

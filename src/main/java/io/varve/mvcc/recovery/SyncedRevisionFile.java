@@ -19,12 +19,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The side file {@code SYNCED}: store id and last synced revision, one per line, in ASCII. The id
- * is combined with a hash of the revision by exclusive or, so that a changed digit shows. Varve
- * 0.2.0 wrote the plain id, and ignores the present form as the file of another store.
+ * The file {@code SYNCED}: store id and last synced revision, one per line, in ASCII. The id is
+ * combined with a hash of the revision by exclusive or, so that a changed digit shows. Varve 0.2.0
+ * wrote the plain id, and ignores the present form as the file of another store.
  *
  * <p>It is written about once a second, never on the way of a commit, and is a lower bound of what
- * a start must find. A log that lost synced records at its end may look sound; this file shows the
+ * a start must find. A log that lost synced records at its end may look valid; this file shows the
  * loss. Thread-safe.
  */
 public final class SyncedRevisionFile {
@@ -64,7 +64,7 @@ public final class SyncedRevisionFile {
       warning.accept(
           "File "
               + file
-              + " is damaged or belongs to another store, and is written anew. This start cannot"
+              + " is damaged or belongs to another store, and will be rewritten. This start cannot"
               + " tell whether commits are missing at the very end of the log. Check the disk.");
     }
     return 0;

@@ -266,7 +266,7 @@ public final class ExpiryTable {
   private static Expiry expiry(byte[] row) {
     int keyAt = PREFIX.length + 2 * Long.BYTES;
     if (row.length <= keyAt) {
-      throw StoreErrors.corrupted("the row of an expiry cannot be read.", null);
+      throw StoreErrors.corrupted("the metadata row of a key's expiry cannot be read.", null);
     }
     ByteBuffer fields = ByteBuffer.wrap(row, PREFIX.length, 2 * Long.BYTES);
     return new Expiry(

@@ -1,9 +1,9 @@
 package io.varve.mvcc.schema;
 
 /**
- * How many outcomes may be kept.
+ * How many idempotency records may be stored.
  *
- * @param maxCount outcomes at a time
+ * @param maxCount idempotency records at a time
  * @param maxBytes bytes of their rows
  */
 public record IdempotencyLimits(long maxCount, long maxBytes) {

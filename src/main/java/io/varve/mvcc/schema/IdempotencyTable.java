@@ -26,26 +26,26 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the outcomes of requests and transactions for clients that ask again. Thread-safe.
+ * Stores the idempotency records of requests and transactions for clients that retry. Thread-safe.
  *
  * <p>Rows in {@code meta}; names are ASCII, integers big-endian, and every write is synced:
  *
  * <pre>
  * outcome/     id, 16 bytes                    | row of IdempotencyRecordCodec |
  * outcome-end/ ms at which it ends, 8 | id, 16 | bytes of the row, 8 |
- * outcome-total                                | outcomes, 8 | bytes of their rows, 8 |
+ * outcome-total                                | records, 8 | bytes of their rows, 8 |
  * </pre>
  */
 public final class IdempotencyTable {
   /*
-   * An outcome is a part of its commit: it is in the same log record, so either both survive a
+   * An idempotency record is a part of its commit: it is in the same log record, so either both survive a
    * crash or neither does. It is found as soon as the commit is ordered, visible or not, so a
    * caller must look at its revision. It stays in the heap, and counts as heap of the memtables,
    * until a flush writes its row, in the synced batch that comes before the flushed revision moves.
-   * A start replays what was not flushed, outcomes included; a flush that is done twice finds the
+   * A start replays what was not flushed, idempotency records included; a flush that is done twice finds the
    * row of the same revision, or of a later one, and leaves it.
    *
-   * An id may be used again once its time is up. Of several outcomes of one id that are flushed
+   * An id may be used again once its time is up. Of several idempotency records of one id that are flushed
    * together the newest gets a row. A row that is overwritten leaves its end row behind, so the
    * expiry checks whether the row still ends at that time.
    */
@@ -62,7 +62,9 @@ public final class IdempotencyTable {
   private final InstantSource clock;
   private final IdempotencyLimits limits;
 
-  /** Outcomes that have no row yet. Added under the commit lock, removed by the flush. */
+  /**
+   * Idempotency records that have no row yet. Added under the commit lock, removed by the flush.
+   */
   private final Map<IdempotencyId, CommittedIdempotencyRecord> recent = new ConcurrentHashMap<>();
 
   private final AtomicLong recentBytes = new AtomicLong();
@@ -76,7 +78,7 @@ public final class IdempotencyTable {
   /** The total in the row on disk. Written under {@link #writing}, read without it. */
   private volatile Total total;
 
-  /** The ranges of lost commits, whose outcomes are ignored. */
+  /** The ranges of lost commits, whose idempotency records are ignored. */
   private volatile List<LostRevisions> lostRanges = List.of();
 
   private record Total(long count, long bytes) {
@@ -107,24 +109,24 @@ public final class IdempotencyTable {
     lostRanges = List.copyOf(ranges);
   }
 
-  /** Adds the outcomes of a record that was ordered or replayed. */
+  /** Adds the idempotency records of a log record that was ordered or replayed. */
   public void add(LogRecord logged) {
-    for (IdempotencyRecord outcome : logged.outcomes()) {
+    for (IdempotencyRecord entry : logged.outcomes()) {
       CommittedIdempotencyRecord before =
           recent.put(
-              outcome.id(),
-              new CommittedIdempotencyRecord(outcome, logged.revision(), logged.timeMs()));
-      recentBytes.addAndGet(bytesOf(outcome) - (before == null ? 0 : bytesOf(before.record())));
+              entry.id(),
+              new CommittedIdempotencyRecord(entry, logged.revision(), logged.timeMs()));
+      recentBytes.addAndGet(bytesOf(entry) - (before == null ? 0 : bytesOf(before.record())));
     }
   }
 
-  private static long bytesOf(IdempotencyRecord outcome) {
-    return IdempotencyRecordCodec.rowBytes(outcome);
+  private static long bytesOf(IdempotencyRecord entry) {
+    return IdempotencyRecordCodec.rowBytes(entry);
   }
 
   /**
-   * Returns the outcome with this id, or null if there is none or it has expired. Its commit may
-   * not be visible yet, and may never be.
+   * Returns the idempotency record with this id, or null if there is none or it has expired. Its
+   * commit may not be visible yet, and may never be.
    */
   public @Nullable CommittedIdempotencyRecord find(IdempotencyId id) {
     CommittedIdempotencyRecord found = recent.get(id);
@@ -145,13 +147,17 @@ public final class IdempotencyTable {
     return lostRanges.stream().anyMatch(range -> range.contains(revision));
   }
 
-  /** Throws {@code STORE_UNAVAILABLE} if no more outcomes can be kept until some expire. */
+  /**
+   * Throws {@code STORE_UNAVAILABLE} if no more idempotency records can be stored until some
+   * expire.
+   */
   public void requireCapacity() {
     requireCapacity(limits.maxBytes());
   }
 
   /**
-   * Throws as {@link #requireCapacity()} does, but leaves a quarter of the bytes to small outcomes.
+   * Throws as {@link #requireCapacity()} does, but leaves a quarter of the bytes to small
+   * idempotency records.
    */
   public void requireCapacityForLarge() {
     requireCapacity(limits.maxBytes() - limits.maxBytes() / 4);
@@ -180,7 +186,7 @@ public final class IdempotencyTable {
     return total.count() + recent.size();
   }
 
-  /** Bytes of the rows of the outcomes that are kept. */
+  /** Bytes of the rows of the idempotency records that are stored. */
   public long bytes() {
     return total.bytes() + recentBytes.get();
   }
@@ -190,7 +196,7 @@ public final class IdempotencyTable {
     return expiredBytes.get();
   }
 
-  /** Writes {@code rows} and the outcomes of the memtables, in one synced batch. */
+  /** Writes {@code rows} and the idempotency records of the memtables, in one synced batch. */
   public void flush(StorageBatch rows, ImmutableMemTables immutable) {
     Collection<CommittedIdempotencyRecord> flushed = newestOf(immutable);
     writing.lock();
@@ -198,52 +204,55 @@ public final class IdempotencyTable {
       // Not the total in the heap: a write that reported a failure may have succeeded.
       Total before = readTotal();
       Total next = before;
-      for (CommittedIdempotencyRecord outcome : flushed) {
-        next = next.plus(put(rows, outcome));
+      for (CommittedIdempotencyRecord entry : flushed) {
+        next = next.plus(put(rows, entry));
       }
       write(rows, before, next);
     } finally {
       writing.unlock();
     }
-    for (CommittedIdempotencyRecord outcome : flushed) {
-      if (recent.remove(outcome.record().id(), outcome)) {
-        recentBytes.addAndGet(-bytesOf(outcome.record()));
+    for (CommittedIdempotencyRecord entry : flushed) {
+      if (recent.remove(entry.record().id(), entry)) {
+        recentBytes.addAndGet(-bytesOf(entry.record()));
       }
     }
   }
 
-  /** Returns the newest outcome of each id: earlier ones can no longer be found. */
+  /** Returns the newest idempotency record of each id: earlier ones can no longer be found. */
   private static Collection<CommittedIdempotencyRecord> newestOf(ImmutableMemTables immutable) {
-    Map<IdempotencyId, CommittedIdempotencyRecord> outcomes = new LinkedHashMap<>();
+    Map<IdempotencyId, CommittedIdempotencyRecord> newest = new LinkedHashMap<>();
     immutable.forEachRecord(
         logged -> {
-          for (IdempotencyRecord outcome : logged.outcomes()) {
-            outcomes.put(
-                outcome.id(),
-                new CommittedIdempotencyRecord(outcome, logged.revision(), logged.timeMs()));
+          for (IdempotencyRecord entry : logged.outcomes()) {
+            newest.put(
+                entry.id(),
+                new CommittedIdempotencyRecord(entry, logged.revision(), logged.timeMs()));
           }
         });
-    return outcomes.values();
+    return newest.values();
   }
 
-  /** Adds the rows of an outcome, unless it has them. Returns what that adds to the total. */
-  private Total put(StorageBatch rows, CommittedIdempotencyRecord outcome) {
-    IdempotencyId id = outcome.record().id();
+  /**
+   * Adds the rows of an idempotency record, unless it has them. Returns what that adds to the
+   * total.
+   */
+  private Total put(StorageBatch rows, CommittedIdempotencyRecord entry) {
+    IdempotencyId id = entry.record().id();
     byte[] before = storage.get(ColumnFamily.META, rowKey(id));
     if (before != null
-        && IdempotencyRecordCodec.decodeRow(id, before).revision() >= outcome.revision()) {
+        && IdempotencyRecordCodec.decodeRow(id, before).revision() >= entry.revision()) {
       return Total.NONE; // written by a flush that was cut short
     }
-    byte[] row = IdempotencyRecordCodec.encodeRow(outcome);
-    byte[] endKey = endKey(outcome);
-    // The earlier outcome has an end row of its own, unless it ends at the same time.
+    byte[] row = IdempotencyRecordCodec.encodeRow(entry);
+    byte[] endKey = endKey(entry);
+    // The earlier idempotency record has an end row of its own, unless it ends at the same time.
     byte[] sameEnd = before == null ? null : storage.get(ColumnFamily.META, endKey);
     rows.put(ColumnFamily.META, rowKey(id), row);
     rows.put(ColumnFamily.META, endKey, StoreMeta.longs(row.length));
     return sameEnd == null ? new Total(1, row.length) : new Total(0, row.length - longOf(sameEnd));
   }
 
-  /** Removes expired outcomes and returns how many. */
+  /** Removes expired idempotency records and returns how many. */
   public int expireOverdue() {
     long now = clock.millis();
     int removed = 0;
@@ -308,7 +317,7 @@ public final class IdempotencyTable {
 
   private static End endOf(byte[] key) {
     if (key.length != END_PREFIX.length + Long.BYTES + IdempotencyId.BYTES) {
-      throw StoreErrors.corrupted("the end row of an outcome cannot be read.", null);
+      throw StoreErrors.corrupted("the expiry row of an idempotency record cannot be read.", null);
     }
     ByteBuffer fields = ByteBuffer.wrap(key, END_PREFIX.length, key.length - END_PREFIX.length);
     return new End(fields.getLong(), IdempotencyId.read(fields));
@@ -320,16 +329,16 @@ public final class IdempotencyTable {
     return key.array();
   }
 
-  private static byte[] endKey(CommittedIdempotencyRecord outcome) {
+  private static byte[] endKey(CommittedIdempotencyRecord entry) {
     ByteBuffer key = ByteBuffer.allocate(END_PREFIX.length + Long.BYTES + IdempotencyId.BYTES);
-    key.put(END_PREFIX).putLong(outcome.keptUntilMs());
-    outcome.record().id().write(key);
+    key.put(END_PREFIX).putLong(entry.keptUntilMs());
+    entry.record().id().write(key);
     return key.array();
   }
 
   private static long longOf(byte[] row) {
     if (row.length != Long.BYTES) {
-      throw StoreErrors.corrupted("the end row of an outcome cannot be read.", null);
+      throw StoreErrors.corrupted("the expiry row of an idempotency record cannot be read.", null);
     }
     return ByteBuffer.wrap(row).getLong();
   }

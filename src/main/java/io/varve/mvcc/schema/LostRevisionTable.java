@@ -35,8 +35,8 @@ public final class LostRevisionTable {
 
   /**
    * A range of lost revisions. The loss begins with the last commit that is left, or with the
-   * making of the checkpoint that was restored. It ends when the store was opened without the
-   * commits. A time in between has no answer.
+   * creation of the checkpoint that was restored. It ends when the store was opened without the
+   * commits. A time in between cannot be resolved to a revision.
    *
    * @param range the revisions
    * @param sinceMs up to here nothing is missing, in ms since 1970

@@ -33,19 +33,17 @@ import org.jspecify.annotations.Nullable;
  * secret                              | bytes that only this store knows |
  * retention                           | keep-versions, 4 bytes | keep-age in ms, 8 bytes |
  * full-prune                          | the same two | 1 if a snapshot held something back in
- *                                       this pass, else 0; 1 byte | versions row to go on from |
- * requested-prune                     | cutoff, 8 bytes | last revision that it judges, 8 bytes |
+ *                                       this pass, else 0; 1 byte | versions row to resume at |
+ * requested-prune                     | cutoff, 8 bytes | last revision that it evaluates, 8 bytes |
  *                                       as full-prune |
- * log                                 | id of the log, 8 bytes | 1 if it was made, else 0; 1 byte |
+ * log                                 | id of the log, 8 bytes | 1 if it exists, else 0; 1 byte |
  * replaced-log                        | name of a log that is to be deleted, ASCII |
- * group-floor                         | the stores of the group keep what is read from this
- *                                       revision on, 8 bytes |
- * group-position                      | where in the log of its group a store is, see {@code
- *                                       Replica} |
+ * group-floor                         | safe point of the cluster, 8 bytes |
+ * group-position                      | position of the store in the Raft log, see {@code Replica} |
  * </pre>
  *
- * <p>The rows of outcomes belong to {@link IdempotencyTable}, those of holds to {@link HoldCodec},
- * those of commit times to {@link TimeIndex}, and those of lost revisions to {@link
+ * <p>The rows of idempotency records belong to {@link IdempotencyTable}, those of holds to {@link
+ * HoldCodec}, those of commit times to {@link TimeIndex}, and those of lost revisions to {@link
  * LostRevisionTable}.
  *
  * <p>Every write is synced. Thread-safe: it keeps no state of its own.
@@ -80,7 +78,7 @@ public record StoreMeta(StorageService storage) {
    * The log of a store.
    *
    * @param id its id; each log that takes the place of another has the next one
-   * @param isCreated whether it is there; if not, it is made before the first commit
+   * @param isCreated whether it is there; if not, it is created before the first commit
    */
   public record LogRow(long id, boolean isCreated) {
     private static final LogRow FIRST = new LogRow(1, false);
@@ -91,7 +89,7 @@ public record StoreMeta(StorageService storage) {
    *
    * @param retention the rule it applies
    * @param anyDeferred whether a snapshot held something back in this pass
-   * @param next the {@code versions} row to go on from
+   * @param next the {@code versions} row to resume at
    */
   @SuppressWarnings("ArrayRecordComponent")
   public // a position, never compared
@@ -197,7 +195,7 @@ public record StoreMeta(StorageService storage) {
     write(scan == null ? rows : putFullPrune(rows, scan));
   }
 
-  /** Replaces a log that is missing with another one, which is still to be made. */
+  /** Replaces a log that is missing with another one, which is still to be created. */
   public LogRow replaceLog(LogRow missing) {
     LogRow next = new LogRow(missing.id() + 1, false);
     write(putLog(new StorageBatch(), next));
@@ -273,7 +271,7 @@ public record StoreMeta(StorageService storage) {
   }
 
   /**
-   * Makes these the rows of another store, which continues from an older state. The store before
+   * Makes these the rows of another store, which continues from an older state. The previous store
    * has committed revisions in {@code gone}, or may have. Writes one batch.
    */
   public void resetForRestore(
@@ -288,8 +286,8 @@ public record StoreMeta(StorageService storage) {
     put(rows, STORE_ID_KEY, ascii(id.text()));
     putCeiling(rows, new Ceiling(gone.upTo().value(), false));
     rows.delete(ColumnFamily.META, SECRET_KEY); // what it signed was of another store
-    rows.delete(ColumnFamily.META, POSITION_KEY); // the members of the group have that one
-    rows.delete(ColumnFamily.META, REQUESTED_PRUNE_KEY); // it was meant for the store before
+    rows.delete(ColumnFamily.META, POSITION_KEY); // the members of the cluster have that one
+    rows.delete(ColumnFamily.META, REQUESTED_PRUNE_KEY); // it was meant for the previous store
     if (gone.upTo().compareTo(gone.above()) > 0) {
       LostRevisionTable.put(rows, gone, sinceMs);
     }

@@ -207,8 +207,8 @@ public record TimeIndex(StorageService storage) {
    * Removes the milliseconds of seconds whose revisions all lie below {@code revision}, from where
    * the last call ended. Looks at {@code maxRows} rows at most.
    *
-   * <p>The first row keeps them. Otherwise a time within it would be answered with revision 0, the
-   * empty store, and not refused as pruned.
+   * <p>The first row keeps them. Otherwise a time within it would resolve to revision 0, the empty
+   * store, and not refused as pruned.
    */
   public void thin(long revision, int maxRows) {
     StorageBatch thinned = new StorageBatch();

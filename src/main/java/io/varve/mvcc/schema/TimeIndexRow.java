@@ -58,7 +58,9 @@ final class TimeIndexRow {
   private static long back(long from, ByteBuffer fields) {
     long distance = Varints.get(fields);
     if (distance < 1 || distance > from) {
-      throw new IllegalArgumentException("There is nothing " + distance + " before " + from + ".");
+      throw new IllegalArgumentException(
+          "A time index row has the delta %s, which must be between 1 and %s."
+              .formatted(distance, from));
     }
     return from - distance;
   }

@@ -39,6 +39,7 @@ public final class VersionedKeyCodec {
   public static final byte[] PRUNED = reserved("pruned");
 
   /** Below every version and above every reserved row. */
+  @SuppressWarnings("MutablePublicArray") // a seek target, never written
   public static final byte[] FIRST_VERSION = {0, 1};
 
   private static final int TERMINATOR_BYTES = 2;
@@ -127,7 +128,8 @@ public final class VersionedKeyCodec {
   }
 
   private static RuntimeException damaged(byte[] row) {
-    return StoreErrors.corrupted("a row of " + row.length + " bytes is no version.", null);
+    return StoreErrors.corrupted(
+        "a row key of " + row.length + " bytes is not a valid version key.", null);
   }
 
   private static byte[] prefix(Key key, int extraBytes) {
@@ -175,7 +177,7 @@ public final class VersionedKeyCodec {
     }
     long revision = value.length == Long.BYTES ? ByteBuffer.wrap(value).getLong() : -1;
     if (revision < 0 || revision > Revision.MAX_VALUE) {
-      throw StoreErrors.corrupted("a reserved row holds no revision.", null);
+      throw StoreErrors.corrupted("a reserved row does not hold a valid revision.", null);
     }
     return revision;
   }

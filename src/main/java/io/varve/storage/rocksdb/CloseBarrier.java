@@ -8,7 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Admits calls until it is closed; {@link #close} waits until the last one has left. A native call
- * on a closed database crashes the process, so all native calls run inside the gate.
+ * on a closed database crashes the process, so all native calls run inside the barrier.
  */
 final class CloseBarrier {
   /*
@@ -42,7 +42,7 @@ final class CloseBarrier {
     this.inside = new AtomicLongArray((stripes + 1) * LONGS_PER_STRIPE);
   }
 
-  /** Enters the gate; throws {@code STORE_UNAVAILABLE} once {@link #close} has begun. */
+  /** Enters the barrier; throws {@code STORE_UNAVAILABLE} once {@link #close} has begun. */
   int enter() {
     if (closing) { // only an early exit, to spare close() needless wake-ups
       throw refused();
@@ -60,7 +60,7 @@ final class CloseBarrier {
     return StoreErrors.unavailable("The store is closed.");
   }
 
-  /** Leaves the gate; {@code entry} is the result of {@link #enter}, to be used only once. */
+  /** Leaves the barrier; {@code entry} is the result of {@link #enter}, to be used only once. */
   void exit(int entry) {
     inside.getAndDecrement(entry * LONGS_PER_STRIPE);
     if (closing) {

@@ -34,7 +34,11 @@ record CorruptionMarker(Path directory) {
         Files.writeString(file(), name.group() + "\n");
       }
     } catch (IOException e) {
-      log.warn("Cannot write {}, so the next start must find the damage again.", file(), e);
+      log.warn(
+          "Cannot write {}; after a restart, the corrupt SST file is unknown until it is read"
+              + " again. Check the disk.",
+          file(),
+          e);
     }
   }
 

@@ -32,7 +32,7 @@ final class InProcessDirectoryLocks {
     try {
       real = real(directory.toAbsolutePath());
     } catch (IOException e) {
-      throw StoreErrors.io("find directory " + directory, e.toString(), e);
+      throw StoreErrors.io("resolve directory " + directory, e.toString(), e);
     }
     if (!CLAIMED.add(real)) {
       throw StoreErrors.storeOpenHere(directory.toString());

@@ -186,7 +186,7 @@ record RocksDbDirectory(Path path) {
     try {
       return Files.getFileStore(path).getUsableSpace();
     } catch (IOException e) {
-      throw StoreErrors.io("ask for the free disk space", e.toString(), e);
+      throw StoreErrors.io("query the free disk space", e.toString(), e);
     }
   }
 

@@ -24,7 +24,8 @@ final class RocksDbErrors {
       case IOError -> StoreErrors.io(operation, text(e), e);
       // A compaction that close() has canceled ends as incomplete.
       case ShutdownInProgress, Incomplete ->
-          StoreErrors.unavailable("The store is closing and did not finish to " + operation + ".");
+          StoreErrors.unavailable(
+              "The store is closing, so its attempt to " + operation + " was canceled.");
       default -> StoreErrors.internal(operation, e);
     };
   }

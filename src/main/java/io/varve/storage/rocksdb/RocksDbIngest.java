@@ -13,7 +13,7 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Writes SST files into the staging directory and moves them into a column family in one step.
- * Stays inside the gate from its creation until it is closed.
+ * Stays inside the barrier from its creation until it is closed.
  *
  * <p>RocksDB syncs each file when it is finished and again when it is ingested, then the directory,
  * then the manifest, so a commit is durable when it returns. It does not sync the write-ahead log.
@@ -35,7 +35,7 @@ final class RocksDbIngest implements SstIngestion {
   private boolean closed;
 
   /**
-   * Takes ownership of the entry into the gate. {@code filePrefix} must be unique to this
+   * Takes ownership of the entry into the barrier. {@code filePrefix} must be unique to this
    * ingestion.
    */
   RocksDbIngest(
@@ -71,7 +71,8 @@ final class RocksDbIngest implements SstIngestion {
   @Override
   public void commit() {
     if (!rest.isAbove(rows)) {
-      throw new IllegalArgumentException("The rest of an ingestion must lie above its rows.");
+      throw new IllegalArgumentException(
+          "The keys of an ingestion's second part must be above those of its first.");
     }
     List<Path> files = new ArrayList<>(rows.finish());
     files.addAll(rest.finish());
@@ -84,7 +85,7 @@ final class RocksDbIngest implements SstIngestion {
           .ingestExternalFile(
               target.family(), files.stream().map(Path::toString).toList(), target.ingestion());
     } catch (RocksDBException e) {
-      throw damage.note(RocksDbErrors.translate("take SST files in", e));
+      throw damage.note(RocksDbErrors.translate("ingest SST files", e));
     }
   }
 

@@ -10,7 +10,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** A cursor over a column family. Stays inside the gate from its creation until it is closed. */
+/** A cursor over a column family. Stays inside the barrier from its creation until it is closed. */
 final class RocksDbIterator implements StorageIterator {
   private final CloseBarrier barrier;
   private final int entry;
@@ -23,7 +23,7 @@ final class RocksDbIterator implements StorageIterator {
 
   private boolean closed;
 
-  /** Takes ownership of the options and of the entry into the gate. */
+  /** Takes ownership of the options and of the entry into the barrier. */
   RocksDbIterator(
       RocksDB db,
       ColumnFamilyHandle family,

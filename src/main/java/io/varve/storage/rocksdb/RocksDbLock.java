@@ -75,7 +75,7 @@ public final class RocksDbLock implements AutoCloseable {
         channel.close();
       }
     } catch (IOException e) {
-      throw StoreErrors.io("give the lock of the store back", e.toString(), e);
+      throw StoreErrors.io("release its file lock", e.toString(), e);
     }
   }
 }

@@ -36,7 +36,7 @@ final class RocksDbOptionsFactory {
   /** The newest table format of the RocksDB version in use. */
   private static final int TABLE_FORMAT_VERSION = 7;
 
-  /** One seek may step over this many removed entries before the caller bounds it. */
+  /** One seek may skip this many removed entries before the caller bounds it. */
   private static final int POINT_READ_MAX_SKIPPED = 64;
 
   private final RocksDbSettings settings;
@@ -105,7 +105,7 @@ final class RocksDbOptionsFactory {
     // Opening fails if a write-ahead log that was synced in full is missing or too short.
     properties.setProperty("track_and_verify_wals_in_manifest", "true");
     DBOptions options = DBOptions.getDBOptionsFromProps(properties);
-    Invariant.check(options != null, "RocksDB must know the options given by name");
+    Invariant.check(options != null, "RocksDB must accept the options that are set by name");
     return options;
   }
 
@@ -238,7 +238,7 @@ final class RocksDbOptionsFactory {
     // tiny store fills the whole block cache with blocks that no read can reach.
     properties.setProperty("uncache_aggressiveness", "10000");
     ColumnFamilyOptions options = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties);
-    Invariant.check(options != null, "RocksDB must know the options given by name");
+    Invariant.check(options != null, "RocksDB must accept the options that are set by name");
     return options;
   }
 

@@ -11,11 +11,11 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
-/** Reads single keys and rows. Thread-safe; every call runs inside the gate of its caller. */
+/** Reads single keys and rows. Thread-safe; every call runs inside the barrier of its caller. */
 record RocksDbPointReads(RocksDB db, RocksDbOptionsFactory options, ReadOptions shared) {
   /*
    * A seek uses options that all threads share, which saves two native objects a call. They limit
-   * how many removed entries a seek steps over, so that reading a missing key does not walk over
+   * how many removed entries a seek skips, so that reading a missing key does not walk over
    * everything that a prune has removed after it. If the limit is reached, the seek is repeated
    * with an upper bound on the key.
    */

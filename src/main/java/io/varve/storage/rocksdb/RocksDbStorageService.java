@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
 public final class RocksDbStorageService implements StorageService {
   /*
    * Native objects. Those that live as long as the store belong to `handles`. Cursors and
-   * ingestions own the objects that they open and stay inside the gate until they are closed. All
-   * others are opened and closed within one method. So once the gate is drained, no native object
+   * ingestions own the objects that they open and stay inside the barrier until they are closed. All
+   * others are opened and closed within one method. So once the barrier is drained, no native object
    * is in use and closing is safe.
    *
    * Durability. Every write goes through the write-ahead log and is synced. Ingestions are durable
@@ -253,7 +253,7 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public SstIngestion ingest(ColumnFamily family) {
     if (family == ColumnFamily.META) {
-      throw new IllegalArgumentException("Metadata is written in batches.");
+      throw new IllegalArgumentException("The column family META cannot be ingested; use write.");
     }
     requireWritable();
     RocksDbIngest.Target target = database.ingestTarget(family);
@@ -298,10 +298,11 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public void checkpoint(Path target) {
     if (Files.exists(target)) {
-      throw new IllegalArgumentException("A checkpoint needs a directory of its own.");
+      throw new IllegalArgumentException(
+          "The checkpoint directory " + target + " must not exist yet.");
     }
     guardedWrite(
-        "make a checkpoint",
+        "create a checkpoint",
         () -> {
           try (Checkpoint checkpoint = Checkpoint.create(db)) {
             checkpoint.createCheckpoint(target.toString());
@@ -314,7 +315,7 @@ public final class RocksDbStorageService implements StorageService {
     return guarded("list its files", database::files);
   }
 
-  /** Works outside the gate, since it uses no native object of the database. */
+  /** Works outside the barrier, since it uses no native object of the database. */
   @Override
   public void verify(StorageFile file) {
     Path path = directory.path().resolve(file.name());
@@ -349,7 +350,10 @@ public final class RocksDbStorageService implements StorageService {
       if (readOnly || e.code() != ErrorCode.STORAGE_CORRUPTED) {
         throw e;
       }
-      log.warn("{} Flushing the memtable, which replaces that file.", StoreErrors.damage(e));
+      log.warn(
+          "{} Flushing RocksDB's memtable, which replaces that file; no data is lost. Check the"
+              + " disk.",
+          StoreErrors.damage(e));
       guardedWrite(
           "flush its metadata",
           () -> {
@@ -363,7 +367,7 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public StorageStats stats() {
     return guarded(
-        "read its own numbers",
+        "read RocksDB's statistics",
         () -> {
           ColumnFamilyHandle versions = database.family(ColumnFamily.VERSIONS);
           return new StorageStats(
@@ -392,7 +396,7 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public @Nullable StoreException damage() {
     return guarded(
-        "look for damage",
+        "check for corruption",
         () -> {
           if (damage.get() == null && db.getLongProperty("rocksdb.background-errors") > 0) {
             noteBackgroundError();
@@ -420,7 +424,7 @@ public final class RocksDbStorageService implements StorageService {
     try {
       if (!closed) {
         closed = true;
-        compaction.setCanceled(true); // otherwise the gate would wait until it is done
+        compaction.setCanceled(true); // otherwise the barrier would wait until it is done
         barrier.close();
         shutDown();
       }
@@ -447,7 +451,7 @@ public final class RocksDbStorageService implements StorageService {
     }
   }
 
-  /** Runs a call that changes the store inside the gate. */
+  /** Runs a call that changes the store inside the barrier. */
   private void guardedWrite(String operation, SstWriter.NativeStep step) {
     requireWritable();
     var _ =
@@ -476,7 +480,7 @@ public final class RocksDbStorageService implements StorageService {
     }
   }
 
-  /** Opens an object that stays inside the gate until it is closed. */
+  /** Opens an object that stays inside the barrier until it is closed. */
   private <T> T openGuarded(IntFunction<T> opening) {
     int entry = barrier.enter();
     boolean opened = false;

@@ -139,14 +139,15 @@ final class SstWriter implements SortedRowWriter {
 
   private void checkOpen() {
     if (state != State.OPEN) {
-      throw new IllegalStateException("The ingestion is " + state + ".");
+      throw new IllegalStateException("Cannot add rows to an ingestion that is " + state + ".");
     }
   }
 
   private void checkOrder(byte[] key) {
     checkOpen();
     if (hasReached(key)) {
-      throw new IllegalArgumentException("Keys of an ingestion must rise strictly.");
+      throw new IllegalArgumentException(
+          "The keys of an ingestion must be in strictly ascending order.");
     }
   }
 

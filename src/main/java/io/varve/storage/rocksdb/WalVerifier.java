@@ -35,7 +35,7 @@ final class WalVerifier {
   private static final int LENGTH_AT = 4;
   private static final int TYPE_AT = 6;
 
-  /** Records of a lower type are whole writes; those of a higher one go on with one. */
+  /** Records of a lower type are whole writes; those of a higher one continue with one. */
   private static final int FIRST = 2;
 
   private static final byte FULL = 1;

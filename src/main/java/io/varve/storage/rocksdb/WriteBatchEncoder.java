@@ -36,7 +36,8 @@ final class WriteBatchEncoder {
   /** Creates an encoder for column families with these ids, except RocksDB's default one. */
   WriteBatchEncoder(Map<ColumnFamily, Integer> familyIds) {
     if (familyIds.containsValue(0)) {
-      throw new IllegalArgumentException("The default column family has another layout.");
+      throw new IllegalArgumentException(
+          "The encoder does not support RocksDB's default column family (id 0).");
     }
     this.familyIds = new EnumMap<>(familyIds);
   }

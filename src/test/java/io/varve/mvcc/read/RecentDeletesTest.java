@@ -76,7 +76,7 @@ final class RecentDeletesTest {
     show(order(puts));
   }
 
-  /** Where a scan from {@code key} goes on, or null where it steps. */
+  /** Where a scan from {@code key} continues, or null where it steps. */
   private @Nullable KeyRange behind(int key) {
     return runs.restAfterRun(Key.of(key(key)), KeyRange.prefix(Key.of("q/")), false, revision);
   }

@@ -143,7 +143,7 @@ final class TimeIndexTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void answers_areThoseOfAList(long seed) {
+  void results_areThoseOfAList(long seed) {
     Random random = new Random(seed);
     List<Commit> all = new ArrayList<>();
     long timeMs = 1_700_000_000_000L;

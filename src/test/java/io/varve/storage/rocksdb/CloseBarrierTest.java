@@ -24,7 +24,7 @@ final class CloseBarrierTest {
   private static final int CALLERS = 8;
 
   @Test
-  void close_withNobodyInside() {
+  void close_withNoCallInside() {
     var barrier = new CloseBarrier();
     barrier.exit(barrier.enter());
 
@@ -124,7 +124,7 @@ final class CloseBarrierTest {
     }
   }
 
-  /** Returns whether a call saw the gate closed. */
+  /** Returns whether a call saw the barrier closed. */
   private static boolean callUntilRefused(
       CloseBarrier barrier, AtomicBoolean closed, CountDownLatch started) {
     boolean seen = false;

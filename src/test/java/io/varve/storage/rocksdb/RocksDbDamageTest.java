@@ -122,7 +122,7 @@ final class RocksDbDamageTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {0, 0.1, 0.25, 0.5, 0.75, 0.9, 0.97, 0.98, 0.99, 0.999, 1})
-  void damagedSstFile_isNamedAndNeverAnswersWrongly(double share) throws Exception {
+  void damagedSstFile_isNamedAndNeverReturnsWrongData(double share) throws Exception {
     Path directory = temporary.resolve("db");
     try (StorageService storage = RocksDbTestStore.open(directory)) {
       RocksDbTestStore.ingest(storage, VERSIONS, 0, ROWS);
