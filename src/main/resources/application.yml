@@ -30,6 +30,13 @@ server:
   shutdown: graceful
   # Fits the longest key with every byte percent-encoded. Also bounds the memory of an unauthenticated request.
   max-http-request-header-size: 32KB
+  compression:
+    # Responses in gzip for clients that accept it. Never watches, or single entries, which have a strong ETag.
+    enabled: true
+    # Prefixes of the media types that are compressed.
+    mime-types: text/, application/json, application/x-ndjson, application/openmetrics-text
+    # Smaller responses take about as many packets either way.
+    min-response-size: 1KB
   tomcat:
     # Open connections. Each can hold 32 KB of headers, so 256 MB in the worst case.
     max-connections: 8192

@@ -33,8 +33,6 @@ final class FixedSpringSettings implements EnvironmentPostProcessor {
           entry("spring.main.lazy-initialization", "false"),
           // Each watch has a thread, so a pool would run out.
           entry("spring.threads.virtual.enabled", "true"),
-          // Varve compresses by itself, with entity tags and flushed streams.
-          entry("server.compression.enabled", "false"),
           // Deadlines and forwarding rely on the framing of HTTP/1.1.
           entry("server.http2.enabled", "false"),
           entry("server.tomcat.uri-encoding", "UTF-8"),

@@ -3,19 +3,23 @@ package io.varve.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.VarveApplication;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
@@ -157,13 +161,21 @@ final class FixedSpringSettingsIT {
    * Sends requests, and records their responses without ids, current times and the context path.
    */
   private record Calls(HttpClient http, String port, String contextPath, List<String> responses) {
+    private static String decodedBody(HttpResponse<byte[]> response) throws IOException {
+      InputStream bytes = new ByteArrayInputStream(response.body());
+      boolean isGzip = response.headers().firstValue("Content-Encoding").isPresent();
+      try (InputStream body = isGzip ? new GZIPInputStream(bytes) : bytes) {
+        return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    }
+
     void get(String path) throws IOException, InterruptedException {
       send("GET", path, JSON, "");
     }
 
     void send(String method, String path, String type, String body)
         throws IOException, InterruptedException {
-      HttpResponse<String> response =
+      HttpResponse<byte[]> response =
           http.send(
               HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + contextPath + path))
                   .timeout(Duration.ofSeconds(60))
@@ -171,7 +183,7 @@ final class FixedSpringSettingsIT {
                   .headers("Content-Type", type, "Accept-Encoding", "gzip;q=0.5, identity")
                   .header("X-Forwarded-Prefix", "/proxy")
                   .build(),
-              BodyHandlers.ofString());
+              BodyHandlers.ofByteArray());
       String location = response.headers().firstValue("Location").orElse(contextPath);
       assertThat(location).startsWith(contextPath);
       String text =
@@ -181,7 +193,7 @@ final class FixedSpringSettingsIT {
                   response.statusCode(),
                   response.headers().allValues("Content-Type"),
                   location.substring(contextPath.length()),
-                  path.endsWith("z") ? "" : response.body().replace(contextPath + "/", "/"));
+                  path.endsWith("z") ? "" : decodedBody(response).replace(contextPath + "/", "/"));
       responses.add(text.replaceAll("[0-9a-f]{16,}|20[0-9-]+T[0-9:.]+Z", "…"));
     }
   }

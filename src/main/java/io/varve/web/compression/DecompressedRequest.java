@@ -2,7 +2,6 @@ package io.varve.web.compression;
 
 import io.varve.model.StoreException;
 import io.varve.web.http.DelegatingServletInputStream;
-import io.varve.web.limits.WorkPools;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
@@ -24,19 +23,12 @@ import org.springframework.http.HttpHeaders;
  */
 final class DecompressedRequest extends HttpServletRequestWrapper implements AutoCloseable {
   private final HttpServletResponse response;
-  private final WorkPools pools;
-  private final Deque<InflatingStream> open = new ArrayDeque<>();
+  private final Deque<InputStream> open = new ArrayDeque<>();
   private @Nullable ServletInputStream body;
 
-  DecompressedRequest(HttpServletRequest request, HttpServletResponse response, WorkPools pools) {
+  DecompressedRequest(HttpServletRequest request, HttpServletResponse response) {
     super(request);
     this.response = response;
-    this.pools = pools;
-  }
-
-  /** Whether {@code request} has a {@code Content-Encoding}. */
-  static boolean isNeeded(HttpServletRequest request) {
-    return request.getHeader(HttpHeaders.CONTENT_ENCODING) != null;
   }
 
   @Override
@@ -49,14 +41,12 @@ final class DecompressedRequest extends HttpServletRequestWrapper implements Aut
 
   private ServletInputStream decoded() throws IOException {
     List<ContentCoding> codings = codings();
-    ServletInputStream received = super.getInputStream();
-    InputStream decoded = received;
-    long announced = super.getContentLengthLong();
+    InputStream decoded = super.getInputStream();
+    long contentLength = super.getContentLengthLong();
     for (ContentCoding coding : codings.reversed()) {
-      InflatingStream inflating = new InflatingStream(decoded, coding, announced, pools);
-      open.add(inflating);
-      decoded = inflating;
-      announced = -1;
+      decoded = new DecompressingInputStream(decoded, coding, contentLength);
+      open.add(decoded);
+      contentLength = -1;
     }
     return new DelegatingServletInputStream(decoded);
   }
@@ -73,7 +63,7 @@ final class DecompressedRequest extends HttpServletRequestWrapper implements Aut
 
   @Override
   public BufferedReader getReader() {
-    throw new IllegalStateException("bodies are read as bytes");
+    throw new IllegalStateException("A decompressed body has no reader; use getInputStream().");
   }
 
   @Override
@@ -115,7 +105,9 @@ final class DecompressedRequest extends HttpServletRequestWrapper implements Aut
 
   /** Frees the decoders; the body cannot be read after that. */
   @Override
-  public void close() {
-    open.forEach(InflatingStream::close);
+  public void close() throws IOException {
+    for (InputStream decoder : open) {
+      decoder.close();
+    }
   }
 }

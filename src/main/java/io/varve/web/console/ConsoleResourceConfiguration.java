@@ -40,10 +40,13 @@ final class ConsoleResourceConfiguration implements WebMvcConfigurer {
         .addResolver(new LiteWebJarsResourceResolver());
   }
 
-  /** Computes a tag from the content: files of two versions may have the same time. */
+  /**
+   * Computes a tag from the content: files of two versions may have the same time. The tag is weak,
+   * since Tomcat does not compress a response with a strong one.
+   */
   private static String tag(Resource file) {
     try {
-      return DigestUtils.md5DigestAsHex(file.getContentAsByteArray());
+      return "W/\"" + DigestUtils.md5DigestAsHex(file.getContentAsByteArray()) + '"';
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -55,7 +55,6 @@ public final class WriteExecutor {
   private final WorkPools pools;
   private final TransactionTracer spans;
   private final RevisionHeaders headers;
-  private final JsonMapper json;
   private final ObjectWriter writer;
 
   WriteExecutor(
@@ -72,7 +71,6 @@ public final class WriteExecutor {
     this.pools = pools;
     this.spans = spans;
     this.headers = headers;
-    this.json = json;
     this.writer = NdjsonOutput.writer(json);
   }
 
@@ -326,7 +324,7 @@ public final class WriteExecutor {
             : null;
     setHeaders(response, result.status(), result.hasEtag(), done.revision());
     if (body == null) {
-      json.writeValue(withGeneratedKeys(response.getOutputStream(), done), result.body());
+      writer.writeValue(withGeneratedKeys(response.getOutputStream(), done), result.body());
     } else {
       body.sendAsBody(response);
     }

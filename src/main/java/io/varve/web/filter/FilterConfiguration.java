@@ -11,8 +11,8 @@ import io.varve.web.compression.DecompressionFilter;
 import io.varve.web.forward.LeaderRoutingFilter;
 import io.varve.web.http.SecurityHeaders;
 import io.varve.web.limits.ByteBudget;
-import io.varve.web.limits.WorkPools;
 import io.varve.web.problem.ProblemWriter;
+import io.varve.web.tomcat.CompleteResponseValve;
 import io.varve.web.tomcat.TomcatConfiguration;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -50,7 +50,6 @@ final class FilterConfiguration {
       SecurityHeaders securityHeaders,
       FilterSettings settings,
       ByteBudget budget,
-      WorkPools pools,
       RateLimitFilter throttle,
       ObjectProvider<LeaderRoutingFilter> leader) {
     List<Filter> filters = new ArrayList<>();
@@ -66,7 +65,8 @@ final class FilterConfiguration {
     filters.add(budget::doFilter);
     filters.add(new BodyTimeoutFilter(settings.bodyTimeout()));
     leader.ifAvailable(filters::add); // it reads bodies
-    filters.add(new DecompressionFilter(pools));
+    filters.add(CompleteResponseValve::markCompletion);
+    filters.add(new DecompressionFilter());
     if (throttle.isEnabled()) {
       filters.add(throttle::doFilter); // last: it counts plain bytes, on the node that answers
     }

@@ -30,7 +30,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
    */
   record Tag(boolean weak, String opaque) {}
 
-  /** The name of a content coding that the server, or a proxy that compresses, has appended. */
+  /** The name of a content coding that a compressing proxy, or Varve 0.2.0, has appended. */
   private static final Pattern CODING =
       Pattern.compile("(?:--?|;)(?:x-gzip|gzip|gz|deflate|br|zstd)$");
 
@@ -42,14 +42,6 @@ public record EntityTags(boolean any, List<Tag> tags) {
   /** The tag of a form of an entry. */
   public static String of(StoreId storeId, Revision revision, Representation form) {
     return '"' + opaque(storeId, revision) + form.tagSuffix() + '"';
-  }
-
-  /**
-   * Turns the strong {@code tag} of an answer into that of its compressed form. A weak tag is for
-   * both forms and stays.
-   */
-  public static String gzipped(String tag) {
-    return tag.startsWith("\"") ? tag.substring(0, tag.length() - 1) + "-gzip\"" : tag;
   }
 
   private static String opaque(StoreId storeId, Revision revision) {
@@ -89,11 +81,6 @@ public record EntityTags(boolean any, List<Tag> tags) {
   /** Whether one of the tags is {@code opaque} and not weak; {@code *} does not count. */
   public boolean hasStrong(String opaque) {
     return tags.stream().anyMatch(tag -> !tag.weak() && withoutCodingSuffix(tag).equals(opaque));
-  }
-
-  /** Whether one of the tags is the one within the quotes of {@code tag}, weak or not. */
-  public boolean names(String tag) {
-    return tags.stream().anyMatch(own -> tag.equals('"' + own.opaque() + '"'));
   }
 
   /** For If-Match: whether one of the tags names a form of this entry, and is not weak. */

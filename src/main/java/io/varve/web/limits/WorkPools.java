@@ -42,9 +42,7 @@ public final class WorkPools implements AutoCloseable {
     return Map.of("work", work, "write", writes, "job", jobs);
   }
 
-  /**
-   * Runs a task that only computes and reads: it scans, parses, writes JSON, hashes or compresses.
-   */
+  /** Runs a task that only computes and reads: it scans, parses, writes JSON or hashes. */
   public <T extends @Nullable Object, E extends Exception> T work(ConcurrencyLimit.Call<T, E> call)
       throws E {
     return work.run(observed(call));

@@ -43,7 +43,7 @@ final class CommonHeaders {
               header(
                   "The version of the entry: the store id and the revision that wrote it. With 412,"
                       + " the version of the current entry, if there is one.",
-                  text("^\"[0-9a-f]{16}(-[0-9]+(-entry)?(-gzip)?)?\"$"),
+                  text("^\"[0-9a-f]{16}(-[0-9]+(-entry)?)?\"$"),
                   "\"3f2a9c01d4e5b678-913\"")),
           entry(
               "Varve-Expires",

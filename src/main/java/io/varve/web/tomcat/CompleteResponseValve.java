@@ -1,7 +1,9 @@
 package io.varve.web.tomcat;
 
+import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
 import java.io.IOException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -13,21 +15,26 @@ import org.apache.catalina.valves.ValveBase;
  * failure and close the connection before the last chunk, as if the answer had broken off.
  */
 public final class CompleteResponseValve extends ValveBase {
-  private static final String NOTE = CompleteResponseValve.class.getName();
+  private static final String COMPLETED = CompleteResponseValve.class.getName();
 
-  public CompleteResponseValve() {
+  CompleteResponseValve() {
     super(true);
   }
 
-  /** Notes that a handler has written all of the answer to {@code request}. */
-  public static void note(ServletRequest request) {
-    request.setAttribute(NOTE, true);
+  /**
+   * A servlet filter that tells this valve when the rest of {@code chain} has returned normally.
+   */
+  public static void markCompletion(
+      ServletRequest request, ServletResponse response, FilterChain chain)
+      throws ServletException, IOException {
+    chain.doFilter(request, response);
+    request.setAttribute(COMPLETED, true);
   }
 
   @Override
   public void invoke(Request request, Response response) throws IOException, ServletException {
     getNext().invoke(request, response);
-    if (request.getAttribute(NOTE) != null
+    if (request.getAttribute(COMPLETED) != null
         && response.isCommitted()
         && request.getCoyoteRequest().isExceptionPresent()) {
       response.finishResponse();

@@ -43,8 +43,7 @@ public final class TomcatConfiguration
     server.addConnectorCustomizers(TomcatConfiguration::setUp);
     server.addContextCustomizers(
         context -> {
-          // A compressed answer still has its end to send after a forward.
-          context.setSuspendWrappedResponseAfterForward(false);
+          context.getPipeline().addValve(new UncompressedWatchValve());
           context.getPipeline().addValve(new CompleteResponseValve());
           context.getPipeline().addValve(new ClientDisconnectValve());
           var host = context.getParent();

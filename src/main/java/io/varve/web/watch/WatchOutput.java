@@ -1,7 +1,6 @@
 package io.varve.web.watch;
 
 import io.varve.model.StoreId;
-import io.varve.web.compression.CodedResponse;
 import io.varve.web.json.JsonOutput;
 import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.http.HttpServletResponse;
@@ -56,7 +55,7 @@ final class WatchOutput {
     response.setContentType(
         isSse ? MediaType.TEXT_EVENT_STREAM_VALUE : MediaType.APPLICATION_NDJSON_VALUE);
     response.setHeader(UNBUFFERED, "no");
-    response.setHeader(HttpHeaders.CACHE_CONTROL, CodedResponse.AS_IT_IS);
+    response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store, no-transform");
     if (isSse) {
       write(("retry: " + RETRY_MS + "\n\n").getBytes(StandardCharsets.US_ASCII));
     }

@@ -255,49 +255,46 @@ final class CompressionIT {
   }
 
   @Test
-  void entry_isCompressed_underATagOfItsOwn() {
+  void singleEntry_isNotCompressed_andKeepsItsStrongTag() {
     Response put = api.put("/v1/kv/tag", LONG_TEXT, TYPE, "text/plain");
-    Response plain = api.get("/v1/kv/tag");
-    assertThat(plain.header("Vary")).isEqualTo("Accept, Accept-Encoding");
-    assertThat(plain.etag()).isEqualTo(put.etag());
+    Response get = api.get("/v1/kv/tag", GZIP);
+    assertThat(get.header(ENCODING)).isEmpty();
+    assertThat(get.body()).isEqualTo(LONG_TEXT);
+    assertThat(get.header("Vary")).isEqualTo("Accept");
+    assertThat(get.etag()).isEqualTo(put.etag());
+    assertThat(api.head("/v1/kv/tag", GZIP).header("Content-Length"))
+        .isEqualTo("" + LONG_TEXT.length());
 
-    Response gzipped = api.get("/v1/kv/tag", GZIP);
-    assertThat(gzipped.header(ENCODING)).isEqualTo("gzip");
-    assertThat(gzipped.bytes().length).isLessThan(LONG_TEXT.length() / 4);
-    assertThat(gzipped.decoded().body()).isEqualTo(LONG_TEXT);
-    assertThat(gzipped.header("Vary")).isEqualTo("Accept, Accept-Encoding");
-    assertThat(gzipped.etag()).isEqualTo(plain.etag().replaceFirst("\"$", "-gzip\""));
+    Response entry = api.get("/v1/entries/tag", GZIP);
+    assertThat(entry.header(ENCODING)).isEmpty();
+    assertThat(entry.etag()).endsWith("-entry\"");
+    assertThat(entry.json().get("value").asString()).isEqualTo(LONG_TEXT);
+  }
 
-    Response head = api.head("/v1/kv/tag", GZIP);
-    assertThat(head.etag()).isEqualTo(gzipped.etag());
-    assertThat(head.header(ENCODING)).isEqualTo("gzip");
-    assertThat(head.header("Content-Length")).isNotEqualTo("" + LONG_TEXT.length());
-    assertThat(api.head("/v1/kv/tag").header("Content-Length")).isEqualTo("" + LONG_TEXT.length());
-
-    Response kept =
-        api.get("/v1/kv/tag", "Accept-Encoding", "gzip", "If-None-Match", gzipped.etag());
-    assertThat(kept.status()).isEqualTo(304);
-    assertThat(kept.bytes()).isEmpty();
-    assertThat(kept.etag()).isEqualTo(gzipped.etag());
-    assertThat(kept.header("Vary")).isEqualTo("Accept, Accept-Encoding");
-    assertThat(kept.header(ENCODING)).isEmpty();
-    Response weak = api.get("/v1/kv/tag", "If-None-Match", "W/" + plain.etag());
-    assertThat(weak.status()).isEqualTo(304);
-    assertThat(weak.etag()).isEqualTo(plain.etag());
-
-    assertThat(api.put("/v1/kv/tag", "x", "If-Match", "W/" + gzipped.etag()).status())
-        .isEqualTo(412);
-    assertThat(api.put("/v1/kv/tag", "x", "If-Match", gzipped.etag()).status()).isEqualTo(200);
-    assertThat(api.get("/v1/kv/tag", "If-None-Match", gzipped.etag()).status()).isEqualTo(200);
+  /** Version 0.2.0 has sent such tags, and compressing proxies do. */
+  @Test
+  void tagWithGzipSuffix_namesTheEntry() {
+    String tag = api.put("/v1/kv/suffix", "v").etag().replaceFirst("\"$", "-gzip\"");
+    assertThat(api.get("/v1/kv/suffix", "If-None-Match", tag).status()).isEqualTo(304);
+    assertThat(api.put("/v1/kv/suffix", "x", "If-Match", "W/" + tag).status()).isEqualTo(412);
+    assertThat(api.put("/v1/kv/suffix", "x", "If-Match", tag).status()).isEqualTo(200);
+    assertThat(api.get("/v1/kv/suffix", "If-None-Match", tag).status()).isEqualTo(200);
   }
 
   @Test
-  void entryAsObject_isCompressed() {
-    api.put("/v1/kv/object", LONG_TEXT, TYPE, "text/plain");
-    Response gzipped = api.get("/v1/entries/object", GZIP);
-    assertThat(gzipped.header(ENCODING)).isEqualTo("gzip");
-    assertThat(gzipped.etag()).endsWith("-entry-gzip\"");
-    assertThat(gzipped.decoded().json().get("value").asString()).isEqualTo(LONG_TEXT);
+  void consoleFiles_areCompressed() {
+    assertThat(api.get("/console/console.js", GZIP).header(ENCODING)).isEqualTo("gzip");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {NDJSON, "text/event-stream"})
+  void watch_isNotCompressed(String type) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(60_000);
+      String headers = "TE: gzip\r\nAccept: " + type;
+      socket.getOutputStream().write(request("GET", "/v1/watch", headers).getBytes(UTF_8));
+      assertThat(readHead(socket)).contains(" 200").doesNotContain("gzip");
+    }
   }
 
   @Test
@@ -317,6 +314,9 @@ final class CompressionIT {
     Response txn = api.send("POST", "/v1/txn", "{}", TYPE, JSON, "Accept-Encoding", "gzip");
     assertThat(txn.header(ENCODING)).isEmpty();
     assertThat(txn.json().get("succeeded").asBoolean()).isTrue();
+    Response caller = api.get("/v1/caller", GZIP);
+    assertThat(caller.header(ENCODING)).isEmpty();
+    assertThat(caller.header("Content-Length")).isEqualTo("" + caller.bytes().length);
   }
 
   @ParameterizedTest
@@ -324,14 +324,11 @@ final class CompressionIT {
       delimiter = '|',
       value = {
         "gzip                    | true",
-        "x-gzip                  | true",
         "br, GZIP;q=0.8          | true",
-        "*                       | true",
-        "*;q=0.5, identity;q=0.1 | true",
         "gzip;q=0                | false",
         "gzip;q=0, *             | false",
         "identity                | false",
-        "gzip;q=0.5, identity    | false",
+        "gzip;q=0.5, identity    | true",
         "br, zstd                | false",
         "gzip;q=much             | false"
       })
@@ -339,7 +336,7 @@ final class CompressionIT {
     api.put("/v1/kv/quality", LONG_TEXT, TYPE, "text/plain");
     Response response = api.get("/v1/entries?prefix=quality", "Accept-Encoding", accepted);
     assertThat(response.header(ENCODING)).isEqualTo(isCompressed ? "gzip" : "");
-    assertThat(response.header("Vary")).isEqualTo("Accept-Encoding");
+    assertThat(response.header("Vary")).isEqualToIgnoringCase("Accept-Encoding");
     assertThat(response.decoded().json().get("entries")).hasSize(1);
   }
 
@@ -375,7 +372,7 @@ final class CompressionIT {
     api.send("POST", "/v1/bulk", lines.toString(), TYPE, NDJSON);
     Response stream = api.get("/v1/entries?prefix=s/", "Accept", NDJSON, "Accept-Encoding", "gzip");
     assertThat(stream.header(ENCODING)).isEqualTo("gzip");
-    assertThat(stream.header("Vary")).isEqualTo("Accept-Encoding");
+    assertThat(stream.header("Vary")).isEqualToIgnoringCase("Accept-Encoding");
     assertThat(stream.decoded().body().lines())
         .hasSize(3_001)
         .endsWith("{\"done\":true,\"entries\":3000}");

@@ -16,7 +16,7 @@ import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
-import io.varve.web.compression.InflatingStream;
+import io.varve.web.compression.DecompressingInputStream;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.http.QueryParameters;
@@ -214,7 +214,8 @@ final class BulkController {
     } catch (StoreException e) {
       // The chunk in the making is dropped; the answer waits for the one that is on its way.
       boolean isBadLine =
-          HttpStatuses.of(e.code()).is4xxClientError() && !InflatingStream.hasRefused(e);
+          HttpStatuses.of(e.code()).is4xxClientError()
+              && !DecompressingInputStream.isCodingError(e);
       return new LoadResult.Failed(e, isBadLine ? lines.number() : null);
     } catch (IOException e) {
       return stopped(load, e);

@@ -148,7 +148,8 @@ final class PagesIT {
 
     assertThat(api.get(key, "If-None-Match", tags).status()).isEqualTo(304);
     assertThat(api.get(key, "Accept", ",application/json,,").json().has("key")).isTrue();
-    assertThat(api.get(key, "Accept-Encoding", ",,gzip,").header("Content-Encoding"))
+    String page = "/v1/entries?prefix=" + prefix;
+    assertThat(api.get(page, "Accept-Encoding", ",,gzip,").header("Content-Encoding"))
         .isEqualTo("gzip");
     assertThat(
             api.put(key, "", "If-Match", tags, "If-Match", "", "Content-Encoding", ",identity,")

@@ -4,37 +4,28 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.micrometer.observation.ObservationRegistry;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
-import io.varve.web.limits.PoolSettings;
-import io.varve.web.limits.WorkPools;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.net.SocketTimeoutException;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link InflatingStream}. */
-final class InflatingStreamTest {
+/** Tests for {@link DecompressingInputStream}. */
+final class DecompressingInputStreamTest {
   private static final byte[] TEXT = "The body, and once more: the body.".getBytes(UTF_8);
-
-  private final WorkPools pools =
-      new WorkPools(new PoolSettings(1, 1, 1, 1), ObservationRegistry.NOOP);
-
-  @AfterEach
-  void close() {
-    pools.close();
-  }
 
   @Test
   void gzip_isDecoded() throws IOException {
@@ -63,7 +54,9 @@ final class InflatingStreamTest {
     all.write(new byte[] {0x1f, (byte) 0x8b, 8, 2 + 4 + 8 + 16, 0, 0, 0, 0, 0, 0});
     all.write(new byte[] {3, 0, 'a', 'b', 'c'});
     all.write("name\0comment\0".getBytes(UTF_8));
-    all.write(new byte[] {1, 2});
+    var crc = new CRC32();
+    crc.update(all.toByteArray());
+    all.write(new byte[] {(byte) crc.getValue(), (byte) (crc.getValue() >> 8)});
     all.write(plain, 10, plain.length - 10);
     assertThat(decode(all.toByteArray(), ContentCoding.GZIP)).isEqualTo(TEXT);
   }
@@ -77,7 +70,7 @@ final class InflatingStreamTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void cutOff_isRefused_wherever(boolean isGzip) throws IOException {
+  void truncation_isRefused_wherever(boolean isGzip) throws IOException {
     byte[] whole = isGzip ? gzip(TEXT) : deflate(TEXT, false);
     ContentCoding coding = isGzip ? ContentCoding.GZIP : ContentCoding.DEFLATE;
     for (int length = 0; length < whole.length; length++) {
@@ -86,22 +79,68 @@ final class InflatingStreamTest {
   }
 
   @Test
-  void cutOff_betweenMembers_isNoEnd() throws IOException {
+  void truncation_betweenMembers_isNoEnd() throws IOException {
     byte[] one = gzip(TEXT);
-    var body = new InflatingStream(slow(one), ContentCoding.GZIP, one.length + 1L, pools);
+    var body = new DecompressingInputStream(slow(one), ContentCoding.GZIP, one.length + 1L);
     assertThatThrownBy(body::readAllBytes).isInstanceOf(EOFException.class);
   }
 
   @Test
-  void whatFollows_isRefused() throws IOException {
-    String detail = "The body is not in this encoding.";
-    assertMalformed(both(gzip(TEXT), TEXT), ContentCoding.GZIP, detail);
-    assertMalformed(both(deflate(TEXT, false), TEXT), ContentCoding.DEFLATE, detail);
-    assertMalformed(TEXT, ContentCoding.GZIP, detail);
+  void trailingBytes_areIgnored() throws IOException {
+    assertThat(decode(both(gzip(TEXT), TEXT), ContentCoding.GZIP)).isEqualTo(TEXT);
+    assertThat(decode(both(deflate(TEXT, false), TEXT), ContentCoding.DEFLATE)).isEqualTo(TEXT);
   }
 
   @Test
-  void damage_isRefused_wherever() throws IOException {
+  void plainText_isRefused() {
+    assertMalformed(TEXT, ContentCoding.GZIP, "The body is not in this encoding.");
+  }
+
+  @Test
+  void presetDictionary_isRefused() throws IOException {
+    var coded = new ByteArrayOutputStream();
+    try (var deflater = new Deflater()) {
+      deflater.setDictionary(TEXT);
+      try (var out = new DeflaterOutputStream(coded, deflater)) {
+        out.write(TEXT);
+      }
+    }
+    assertMalformed(
+        coded.toByteArray(), ContentCoding.DEFLATE, "The body is not in this encoding.");
+  }
+
+  @Test
+  void timeout_betweenMembers_isNoEnd() throws IOException {
+    InputStream silent =
+        new InputStream() {
+          @Override
+          public int read() throws IOException {
+            throw new SocketTimeoutException();
+          }
+
+          @Override
+          public int read(byte[] target, int offset, int length) throws IOException {
+            throw new SocketTimeoutException();
+          }
+        };
+    var input = new SequenceInputStream(slow(gzip(TEXT)), silent);
+    var body = new DecompressingInputStream(input, ContentCoding.GZIP, -1);
+    assertThatThrownBy(body::readAllBytes).isInstanceOf(SocketTimeoutException.class);
+  }
+
+  @Test
+  void inputWithoutOutput_isBoundedAfterMuchOutputToo() throws IOException {
+    var body = new ByteArrayOutputStream();
+    body.write(gzip(new byte[1 << 20]));
+    byte[] empty = gzip(new byte[0]);
+    for (int i = 0; i < 4_000; i++) {
+      body.write(empty);
+    }
+    assertMalformed(body.toByteArray(), ContentCoding.GZIP, "The body is far longer");
+  }
+
+  @Test
+  void corruption_isRefused_wherever() throws IOException {
     byte[] whole = gzip(TEXT);
     int harmless = 0;
     for (int i = 10; i < whole.length; i++) {
@@ -119,7 +158,7 @@ final class InflatingStreamTest {
   }
 
   @Test
-  void whatStandsForNothing_isBounded() throws IOException {
+  void inputWithoutOutput_isBounded() throws IOException {
     byte[] nothing = gzip(new byte[0]);
     var many = new ByteArrayOutputStream();
     for (int i = 0; i < 10_000; i++) {
@@ -135,15 +174,15 @@ final class InflatingStreamTest {
     gzip.write(TEXT);
     gzip.flush();
     var body =
-        new InflatingStream(
-            new ByteArrayInputStream(coded.toByteArray()), ContentCoding.GZIP, -1, pools);
+        new DecompressingInputStream(
+            new ByteArrayInputStream(coded.toByteArray()), ContentCoding.GZIP, -1);
     byte[] target = new byte[100];
     assertThat(body.read(target)).isEqualTo(TEXT.length);
     assertThat(target).startsWith(TEXT);
   }
 
   private byte[] decode(byte[] coded, ContentCoding coding) throws IOException {
-    try (var body = new InflatingStream(slow(coded), coding, coded.length, pools)) {
+    try (var body = new DecompressingInputStream(slow(coded), coding, coded.length)) {
       return body.readAllBytes();
     }
   }

@@ -1,0 +1,169 @@
+package io.varve.web.compression;
+
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+
+/**
+ * Decompresses a gzip or deflate body while it is read, so what the client has flushed is available
+ * at once. Throws MALFORMED_REQUEST for a body that is truncated or corrupt. Bytes after the end of
+ * the compressed data are ignored. Used by one thread.
+ */
+public final class DecompressingInputStream extends InputStream {
+  /*
+   * The reader bounds the output. Input that yields no output, such as empty blocks or an endless
+   * name, is bounded here: in each read, and in proportion to the output so far. A byte that is
+   * flushed by itself takes eight.
+   */
+
+  private static final String FIELD = HttpHeaders.CONTENT_ENCODING;
+  private static final int BUFFER_BYTES = 8 << 10;
+  private static final long MAX_BYTES_WITHOUT_OUTPUT = 64 << 10;
+  private static final int MAX_INPUT_RATIO = 16;
+
+  private final Source source;
+  private final ContentCoding coding;
+
+  /** Created by the first read, since it reads the header. */
+  private @Nullable InflaterInputStream decoder;
+
+  /** The inflater of a deflate body; a gzip stream has its own. */
+  private @Nullable Inflater inflater;
+
+  private long outputBytes;
+
+  /** Decompresses {@code body}, whose {@code contentLength} is -1 if it is unknown. */
+  DecompressingInputStream(InputStream body, ContentCoding coding, long contentLength) {
+    this.source = new Source(body, contentLength);
+    this.coding = coding;
+  }
+
+  @Override
+  public int read() throws IOException {
+    return readByte(this);
+  }
+
+  @Override
+  public int read(byte[] target, int offset, int length) throws IOException {
+    source.bytesWithoutOutput = 0;
+    int count;
+    try {
+      count = decoder().read(target, offset, length);
+    } catch (EOFException _) {
+      source.rethrowFailure();
+      throw StoreErrors.malformed(FIELD, "The body ends in the middle of its encoded data.");
+    } catch (ZipException _) {
+      throw corrupt();
+    }
+    // GZIPInputStream takes a failure between two members for the end of the body.
+    source.rethrowFailure();
+    if (inflater != null && inflater.needsDictionary()) {
+      throw corrupt();
+    }
+    outputBytes += Math.max(0, count);
+    return count;
+  }
+
+  private InflaterInputStream decoder() throws IOException {
+    if (decoder == null) {
+      decoder =
+          switch (coding) {
+            case GZIP -> new GZIPInputStream(source, BUFFER_BYTES);
+            case DEFLATE -> openDeflate();
+          };
+    }
+    return decoder;
+  }
+
+  /** Opens deflate data with or without the zlib header (RFC 1950), since clients send both. */
+  private InflaterInputStream openDeflate() throws IOException {
+    var input = new PushbackInputStream(source, 2);
+    byte[] start = input.readNBytes(2);
+    input.unread(start);
+    int header = start.length < 2 ? 0 : ((start[0] & 0xff) << 8) | (start[1] & 0xff);
+    boolean isZlib = (header & 0x8f00) == 0x0800 && header % 31 == 0;
+    inflater = new Inflater(/* nowrap= */ !isZlib);
+    return new InflaterInputStream(input, inflater, BUFFER_BYTES);
+  }
+
+  /** Returns whether {@code problem} is about the compression, not about the decompressed body. */
+  public static boolean isCodingError(StoreException problem) {
+    return FIELD.equals(problem.context().get("field"));
+  }
+
+  private static StoreException corrupt() {
+    return StoreErrors.malformed(FIELD, "The body is not in this encoding.");
+  }
+
+  private static int readByte(InputStream input) throws IOException {
+    byte[] one = new byte[1];
+    return input.read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+  }
+
+  /** Frees native memory, and leaves the request body open. */
+  @Override
+  public void close() throws IOException {
+    if (inflater != null) {
+      inflater.end();
+    }
+    if (decoder != null) {
+      decoder.close();
+    }
+  }
+
+  /** The compressed bytes. Enforces their bounds, and remembers a failure of the connection. */
+  private final class Source extends InputStream {
+    private final InputStream body;
+    private final long contentLength;
+    private long bytes;
+    private long bytesWithoutOutput;
+    private @Nullable IOException failure;
+
+    Source(InputStream body, long contentLength) {
+      this.body = body;
+      this.contentLength = contentLength;
+    }
+
+    @Override
+    public int read() throws IOException {
+      return readByte(this);
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      int count;
+      try {
+        count = body.read(target, offset, length);
+        if (count < 0 && bytes < contentLength) {
+          throw new EOFException("The body ended before its Content-Length.");
+        }
+      } catch (IOException e) {
+        failure = e;
+        throw e;
+      }
+      bytes += Math.max(0, count);
+      bytesWithoutOutput += Math.max(0, count);
+      if (bytesWithoutOutput > MAX_BYTES_WITHOUT_OUTPUT
+          || bytes > MAX_BYTES_WITHOUT_OUTPUT + MAX_INPUT_RATIO * outputBytes) {
+        throw StoreErrors.malformed(
+            FIELD, "The body is far longer encoded than decoded. Send it uncompressed.");
+      }
+      return count;
+    }
+
+    void rethrowFailure() throws IOException {
+      if (failure != null) {
+        throw failure;
+      }
+    }
+  }
+}
