@@ -175,9 +175,6 @@ evm:
   {{- end }}
 {{- end }}
 {{- end }}
-tracing:
-  {{- include "varve.setting" (dict "name" "endpoint" "value" .Values.tracing.endpoint) | indent 2 }}
-  {{- include "varve.setting" (dict "name" "sampling" "value" (toString .Values.tracing.sampling)) | indent 2 }}
 {{- end -}}
 
 {{/* application.yml: the named values, and over them whatever stands in .Values.config. */}}
@@ -191,6 +188,13 @@ tracing:
 {{- $_ := set $config "server" (dict "ssl" (dict "bundle" "server")) -}}
 {{- if .Values.tls.clients.caLocation }}{{ $_ := set $config.server.ssl "client-auth" "want" }}{{ end -}}
 {{- $_ := set $config "management" (dict "server" (dict "ssl" (dict "enabled" false))) -}}
+{{- end -}}
+{{- with .Values.tracing.endpoint -}}
+{{- $export := dict "export" (dict "otlp" (dict "endpoint" .)) -}}
+{{- $_ := mergeOverwrite $config (dict "management" (dict "opentelemetry" (dict "tracing" $export))) -}}
+{{- end -}}
+{{- with toString .Values.tracing.sampling -}}
+{{- $_ := mergeOverwrite $config (dict "management" (dict "tracing" (dict "sampling" (dict "probability" .)))) -}}
 {{- end -}}
 {{- mergeOverwrite $config (deepCopy .Values.config) | toYaml -}}
 {{- end -}}

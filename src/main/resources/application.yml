@@ -89,8 +89,33 @@ springdoc:
     # Calls can be edited and sent at once.
     try-it-out-enabled: true
 
-# --- Health and metrics ---
+# --- Health, metrics and traces ---
 management:
+  opentelemetry:
+    # OTEL_* variables, which platforms set for all services, do not turn tracing on.
+    map-environment-variables: false
+    resource-attributes:
+      # Version of the service in traces.
+      service.version: "${spring.application.version:unknown}"
+    tracing:
+      export:
+        # Longest time that a span waits in the queue. If the queue is full, spans are dropped.
+        schedule-delay: 1s
+        # Tracing is off unless otlp.endpoint is set: see OnTracingEndpoint.
+        otlp:
+          # Spans are sent in gzip.
+          compression: gzip
+          # Short, so that an unreachable collector is reported soon.
+          connect-timeout: 2s
+          # Short, since a stopping server waits for the last export.
+          timeout: 5s
+  tracing:
+    baggage:
+      # Baggage of callers is neither parsed nor logged.
+      enabled: false
+    propagation:
+      # Only traceparent and tracestate continue a trace.
+      type: w3c
   health:
     diskspace:
       # Replaced by the component "writes", which knows how much space the store needs.

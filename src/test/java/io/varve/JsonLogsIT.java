@@ -35,8 +35,8 @@ final class JsonLogsIT {
             List.of(),
             "--spring.profiles.active=json-logs",
             "--logging.level.org.springframework.web.servlet.DispatcherServlet=debug",
-            "--varve.tracing.endpoint=http://127.0.0.1:1/v1/traces",
-            "--varve.tracing.sampling=1")) {
+            "--management.opentelemetry.tracing.export.otlp.endpoint=http://127.0.0.1:1/v1/traces",
+            "--management.tracing.sampling.probability=1")) {
       Api.Response get = server.api().get("/v1/limits");
       String response = get.header(TracingFilter.TRACE_RESPONSE);
       await().atMost(ServerProcess.PATIENCE).until(() -> server.log().contains(FAILED));

@@ -1,14 +1,63 @@
 package io.varve.config;
 
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
+import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.context.EnvironmentAware;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
-import org.springframework.util.StringUtils;
 
-/** Matches if an endpoint for traces is set. An empty setting does not count. */
-final class OnTracingEndpoint implements Condition {
+/**
+ * Enables tracing only if an endpoint for traces is set: as a condition for Varve's configuration,
+ * and as a filter for Spring Boot's, which would start the OpenTelemetry SDK in any case. The
+ * export of logs is always off.
+ */
+final class OnTracingEndpoint
+    implements Condition, AutoConfigurationImportFilter, EnvironmentAware {
+  static final String ENDPOINT = "management.opentelemetry.tracing.export.otlp.endpoint";
+
+  /** Has no credentials and no query, since the exporter logs the URL. */
+  private static final Pattern URL = Pattern.compile("https?://[^/?#@]+/[^?#]+");
+
+  private static final String TRACING = "org.springframework.boot.micrometer.tracing.";
+  private static final String SDK = "org.springframework.boot.opentelemetry.";
+  private static final String LOG_EXPORT = SDK + "autoconfigure.logging.";
+
+  private boolean hasEndpoint;
+
   @Override
   public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-    return StringUtils.hasText(context.getEnvironment().getProperty("varve.tracing.endpoint"));
+    return hasEndpoint(context.getEnvironment());
+  }
+
+  @Override
+  public void setEnvironment(Environment environment) {
+    hasEndpoint = hasEndpoint(environment);
+  }
+
+  @Override
+  public boolean[] match(@Nullable String[] classNames, AutoConfigurationMetadata metadata) {
+    boolean[] matches = new boolean[classNames.length];
+    for (int i = 0; i < matches.length; i++) {
+      String name = String.valueOf(classNames[i]);
+      boolean isTracing = name.startsWith(TRACING) || name.startsWith(SDK);
+      matches[i] = !isTracing || (hasEndpoint && !name.startsWith(LOG_EXPORT));
+    }
+    return matches;
+  }
+
+  private static boolean hasEndpoint(Environment environment) {
+    String endpoint = environment.getProperty(ENDPOINT, "");
+    if (!endpoint.isBlank() && !URL.matcher(endpoint).matches()) {
+      throw new FailureAnalyzedException(
+          ENDPOINT + " must be a URL with a path, such as http://collector:4318/v1/traces.",
+          "Correct the URL. Put credentials into"
+              + " management.opentelemetry.tracing.export.otlp.headers.");
+    }
+    return !endpoint.isBlank();
   }
 }

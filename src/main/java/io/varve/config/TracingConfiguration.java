@@ -1,52 +1,43 @@
 package io.varve.config;
 
+import io.micrometer.observation.ObservationHandler.FirstMatchingCompositeObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;
+import io.micrometer.tracing.propagation.Propagator;
 import io.varve.config.properties.TracingProperties;
-import io.varve.tracing.ExemplarContext;
-import io.varve.tracing.SpanExport;
-import io.varve.tracing.Tracing;
+import io.varve.tracing.RequestSpanHandler;
 import io.varve.tracing.TracingFilter;
-import java.util.Objects;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.info.BuildProperties;
+import io.varve.tracing.TransactionSpanHandler;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
 
-/** Configures tracing. Not loaded unless an endpoint for traces is set. */
+/**
+ * Creates the spans of requests and transactions. Spring Boot provides the tracer, the export, the
+ * ids in log lines and the exemplars. Not loaded unless an endpoint for traces is set.
+ */
 @Configuration(proxyBeanMethods = false)
 @Conditional(OnTracingEndpoint.class)
-@EnableConfigurationProperties(TracingProperties.class)
-@Import(ExemplarContext.class)
 final class TracingConfiguration {
-  @Bean(destroyMethod = "close")
-  SpanExport spanExport(TracingProperties tracing, ObjectProvider<BuildProperties> build) {
-    BuildProperties properties = build.getIfAvailable();
-    String version = properties == null ? null : properties.getVersion();
-    return new SpanExport(
-        Objects.requireNonNull(tracing.endpoint()),
-        tracing.sampling(),
-        version == null ? "unknown" : version);
+  /** Ignores the observations of libraries, which may contain keys, and creates no meters. */
+  @Bean
+  ObservationRegistry observationRegistry(Tracer tracer, Propagator propagator) {
+    var handlers =
+        new FirstMatchingCompositeObservationHandler(
+            new RequestSpanHandler(tracer, propagator), new TransactionSpanHandler(tracer));
+    ObservationRegistry registry = ObservationRegistry.create();
+    registry
+        .observationConfig()
+        .observationPredicate((_, context) -> handlers.supportsContext(context))
+        .observationHandler(handlers);
+    return registry;
   }
 
+  /** Runs right after the security filters, so that requests are timed within their spans. */
   @Bean
-  Tracer tracer(SpanExport export) {
-    return Tracing.tracer(export);
-  }
-
-  @Bean
-  ObservationRegistry observationRegistry(Tracer tracer, SpanExport export) {
-    return Tracing.observations(tracer, Tracing.propagator(export));
-  }
-
-  /** Runs outside of all filters but the gate, so that requests are timed within their spans. */
-  @Bean
-  FilterRegistrationBean<TracingFilter> requestSpans(ObservationRegistry observations) {
+  FilterRegistrationBean<TracingFilter> tracingFilter(ObservationRegistry observations) {
     var registration = new FilterRegistrationBean<>(new TracingFilter(observations));
     registration.addUrlPatterns("/v1/*"); // probes and scrapes would be most of all traces
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);

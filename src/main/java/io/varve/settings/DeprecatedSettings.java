@@ -40,7 +40,9 @@ public final class DeprecatedSettings implements EnvironmentPostProcessor, Order
           entry("varve.outcomes", "varve.idempotency"),
           entry("varve.overlay", "varve.memtable"),
           entry("varve.recovery.leave-group", "varve.recovery.leave-cluster"),
-          entry("varve.sync", "varve.mirrors"));
+          entry("varve.sync", "varve.mirrors"),
+          entry("varve.tracing.endpoint", "management.opentelemetry.tracing.export.otlp.endpoint"),
+          entry("varve.tracing.sampling", "management.tracing.sampling.probability"));
 
   /** Settings that have become constants. An entry also covers the settings below it. */
   static final List<String> REMOVED =

@@ -6,7 +6,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 /** A request that is being observed. It has no response as long as it is not answered. */
-final class RequestObservationContext
+public final class RequestObservationContext
     extends RequestReplyReceiverContext<HttpServletRequest, HttpServletResponse> {
   RequestObservationContext(HttpServletRequest request) {
     super(HttpServletRequest::getHeader, Kind.SERVER);

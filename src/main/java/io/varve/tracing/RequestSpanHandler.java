@@ -12,14 +12,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.HandlerMapping;
 
-/** Makes the span of a request. It never holds the path, which contains the key, nor a header. */
-final class RequestSpanHandler
+/** Creates the span of a request. It never holds the path, which contains the key, nor a header. */
+public final class RequestSpanHandler
     extends PropagatingReceiverTracingObservationHandler<RequestObservationContext> {
   private static final int FIRST_SERVER_ERROR = 500;
   private static final Set<String> METHODS =
       Set.of("GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS", "TRACE");
 
-  RequestSpanHandler(Tracer tracer, Propagator propagator) {
+  public RequestSpanHandler(Tracer tracer, Propagator propagator) {
     super(tracer, propagator);
   }
 

@@ -5,9 +5,9 @@ import io.micrometer.tracing.Span;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 
-/** Makes the span of a transaction. */
-final class TransactionSpanHandler extends DefaultTracingObservationHandler {
-  TransactionSpanHandler(Tracer tracer) {
+/** Creates the span of a transaction. */
+public final class TransactionSpanHandler extends DefaultTracingObservationHandler {
+  public TransactionSpanHandler(Tracer tracer) {
     super(tracer);
   }
 

@@ -4,22 +4,45 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.sdk.logs.SdkLoggerProvider;
 import io.prometheus.metrics.tracer.common.SpanContext;
-import io.varve.tracing.SpanExport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.micrometer.tracing.autoconfigure.MicrometerTracingAutoConfiguration;
+import org.springframework.boot.micrometer.tracing.autoconfigure.NoopTracerAutoConfiguration;
+import org.springframework.boot.micrometer.tracing.autoconfigure.prometheus.PrometheusExemplarsAutoConfiguration;
+import org.springframework.boot.micrometer.tracing.opentelemetry.autoconfigure.OpenTelemetryTracingAutoConfiguration;
+import org.springframework.boot.micrometer.tracing.opentelemetry.autoconfigure.otlp.OtlpTracingAutoConfiguration;
+import org.springframework.boot.opentelemetry.autoconfigure.OpenTelemetrySdkAutoConfiguration;
+import org.springframework.boot.opentelemetry.autoconfigure.logging.OpenTelemetryLoggingAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Traces are there exactly where there is an endpoint. */
 final class TracingConfigurationTest {
-  private static final String ENDPOINT = "varve.tracing.endpoint=";
+  private static final String ENDPOINT = OnTracingEndpoint.ENDPOINT + "=";
 
   private final ApplicationContextRunner runner =
-      new ApplicationContextRunner().withUserConfiguration(TracingConfiguration.class);
+      new ApplicationContextRunner()
+          .withUserConfiguration(TracingConfiguration.class, BootTracing.class);
+
+  /** Imports the auto-configurations of the three modules, through their filters. */
+  @ImportAutoConfiguration({
+    OpenTelemetrySdkAutoConfiguration.class,
+    OpenTelemetryLoggingAutoConfiguration.class,
+    OpenTelemetryTracingAutoConfiguration.class,
+    OtlpTracingAutoConfiguration.class,
+    MicrometerTracingAutoConfiguration.class,
+    NoopTracerAutoConfiguration.class,
+    PrometheusExemplarsAutoConfiguration.class
+  })
+  static final class BootTracing {}
 
   @ParameterizedTest
-  @ValueSource(strings = {"varve.tracing.sampling=1", ENDPOINT, ENDPOINT + " "})
+  @ValueSource(strings = {"management.tracing.sampling.probability=1", ENDPOINT, ENDPOINT + " "})
   void noEndpoint_noBeans(String setting) {
     runner
         .withPropertyValues(setting)
@@ -31,7 +54,7 @@ final class TracingConfigurationTest {
                     .doesNotHaveBean(Tracer.class)
                     .doesNotHaveBean(ObservationRegistry.class)
                     .doesNotHaveBean(SpanContext.class)
-                    .doesNotHaveBean(SpanExport.class));
+                    .doesNotHaveBean(OpenTelemetry.class));
   }
 
   @ParameterizedTest
@@ -45,7 +68,9 @@ final class TracingConfigurationTest {
                     .hasNotFailed()
                     .hasSingleBean(Tracer.class)
                     .hasSingleBean(ObservationRegistry.class)
-                    .hasSingleBean(SpanContext.class));
+                    .hasSingleBean(SpanContext.class)
+                    .hasSingleBean(OtlpHttpSpanExporter.class)
+                    .doesNotHaveBean(SdkLoggerProvider.class));
   }
 
   @ParameterizedTest
@@ -65,17 +90,16 @@ final class TracingConfigurationTest {
             context ->
                 assertThat(context)
                     .getFailure()
-                    .rootCause()
-                    .hasMessageContaining("such as http://collector:4318/v1/traces"));
+                    .hasStackTraceContaining("such as http://collector:4318/v1/traces"));
   }
 
   @Test
-  void sampling_isAPart() {
+  void sampling_aboveOne_isRefused() {
     runner
         .withPropertyValues(ENDPOINT + "http://collector:4318/v1/traces")
-        .withPropertyValues("varve.tracing.sampling=1.5")
+        .withPropertyValues("management.tracing.sampling.probability=1.5")
         .run(
             context ->
-                assertThat(context).getFailure().rootCause().hasMessageContaining("sampling"));
+                assertThat(context).getFailure().rootCause().hasMessageContaining("[0.0, 1.0]"));
   }
 }

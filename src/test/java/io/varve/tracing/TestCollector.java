@@ -2,6 +2,7 @@ package io.varve.tracing;
 
 import static java.util.stream.Collectors.joining;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -20,10 +21,11 @@ final class TestCollector implements AutoCloseable {
 
   private final HttpServer server;
   private final List<byte[]> requests = new CopyOnWriteArrayList<>();
-  private final CountDownLatch gate;
+  private final CountDownLatch release;
+  private volatile Headers lastHeaders = new Headers();
 
-  private TestCollector(CountDownLatch gate) {
-    this.gate = gate;
+  private TestCollector(CountDownLatch release) {
+    this.release = release;
     try {
       server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     } catch (IOException e) {
@@ -49,13 +51,19 @@ final class TestCollector implements AutoCloseable {
 
   private void take(HttpExchange exchange) throws IOException {
     try (InputStream body = new GZIPInputStream(exchange.getRequestBody())) {
+      lastHeaders = exchange.getRequestHeaders();
       requests.add(body.readAllBytes());
-      gate.await();
+      release.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     exchange.sendResponseHeaders(OK, -1);
     exchange.close();
+  }
+
+  /** Returns the values of a header of the last export. */
+  List<String> header(String name) {
+    return lastHeaders.getOrDefault(name, List.of());
   }
 
   /** All spans so far. */
@@ -77,7 +85,7 @@ final class TestCollector implements AutoCloseable {
 
   @Override
   public void close() {
-    gate.countDown();
+    release.countDown();
     server.stop(0);
   }
 }

@@ -36,7 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Import(FailingController.class)
 @TestPropertySource(
     properties = {
-      "varve.tracing.sampling=1.0",
+      "management.tracing.sampling.probability=1.0",
+      "management.opentelemetry.tracing.export.otlp.headers.X-Api-Key=hosted",
       "management.metrics.distribution.slo.http.server.requests=10ms,10s"
     })
 @ExtendWith(OutputCaptureExtension.class)
@@ -53,7 +54,7 @@ final class TracingIT {
 
   @DynamicPropertySource
   static void collector(DynamicPropertyRegistry properties) {
-    properties.add("varve.tracing.endpoint", COLLECTOR::endpoint);
+    properties.add("management.opentelemetry.tracing.export.otlp.endpoint", COLLECTOR::endpoint);
   }
 
   @AfterAll
@@ -211,6 +212,12 @@ final class TracingIT {
       client.put("from-the-client", "x");
     }
     assertThat(named(awaitSpans(trace, 2), "PUT /v1/kv/**").parentId()).isEqualTo(CALLER_SPAN);
+  }
+
+  @Test
+  void export_sendsTheConfiguredHeaders() {
+    awaitSpans(traceId(api.get("/v1/limits")), 1);
+    assertThat(COLLECTOR.header("X-Api-Key")).containsExactly("hosted");
   }
 
   @Test

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What tracing does to a process as a whole, and what it does not do where it is off. */
 @Tag("system")
 final class TracingProcessIT {
-  private static final String ENDPOINT = "--varve.tracing.endpoint=";
-  private static final String EVERY = "--varve.tracing.sampling=1";
+  private static final String ENDPOINT = "--management.opentelemetry.tracing.export.otlp.endpoint=";
+  private static final String EVERY = "--management.tracing.sampling.probability=1";
 
   /** Nothing listens there. */
   private static final String NOWHERE = ENDPOINT + "http://127.0.0.1:1/v1/traces";
@@ -34,7 +34,7 @@ final class TracingProcessIT {
   }
 
   @Test
-  void withoutAnEndpoint_nothingOfItIsThere() throws Exception {
+  void withoutAnEndpoint_loadsNoSdk() throws Exception {
     Path classes = temp.resolve("classes");
     try (ServerProcess server =
         ServerProcess.start(temp, "server", List.of("-Xlog:class+load:file=" + classes))) {
@@ -52,12 +52,12 @@ final class TracingProcessIT {
       server.terminate();
       assertThat(server.awaitExit()).isZero();
     }
-    // No class, so no object and no thread either.
+    // No SDK, so no tracer and no thread. A listener of Spring Boot always loads a few interfaces.
     assertThat(Files.readAllLines(classes))
         .hasSizeGreaterThan(1000)
-        .noneMatch(line -> line.contains(" io.opentelemetry."))
-        .noneMatch(line -> line.contains(" io.micrometer.tracing."))
-        .noneMatch(line -> line.contains(".RequestSpans"));
+        .noneMatch(line -> line.contains(" io.opentelemetry.sdk."))
+        .noneMatch(line -> line.contains(" io.opentelemetry.exporter."))
+        .noneMatch(line -> line.contains(".TracingFilter"));
   }
 
   @Test
@@ -74,7 +74,7 @@ final class TracingProcessIT {
   }
 
   @Test
-  void collectorThatIsAway_costsNothingButItsSpans() throws Exception {
+  void unreachableCollector_costsNothingButItsSpans() throws Exception {
     try (ServerProcess server = start(NOWHERE, EVERY)) {
       writeMany(server.api());
       await().atMost(ServerProcess.PATIENCE).until(() -> server.log().contains(FAILED));
@@ -85,13 +85,13 @@ final class TracingProcessIT {
   }
 
   @Test
-  void collectorThatDoesNotAnswer_costsNothingButItsSpans() throws Exception {
+  void silentCollector_costsNothingButItsSpans() throws Exception {
     try (TestCollector collector = TestCollector.silent();
         ServerProcess server = start(ENDPOINT + collector.endpoint(), EVERY)) {
       writeMany(server.api());
       writeMany(server.api());
       assertStopsInTime(server);
-      assertThat(server.log()).contains("The last spans could not be sent.");
+      assertThat(server.log()).contains(FAILED);
     }
   }
 

@@ -24,7 +24,6 @@ final class SettingsCheckPostProcessor implements EnvironmentPostProcessor {
           SecurityProperties.class,
           StoreProperties.class,
           MirrorProperties.class,
-          TracingProperties.class,
           TransactionProperties.class,
           WatchProperties.class);
 

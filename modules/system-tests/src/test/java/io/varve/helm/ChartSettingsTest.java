@@ -133,8 +133,9 @@ final class ChartSettingsTest {
     "checkpoints.interval, 7d, varve.checkpoint.interval",
     "checkpoints.keep, 7, varve.checkpoint.keep",
     "checkpoints.verify, false, varve.checkpoint.verify",
-    "tracing.endpoint, http://c:4318/v1/traces, varve.tracing.endpoint",
-    "tracing.sampling, 0.5, varve.tracing.sampling"
+    "tracing.endpoint, http://c:4318/v1/traces,"
+        + " management.opentelemetry.tracing.export.otlp.endpoint",
+    "tracing.sampling, 0.5, management.tracing.sampling.probability"
   })
   void value_arrivesAtItsSetting(String value, String given, String setting) {
     Map<String, String> settings = settings(Chart.render(MINIMAL, Map.of(value, given)));
