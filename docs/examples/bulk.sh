@@ -3,7 +3,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 LINES_TO_LOAD="${LINES_TO_LOAD:-200000}"
 
-say "Loading $LINES_TO_LOAD entries; each line of the answer is a chunk that is committed"
+say "Loading $LINES_TO_LOAD entries; each line of the response is a chunk that is committed"
 awk -v lines="$LINES_TO_LOAD" 'BEGIN {
     for (i = 1; i <= lines; i++) {
       printf "{\"put\":{\"key\":\"bulk-demo/%08d\",\"value\":\"value %d\"}}\n", i, i

@@ -25,4 +25,4 @@ say "The last minute, as the server sees it without a Prometheus"
 call GET /v1/status | grep -o '"transactions":{[^}]*}'
 
 say "The numbers of the store itself"
-call GET /v1/status | tr ',' '\n' | grep -E '"(revision|durableRevision|flushedRevision|overlayVersions|overlayBytes)"'
+call GET /v1/status | tr ',' '\n' | grep -E '"(revision|durableRevision|flushedRevision|memtableVersions|memtableBytes)"'

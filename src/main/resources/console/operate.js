@@ -16,7 +16,7 @@ const CHARTS = [
   ['Commits a second', ['commits'], whole, (now, before) => [perSecond(now, before, status => status.revision)]],
   ['Latency', ['p50', 'p99'], milliseconds, now => [now.transactions.p50Ms, now.transactions.p99Ms]],
   ['Refused transactions', ['share'], value => `${(value * 100).toFixed(1)} %`, now => [1 - (now.transactions.successRatio ?? 1)]],
-  ['Not flushed yet', ['bytes'], size, now => [now.overlayBytes]],
+  ['Not flushed yet', ['bytes'], size, now => [now.memtableBytes]],
   ['Free disk', ['bytes'], size, now => [now.diskFreeBytes]],
 ];
 

@@ -12,16 +12,16 @@ import varve.generated.api.BatchAndBulkApi;
 import varve.generated.api.KeysApi;
 import varve.generated.api.TransactionsApi;
 import varve.generated.model.Base64Bytes;
-import varve.generated.model.BatchAnswer;
 import varve.generated.model.BatchRequest;
+import varve.generated.model.BatchResponse;
 import varve.generated.model.Bytes;
 import varve.generated.model.Entry;
 import varve.generated.model.KeyOperand;
 import varve.generated.model.Operation;
 import varve.generated.model.Put;
 import varve.generated.model.PutKey;
-import varve.generated.model.TxnAnswer;
 import varve.generated.model.TxnRequest;
+import varve.generated.model.TxnResponse;
 
 /** Reads, writes and loads with the generated Java client. */
 public final class Exercise {
@@ -78,19 +78,20 @@ public final class Exercise {
     check(base64.getActualInstance() instanceof Base64Bytes, "bytes that are not UTF-8");
 
     Bytes key = new Bytes("java/a");
-    TxnAnswer done =
+    TxnResponse done =
         transactions.runTransaction(
             new TxnRequest()
                 .success(
                     List.of(
-                        new Operation().put(new Put().key(new PutKey("java/a")).value(new Bytes("1"))),
+                        new Operation()
+                            .put(new Put().key(new PutKey("java/a")).value(new Bytes("1"))),
                         new Operation().get(new KeyOperand().key(key)))),
             null);
     check(
         done.getResults().get(1).getGet().getEntry().getValue().getActualInstance().equals("1"),
         "a read of a transaction");
 
-    BatchAnswer batch =
+    BatchResponse batch =
         many.runBatch(
             new BatchRequest()
                 .operations(List.of(new Operation().delete(new KeyOperand().key(key)))),

@@ -4,7 +4,6 @@ import io.micrometer.observation.ObservationHandler.FirstMatchingCompositeObserv
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.propagation.Propagator;
-import io.varve.config.properties.TracingProperties;
 import io.varve.tracing.RequestSpanHandler;
 import io.varve.tracing.TracingFilter;
 import io.varve.tracing.TransactionSpanHandler;

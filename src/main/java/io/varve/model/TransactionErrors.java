@@ -106,7 +106,18 @@ public final class TransactionErrors {
             + bytes
             + " bytes), which is the limit. Try again later, send the request without this header,"
             + " or raise varve.idempotency.",
-        context("outcomes", count, "outcomeBytes", bytes, "retryAfterMs", retryAfterMs));
+        // "outcomes" and "outcomeBytes" are the deprecated names.
+        context(
+            "idempotencyRecords",
+            count,
+            "idempotencyBytes",
+            bytes,
+            "outcomes",
+            count,
+            "outcomeBytes",
+            bytes,
+            "retryAfterMs",
+            retryAfterMs));
   }
 
   /** The transaction conflicted in every attempt. */

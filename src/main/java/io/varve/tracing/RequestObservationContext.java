@@ -5,7 +5,10 @@ import io.micrometer.observation.transport.RequestReplyReceiverContext;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
-/** A request that is being observed. It has no response as long as it is not answered. */
+/**
+ * A request that is being observed. It has no response while it runs, or if it ends in an
+ * exception.
+ */
 public final class RequestObservationContext
     extends RequestReplyReceiverContext<HttpServletRequest, HttpServletResponse> {
   RequestObservationContext(HttpServletRequest request) {

@@ -3,7 +3,7 @@ package io.varve.tracing;
 import jakarta.servlet.ServletRequest;
 import org.jspecify.annotations.Nullable;
 
-/** The trace that a request is part of. */
+/** Holds the trace id of a request, for error responses and the audit log. */
 public final class RequestTraceId {
   private static final String ID = RequestTraceId.class.getName() + ".id";
 
@@ -14,7 +14,9 @@ public final class RequestTraceId {
     return (String) request.getAttribute(ID);
   }
 
-  /** Notes the id for longer than the span lasts, since an error may be answered after it. */
+  /**
+   * Stores the id in the request, since an error response may be written after the span has ended.
+   */
   static void set(ServletRequest request, String traceId) {
     request.setAttribute(ID, traceId);
   }

@@ -23,12 +23,12 @@ public final class TransactionObservationContext extends Observation.Context {
    */
   record Refused(String code, boolean isFault) {}
 
-  /** Notes that the transaction has committed, or has completed its reads. */
+  /** Records that the transaction has committed, or has completed its reads. */
   public void committed(long revision, boolean wrote, int attempts) {
     committed = new Committed(revision, wrote, attempts);
   }
 
-  /** Notes that the transaction had no effect, or that its outcome is unknown. */
+  /** Records that the transaction had no effect, or that its outcome is unknown. */
   public void refused(String code, boolean isFault) {
     refused = new Refused(code, isFault);
   }

@@ -502,6 +502,8 @@ abstract class IdempotencyTableContract extends CrashFixture {
         StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
 
     assertThat(full.context())
+        .containsEntry("idempotencyRecords", 3L)
+        .containsEntry("idempotencyBytes", 3L * (ROW_HEAD + 1))
         .containsEntry("outcomes", 3L)
         .containsEntry("outcomeBytes", 3L * (ROW_HEAD + 1))
         .containsEntry("retryAfterMs", flushed ? 500L : 1L);
@@ -526,7 +528,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     StoreException full =
         StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);
 
-    assertThat(full.context()).containsEntry("outcomeBytes", 200L);
+    assertThat(full.context()).containsEntry("idempotencyBytes", 200L);
     assertThat(full.context()).containsEntry("retryAfterMs", flushed ? HOUR.toMillis() : 1L);
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(1_000, 200)));
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, outcomes()::requireCapacity);

@@ -104,7 +104,7 @@ final class TracingIT {
   }
 
   @Test
-  void get_withoutATrace_beginsOne() {
+  void get_withoutATrace_startsOne() {
     Api.Response get = api.get("/v1/kv/nothing-here");
     assertThat(get.status()).isEqualTo(404);
     ExportedSpan server = named(awaitSpans(traceId(get), 1), "GET /v1/kv/**");
@@ -114,13 +114,13 @@ final class TracingIT {
   }
 
   @Test
-  void traceparent_thatIsNone_isPassedOver() {
+  void invalidTraceparent_isIgnored() {
     Api.Response get = api.get("/v1/limits", "traceparent", "00-" + CALLER_TRACE + "-zz-01");
     assertThat(named(awaitSpans(traceId(get), 1), "GET /v1/limits").parentId()).isEmpty();
   }
 
   @Test
-  void traceparent_ofATraceThatIsNotKept_isFollowed() {
+  void traceparent_ofAnUnsampledTrace_isFollowed() {
     String trace = "5bf92f3577b34da6a3ce929d0e0e4736";
     Api.Response unsampled =
         api.get("/v1/limits", "traceparent", "00-%s-%s-00".formatted(trace, CALLER_SPAN));
@@ -180,12 +180,12 @@ final class TracingIT {
         .anySatisfy(
             line ->
                 assertThat(line)
-                    .contains("A request failed, trace id " + trace)
+                    .contains("its response has the trace id " + trace)
                     .contains("[%s-%s] ".formatted(trace, server.spanId())));
   }
 
   @Test
-  void method_thatNobodyKnows_isNotNamed() throws Exception {
+  void unknownMethod_isNotNamed() throws Exception {
     HttpResponse<String> refused = raw("SECRET", "/v1/txn");
     String response = refused.headers().firstValue(TracingFilter.TRACE_RESPONSE).orElseThrow();
     ExportedSpan server = awaitSpans(traceId(response), 1).getFirst();

@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A client of the server under test, without any knowledge of the server's own classes. It holds
- * every answer against the {@link Contract}.
+ * every response against the {@link Contract}.
  */
 public final class Api {
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -86,7 +86,7 @@ public final class Api {
       return header("ETag");
     }
 
-    /** This answer as it was before the server compressed it, if it did. */
+    /** This response as it was before the server compressed it, if it did. */
     public Response decoded() {
       if (!header("Content-Encoding").equals("gzip") || bytes.length == 0) {
         return this;
@@ -94,7 +94,7 @@ public final class Api {
       try (var body = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
         return new Response(status, headers, body.readAllBytes());
       } catch (IOException e) {
-        throw new AssertionError("the answer is not in gzip", e);
+        throw new AssertionError("the response is not in gzip", e);
       }
     }
   }
@@ -154,7 +154,7 @@ public final class Api {
       Contract.check(method, path, headers, received);
       return received;
     } catch (IOException e) {
-      throw new AssertionError("no answer to " + method + " " + path, e);
+      throw new AssertionError("no response to " + method + " " + path, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError(e);
@@ -177,7 +177,7 @@ public final class Api {
     assertStateHeaders(response);
   }
 
-  /** Asserts the headers that every answer has. */
+  /** Asserts the headers that every response has. */
   public static void assertStateHeaders(Response response) {
     assertThat(response.storeId()).matches("[0-9a-f]{16}");
     assertThat(response.header("Varve-Revision")).matches("[0-9]+");

@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Holds answers against {@code docs/openapi.json} and RFC 9457. The judges are libraries: a
+ * Holds responses against {@code docs/openapi.json} and RFC 9457. The judges are libraries: a
  * validator of OpenAPI, and one of JSON Schema.
  */
 final class Contract {
@@ -50,7 +50,7 @@ final class Contract {
   private static final Pattern KEY =
       Pattern.compile("^(/v1/(?:transactions/[^/]+/)?(?:kv|entries)(?:-b64)?/).*$");
 
-  /** Loaded with the first answer to check, so that an unsound document can be written anew. */
+  /** Loaded with the first response to check, so that an unsound document can be written anew. */
   private static final class OfDocument {
     static final Map<String, Schema> LINES = new ConcurrentHashMap<>();
     static final OpenApiInteractionValidator VALIDATOR =
@@ -82,7 +82,7 @@ final class Contract {
     }
   }
 
-  /** Asserts that the document foresees this answer to this request. */
+  /** Asserts that the document foresees this response to this request. */
   static void check(String method, String target, String[] requestHeaders, Api.Response received) {
     Api.Response response = received.decoded();
     String path = target.replaceFirst("\\?.*$", "");

@@ -29,7 +29,7 @@ public final class FuzzRequests {
    * @param method of it
    * @param bytes all of it
    * @param isWhole whether the server can tell where it ends; otherwise nothing may follow it
-   * @param hasRequestLine whether its first line is one of HTTP/1.1, so that its answer must be
+   * @param hasRequestLine whether its first line is one of HTTP/1.1, so that its response must be
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record FuzzRequest(String method, byte[] bytes, boolean isWhole, boolean hasRequestLine) {

@@ -88,7 +88,7 @@ final class OpenApiIT {
   }
 
   @Test
-  void document_isSoundToSwaggerParser() {
+  void document_isValidToSwaggerParser() {
     ParseOptions options = new ParseOptions();
     options.setResolve(true);
     SwaggerParseResult result =
@@ -127,13 +127,13 @@ final class OpenApiIT {
           .properties()
           .forEach(
               response ->
-                  assertAnswer(document, operation, response.getKey(), response.getValue()));
+                  assertResponse(document, operation, response.getKey(), response.getValue()));
     }
   }
 
-  private static void assertAnswer(
+  private static void assertResponse(
       JsonNode document, Operation operation, String status, JsonNode response) {
-    String where = operation + " answering " + status;
+    String where = operation + " responding with " + status;
     assertThat(response.path("description").asString("")).as(where).isNotBlank();
     assertThat(response.path("headers").propertyNames())
         .as(where)

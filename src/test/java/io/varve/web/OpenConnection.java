@@ -53,7 +53,7 @@ public final class OpenConnection implements AutoCloseable {
     return RawMessage.readAnswer(in, method);
   }
 
-  /** Sends a whole request; its answer. */
+  /** Sends a whole request; its response. */
   public RawMessage exchange(String method, String target, String body) throws IOException {
     request(method, target, body);
     RawMessage response = answer(method);

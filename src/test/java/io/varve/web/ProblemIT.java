@@ -152,14 +152,14 @@ final class ProblemIT {
   }
 
   @Test
-  void unacceptableAnswer_isRefused() {
+  void unacceptableResponse_isRefused() {
     assertProblem(
         api.get("/v1/entries", "Accept", "text/html"),
         Problem.of(
             406,
             "NOT_ACCEPTABLE",
             "No acceptable representation",
-            "The answer is application/json or application/x-ndjson, which Accept does not"
+            "The response is application/json or application/x-ndjson, which Accept does not"
                 + " allow.",
             "/v1/entries"));
   }
@@ -201,7 +201,7 @@ final class ProblemIT {
                 500,
                 "INTERNAL_ERROR",
                 "Internal error",
-                "The store failed to answer. This is a bug; please report it.",
+                "The store failed to handle the request. This is a bug; please report it.",
                 "/test/bug")
             .with("\"operation\":\"answer\",\"traceId\":\"" + traceId + "\""));
     assertThat(output.getAll()).contains(traceId).contains("TestFaults.bug(");

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checkpoints as operators see them. */
+/** The JSON responses about checkpoints. */
 final class CheckpointJson {
   private CheckpointJson() {}
 
@@ -25,7 +25,7 @@ final class CheckpointJson {
   @Schema(
       name = "Checkpoint",
       description =
-          "A checkpoint. If its manifest cannot be read, it is damaged, and only the id is"
+          "A checkpoint. If its manifest cannot be read, it is corrupt, and only the id is"
               + " present.")
   record Details(
       @Schema(
@@ -38,16 +38,16 @@ final class CheckpointJson {
           @Nullable Long bytes,
       @Schema(description = "The number of keys at its revision.", example = "4200")
           @Nullable Long keys,
-      @Schema(description = "The time when its creation began.", example = "2026-11-24T10:45:00Z")
+      @Schema(description = "The time when its creation started.", example = "2026-11-24T10:45:00Z")
           @Nullable Instant createdAt,
       @Schema(
               description =
-                  "`MANUAL` for a checkpoint made on request, `SCHEDULED` for one of the timer. Of"
-                      + " the latter, only a limited number is kept.",
+                  "`MANUAL` for a checkpoint created on request, `SCHEDULED` for one of the timer."
+                      + " Of the latter, only a limited number is retained.",
               example = "MANUAL")
           @Nullable CheckpointOrigin origin,
       @Schema(
-              description = "The id of the store that it was made from.",
+              description = "The id of the store that it was created from.",
               example = "3f2a9c01d4e5b678")
           @Nullable String storeId,
       @Schema(
@@ -104,7 +104,7 @@ final class CheckpointJson {
       @Schema(description = "The number of its files.", example = "14") long files,
       @Schema(description = "The size of its files, in bytes.", example = "1048576") long bytes,
       @Schema(
-              description = "The number of keys at its revision; 0 if a file is damaged.",
+              description = "The number of keys at its revision; 0 if a file is corrupt.",
               example = "4200")
           long keys,
       @Schema(

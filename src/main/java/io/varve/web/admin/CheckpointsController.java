@@ -34,7 +34,9 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Makes, lists, verifies and restores checkpoints. Makes them with the same job as the timer. */
+/**
+ * Creates, lists, verifies and restores checkpoints. Creates them with the same job as the timer.
+ */
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
@@ -120,7 +122,7 @@ final class CheckpointsController {
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.UNKNOWN_FORMAT})
   @ApiResponse(
       responseCode = "200",
-      description = "The result. Damage is reported here, not as an error.")
+      description = "The result. Corruption is reported here, not as an error.")
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{id}/verify", produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.Verification verifyCheckpoint(@PathVariable String id) {
@@ -162,8 +164,8 @@ final class CheckpointsController {
     if (clusterRouting.getIfAvailable() != null) {
       throw StoreErrors.of(
           ErrorCode.FORBIDDEN,
-          "A node of a group cannot restore a checkpoint, since the other nodes would keep the old"
-              + " store. Restore it on a node without a group, and begin a new group there: see"
+          "A node of a cluster cannot restore a checkpoint, since the other nodes would keep the"
+              + " old store. Restore it on a standalone node, and start a new cluster there: see"
               + " docs/operate/cluster.md.");
     }
     RestorePrecondition replaced = RestorePrecondition.of(request, body);

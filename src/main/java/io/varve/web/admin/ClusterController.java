@@ -30,7 +30,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Shows and changes the group that this node is in. */
+/** Shows and changes the cluster that this node is in. */
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
@@ -39,7 +39,7 @@ final class ClusterController {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.:\\[\\]-]{1,260}");
 
-  /** Null where the store is in no group. */
+  /** Null where the store is in no cluster. */
   private final @Nullable ClusterNode member;
 
   ClusterController(@Nullable ClusterNode member) {
@@ -49,29 +49,29 @@ final class ClusterController {
   private ClusterNode member() {
     if (member == null) {
       throw StoreErrors.of(
-          ErrorCode.NOT_FOUND, "This store has no group: varve.cluster.enabled is not set.");
+          ErrorCode.NOT_FOUND, "This store is in no cluster: varve.cluster.enabled is not set.");
     }
     return member;
   }
 
   @Operation(
-      summary = "Read the state of the group",
+      summary = "Read the state of the cluster",
       description =
-          "Returns the nodes of the group and its leader, as this node knows them. A store without"
-              + " a group has neither.")
-  @ApiResponse(responseCode = "200", description = "The state of the group.")
+          "Returns the nodes of the cluster and its leader, as this node knows them. A standalone"
+              + " store has neither.")
+  @ApiResponse(responseCode = "200", description = "The state of the cluster.")
   @Requires(Requires.Permission.AUTHENTICATED)
   @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
   ClusterJson getCluster() {
     return member == null
-        ? new ClusterJson(null, null, null, null, null, null, List.of())
+        ? new ClusterJson(null, null, null, null, null, null, null, List.of())
         : ClusterJson.of(member.status());
   }
 
   @Operation(
-      summary = "Add a node to the group",
+      summary = "Add a node to the cluster",
       description =
-          "The node must be running and in no group. The call waits until the node has a copy of"
+          "The node must be running and in no cluster. The call waits until the node has a copy of"
               + " the store. It also adds a former member again that has lost its disk.")
   @ApiResponse(responseCode = "204", description = "The node is a member.")
   @ApiErrors(ErrorCode.NOT_FOUND)
@@ -104,7 +104,7 @@ final class ClusterController {
   }
 
   @Operation(
-      summary = "Remove a node from the group",
+      summary = "Remove a node from the cluster",
       description = "The node keeps its files but takes part in nothing any more.")
   @Parameter(
       name = "id",
@@ -123,7 +123,7 @@ final class ClusterController {
   @Operation(
       summary = "Transfer the leadership to another node",
       description = "A node that is stopped transfers its leadership automatically.")
-  @ApiResponse(responseCode = "204", description = "Another node leads the group.")
+  @ApiResponse(responseCode = "204", description = "Another node leads the cluster.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = "/v1/admin/cluster/transfer", consumes = MediaType.APPLICATION_JSON_VALUE)
@@ -132,29 +132,35 @@ final class ClusterController {
     member().transferLeadershipTo(next.to());
   }
 
-  @Schema(name = "Cluster", description = "A group of nodes that hold the same store.")
+  @Schema(name = "Cluster", description = "A cluster of nodes that hold the same store.")
   record ClusterJson(
       @Schema(
-              description = "The name of the group; omitted if the store has no group.",
+              description = "The name of the cluster; omitted for a standalone store.",
               example = "varve")
+          @Nullable String name,
+      @Schema(
+              description = "The same as `name`. The next release removes it.",
+              example = "varve",
+              deprecated = true)
           @Nullable String group,
-      @Schema(description = "The node that answers.", example = "n1") @Nullable String node,
-      @Schema(description = "The state of the node that answers.", example = "FOLLOWER")
+      @Schema(description = "The node that responds.", example = "n1") @Nullable String node,
+      @Schema(description = "The state of the node that responds.", example = "FOLLOWER")
           @Nullable MemberState state,
       @Schema(description = "The current term, which rises with each election.", example = "3")
           @Nullable Long term,
       @Schema(
               description =
-                  "The node that leads the group and takes the writes; omitted if it is unknown.",
+                  "The node that leads the cluster and takes the writes; omitted if it is unknown.",
               example = "n2")
           @Nullable String leader,
       @Schema(
               description = "The maximum age of the newest state on this node; 0 on the leader.",
               example = "PT0.05S")
           @Nullable Duration lag,
-      @Schema(description = "The nodes of the group.") List<MemberJson> members) {
+      @Schema(description = "The nodes of the cluster.") List<MemberJson> members) {
     static ClusterJson of(ClusterStatus status) {
       return new ClusterJson(
+          status.clusterName(),
           status.clusterName(),
           status.nodeId(),
           status.state(),
@@ -165,7 +171,7 @@ final class ClusterController {
     }
   }
 
-  @Schema(name = "ClusterMember", description = "A node of the group.")
+  @Schema(name = "ClusterMember", description = "A node of the cluster.")
   record MemberJson(
       @Schema(description = "The id of the node.", example = "n1") String id,
       @Schema(
@@ -175,13 +181,13 @@ final class ClusterController {
       @Schema(description = "The address of this API.", example = "10.0.0.1:8080") String http,
       @Schema(
               description =
-                  "The entries of the group's log that the node has not confirmed yet; only the"
+                  "The entries of the Raft log that the node has not confirmed yet; only the"
                       + " leader reports this.",
               example = "0")
           @Nullable Long missing,
       @Schema(
               description =
-                  "The time since the node last answered; omitted if this node has no contact with"
+                  "The time since the node last responded; omitted if this node has no contact with"
                       + " it.",
               example = "PT0.012S")
           @Nullable Duration silent,
@@ -191,8 +197,7 @@ final class ClusterController {
               example = "LEADER")
           @Nullable MemberState state,
       @Schema(
-              description =
-                  "Whether the node has answered the last probe of the node that answers.",
+              description = "Whether the node responded to the last probe from this node.",
               example = "true")
           boolean reachable) {
     static MemberJson of(MemberStatus status) {
@@ -208,7 +213,7 @@ final class ClusterController {
     }
   }
 
-  @Schema(description = "A node to add to the group.")
+  @Schema(description = "A node to add to the cluster.")
   record NewMember(
       @Schema(description = "The id of the node, as in its own settings.", example = "n4")
           @Nullable String id,
@@ -219,8 +224,10 @@ final class ClusterController {
       @Schema(description = "The address of this API.", example = "10.0.0.4:8080")
           @Nullable String http) {}
 
-  @Schema(description = "The node that should lead the group.")
+  @Schema(description = "The node that should lead the cluster.")
   record NextLeader(
-      @Schema(description = "The id of the node. By default the group chooses one.", example = "n2")
+      @Schema(
+              description = "The id of the node. By default the cluster chooses one.",
+              example = "n2")
           @Nullable String to) {}
 }

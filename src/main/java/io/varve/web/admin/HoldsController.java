@@ -60,7 +60,7 @@ final class HoldsController {
       summary = "Hold a revision",
       description =
           "Keeps the revision readable until the hold expires or is released, regardless of prune"
-              + " and across restarts. With the write-ahead log off, a crash that loses the"
+              + " and across restarts. With the commit log off, a crash that loses the"
               + " revision ends the hold.")
   @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
   @ApiResponse(responseCode = "201", description = "The revision is held.")
@@ -109,7 +109,7 @@ final class HoldsController {
 
   @Operation(
       summary = "Release a hold",
-      description = "The next prune may remove the versions that were kept for it.")
+      description = "The next prune may remove the versions that were retained for it.")
   @ApiParams.HoldId
   @ApiResponse(responseCode = "204", description = "The hold was released.")
   @DeleteMapping(path = PATH + "/{id}")

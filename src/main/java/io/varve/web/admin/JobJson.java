@@ -8,11 +8,11 @@ import io.varve.mvcc.gc.PruneResult;
 import io.varve.session.checkpoint.CheckpointManifest;
 import org.jspecify.annotations.Nullable;
 
-/** Results and totals of jobs, as operators see them. */
+/** The JSON responses with the results and totals of maintenance jobs. */
 final class JobJson {
   private JobJson() {}
 
-  @Schema(name = "StartedJob", description = "A job that continues after the answer.")
+  @Schema(name = "StartedJob", description = "A job that continues after the response.")
   record Started(@Schema(description = "The state of the job.", example = "RUNNING") String state) {
     static final Started RUNNING = new Started("RUNNING");
   }

@@ -27,7 +27,7 @@ record LimitsJson(
         long requestBytes,
     @Schema(
             description =
-                "The maximum size of the keys and values in one answer to a transaction or a"
+                "The maximum size of the keys and values in one response to a transaction or a"
                     + " history, in bytes.",
             example = "16777216")
         long resultBytes,
@@ -71,20 +71,25 @@ record LimitsJson(
             example = "128")
         int idempotencyKeyLength,
     @Schema(
-            description = "How long the answer to a request with an idempotency key is kept.",
+            description = "How long the response to a request with an idempotency key is stored.",
             example = "PT24H")
         Duration idempotencyKeep,
     @Schema(
             description =
-                "The size in bytes above which a response is kept for its idempotency key for ten"
+                "The size in bytes above which a response is stored for its idempotency key for ten"
                     + " minutes only.",
             example = "65536")
+        int idempotencyResponseBytes,
+    @Schema(
+            description = "The same as `idempotencyResponseBytes`. The next release removes it.",
+            example = "65536",
+            deprecated = true)
         int idempotencyAnswerBytes,
     @Schema(description = "The maximum length of a label, in characters.", example = "128")
         int labelLength,
     @Schema(
             description =
-                "The maximum size of the bodies and answers of all running requests together, in"
+                "The maximum size of the bodies and responses of all running requests together, in"
                     + " bytes.",
             example = "268435456")
         long bytesInFlight,
@@ -160,6 +165,7 @@ record LimitsJson(
         registry.maxOpenBytes(),
         IdempotencyKey.MAX_LENGTH,
         web.idempotencyTtl(),
+        StoredResponse.MAX_BODY_BYTES,
         StoredResponse.MAX_BODY_BYTES,
         FieldValidation.MAX_LABEL_LENGTH,
         web.bytesInFlight(),

@@ -86,14 +86,14 @@ final class MaintenanceController {
   }
 
   /**
-   * Begins to rewrite all SST files, which may take long. The thread is a daemon: closing the store
+   * Starts to rewrite all SST files, which may take long. The thread is a daemon: closing the store
    * ends a compaction early.
    */
   @Operation(
       summary = "Compact the SST files",
       description =
           "Starts to rewrite all SST files, which frees the space of pruned versions. The job"
-              + " continues after the answer.")
+              + " continues after the response.")
   @ApiErrors(ErrorCode.JOB_RUNNING)
   @ApiResponse(responseCode = "202", description = "The compaction has started.")
   @PostMapping(path = "/v1/admin/compact", produces = MediaType.APPLICATION_JSON_VALUE)
@@ -106,13 +106,14 @@ final class MaintenanceController {
   @Schema(description = "Which versions a prune removes. The settings supply the defaults.")
   record PruneRequest(
       @Schema(
-              description = "The number of newest versions of each key that are always kept.",
+              description = "The number of newest versions of each key that are always retained.",
               example = "3",
               minimum = "1")
           @Nullable Integer keepVersions,
       @Schema(
               description =
-                  "How long a version is kept after it was superseded, as an ISO 8601 duration.",
+                  "How long a version is retained after it was superseded, as an ISO 8601"
+                      + " duration.",
               example = "PT1H")
           @Nullable String keepAge,
       @Schema(description = "Counts the versions without removing them.", example = "true")

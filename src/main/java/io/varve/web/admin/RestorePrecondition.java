@@ -8,8 +8,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store that a restore may replace, as named by its request. A restored store has a new id, so
- * a retry that arrives late names a store that is gone and is refused.
+ * The precondition of a restore: the id of the store that it may replace. A restored store has a
+ * new id, so a retry that arrives late names a store that is gone and is refused.
  *
  * @param ifMatch tags of which one must be the id of the open store, or null
  * @param storeId its id in the body, or null

@@ -114,6 +114,8 @@ final class StatusController {
             oldestMs == 0 ? 0 : Math.max(0, (now.toEpochMilli() - oldestMs) / 1000)),
         store.unflushed().bytes(),
         store.unflushed().versions(),
+        store.unflushed().bytes(),
+        store.unflushed().versions(),
         store.engine().totalSstBytes(),
         store.logBytes(),
         store.engine().diskFreeBytes(),
@@ -131,7 +133,7 @@ final class StatusController {
 
   @Schema(
       description =
-          "How far the SST files lag behind. With the write-ahead log off, a crash would lose"
+          "How far the SST files lag behind. With the commit log off, a crash would lose"
               + " this much.")
   record Lag(
       @Schema(description = "The number of revisions that are not flushed.", example = "13")
@@ -192,10 +194,22 @@ final class StatusController {
           long versions,
       @Schema(description = "How far the SST files lag behind.") Lag lag,
       @Schema(
-              description = "The estimated heap usage of unflushed data, in bytes.",
+              description =
+                  "The estimated heap usage of the memtables, which hold the unflushed data, in"
+                      + " bytes.",
               example = "52000")
+          long memtableBytes,
+      @Schema(description = "The number of versions in the memtables.", example = "40")
+          long memtableVersions,
+      @Schema(
+              description = "The same as `memtableBytes`. The next release removes it.",
+              example = "52000",
+              deprecated = true)
           long overlayBytes,
-      @Schema(description = "The number of unflushed versions.", example = "40")
+      @Schema(
+              description = "The same as `memtableVersions`. The next release removes it.",
+              example = "40",
+              deprecated = true)
           long overlayVersions,
       @Schema(description = "The size of the SST files, in bytes.", example = "1048576")
           long sstBytes,

@@ -1,4 +1,4 @@
-/** The calls of operators: status, jobs, checkpoints, holds, mirrors and groups. */
+/** The calls of operators: status, jobs, checkpoints, holds, mirrors and clusters. */
 @NullMarked
 package io.varve.web.admin;
 

@@ -16,7 +16,7 @@ record AuditLine(
             allowableValues = {"admin", "refused"})
         String audit,
     @Schema(
-            description = "The time when the answer was ready.",
+            description = "The time when the response was ready.",
             example = "2026-11-24T12:00:00.123Z")
         Instant time,
     @Schema(description = "The caller; omitted for unauthenticated requests.", example = "billing")
@@ -36,9 +36,9 @@ record AuditLine(
                 "The first range that was refused; omitted if the refusal concerned all keys or"
                     + " none.")
         @Nullable BoundsJson keys,
-    @Schema(description = "The revision in the headers of the answer.", example = "913")
+    @Schema(description = "The revision in the headers of the response.", example = "913")
         @Nullable String revision,
-    @Schema(description = "The HTTP status of the answer.", example = "403") int status,
+    @Schema(description = "The HTTP status of the response.", example = "403") int status,
     @Schema(description = "The code of the error.", example = "FORBIDDEN") @Nullable String code,
     @Schema(
             description = "The id of the trace, if there is one.",

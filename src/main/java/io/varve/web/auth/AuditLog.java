@@ -65,13 +65,13 @@ public final class AuditLog {
     this.clock = clock.system();
   }
 
-  /** Remembers the code of an error that is reported within an answer. */
+  /** Records the code of an error that is reported within a response. */
   public static void setErrorCode(ServletRequest request, ErrorCode code) {
     request.setAttribute(CODE, code.name());
   }
 
   /**
-   * Logs a request that ends in an error, before its client gets the answer. Requests that the
+   * Logs a request that ends in an error, before its client gets the response. Requests that the
    * server could not parse have not passed this filter and are not logged.
    */
   public void logFailure(HttpServletRequest request, HttpServletResponse response, ErrorCode code) {

@@ -24,8 +24,8 @@ import org.springframework.security.core.context.SecurityContextHolder;
 
 /**
  * Refuses unauthenticated requests before the service handles them: no body is read, no trace is
- * begun, nothing of the store is touched. An admitted request has a {@link Caller}. Access to paths
- * outside of the API is decided here; the methods of the API decide for themselves.
+ * started, nothing of the store is touched. An admitted request has a {@link Caller}. Access to
+ * paths outside of the API is decided here; the handlers of the API authorize for themselves.
  */
 public final class AuthenticationFilter implements Filter {
   private final AuthenticationMode authentication;
@@ -68,7 +68,7 @@ public final class AuthenticationFilter implements Filter {
     try {
       requireForArea(caller, request, area);
       if (area != RawRequestPath.Area.API) {
-        IdempotencyKey.rejectUnlessRead(request); // the Actuator keeps no answers under keys
+        IdempotencyKey.rejectUnlessRead(request); // the Actuator stores no idempotency records
       }
     } catch (StoreException e) {
       errors.write(request, response, e);

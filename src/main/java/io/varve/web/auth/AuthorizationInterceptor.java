@@ -14,8 +14,8 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /**
- * Enforces {@link Requires}. A method that authorizes per operation must do so before it answers.
- * {@link AuthorizedResponse} checks that, and this class does for answers without a body.
+ * Enforces {@link Requires}. A method that authorizes per operation must do so before it responds.
+ * {@link AuthorizedResponse} checks that, and this class does for responses without a body.
  */
 @Component
 public final class AuthorizationInterceptor implements HandlerInterceptor, WebMvcConfigurer {
@@ -58,7 +58,8 @@ public final class AuthorizationInterceptor implements HandlerInterceptor, WebMv
   }
 
   /**
-   * Whether a method is of the API. The one that answers errors is not: it is open to all callers.
+   * Returns whether a method is a handler of the API. The error controller is not: it is open to
+   * all callers.
    */
   public static boolean isApiHandler(HandlerMethod method) {
     return method.getBeanType().getName().startsWith(API)

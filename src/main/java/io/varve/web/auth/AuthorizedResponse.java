@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 
 /**
- * An answer of the API whose body cannot be written before authorization was checked. So a method
+ * A response of the API whose body cannot be written before authorization was checked. So a method
  * that forgets the check discloses nothing, however it writes and whichever servlet calls it. An
  * error needs no check. Used by the thread of the request.
  */
@@ -35,7 +35,7 @@ final class AuthorizedResponse extends HttpServletResponseWrapper {
     return super.getWriter();
   }
 
-  /** Flushes the answer. Throws INTERNAL_ERROR if authorization was not checked. */
+  /** Flushes the response. Throws INTERNAL_ERROR if authorization was not checked. */
   @Override
   public void flushBuffer() throws IOException {
     requireAuthorizationChecked();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The caller of a request, with their rights. Used by the thread of the request alone. */
 public final class Caller {
   /*
-   * A forbidden request is refused before the store is read. So the answer, and how long it takes,
+   * A forbidden request is refused before the store is read. So the response, and how long it takes,
    * depends on nothing but the request and the grants.
    */
   private static final String ATTRIBUTE = Caller.class.getName();
@@ -29,7 +29,7 @@ public final class Caller {
   private @Nullable Denial denial;
 
   /**
-   * What was refused.
+   * What was denied.
    *
    * @param action what was to be done
    * @param range the keys it was about; all keys where the action is not about keys
@@ -188,7 +188,7 @@ public final class Caller {
     return adminAction;
   }
 
-  /** What was refused, or null. */
+  /** What was denied, or null. */
   @Nullable Denial denial() {
     return denial;
   }

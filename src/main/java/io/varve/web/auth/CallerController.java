@@ -43,7 +43,7 @@ final class CallerController {
   @Operation(
       summary = "Read the newest lines of the audit log",
       description =
-          "Returns up to 200 lines, newest first. The list begins with the start of this node.")
+          "Returns up to 200 lines, newest first. The list starts at the start of this node.")
   @ApiResponse(responseCode = "200", description = "The newest lines.")
   @Requires(Requires.Permission.ADMINISTER)
   @GetMapping(path = "/v1/admin/audit", produces = MediaType.APPLICATION_JSON_VALUE)

@@ -14,7 +14,8 @@ import org.springframework.security.core.AuthenticationException;
 import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /**
- * The caller of a request that may outlast the token or its rights. Used by one thread at a time.
+ * The credentials of a long-lived stream, which are checked again since the token may expire or
+ * lose rights. Used by one thread at a time.
  */
 public final class StreamCredentials {
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -63,7 +64,7 @@ public final class StreamCredentials {
               instanceof CallerAuthentication known
           && principal.hasRightsOf(known.caller());
     } catch (AuthenticationServiceException _) {
-      return true; // the issuer does not answer; an expired token is refused without it
+      return true; // the issuer is unreachable; an expired token is refused without it
     } catch (AuthenticationException _) {
       return false;
     }

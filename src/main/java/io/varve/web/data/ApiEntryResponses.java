@@ -12,7 +12,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** An operation that answers with the value of a key. */
+/** Documents the responses of an operation that returns the value of a key. */
 @ApiResponse(
     responseCode = "200",
     description =

@@ -25,9 +25,9 @@ import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Single entries as JSON objects, whatever the request accepts. {@link KvController} answers with
- * the stored bytes; each has operations of its own, so that a generated client has a method for
- * each, with one type of result.
+ * Returns single entries as JSON objects, whatever the request accepts. {@link KvController}
+ * returns the stored bytes; each has operations of its own, so that a generated client has a method
+ * for each, with one type of result.
  */
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)

@@ -32,7 +32,7 @@ public record EntryJson(
         long revision,
     @Schema(
             description =
-                "True for a deleted key in an answer with `changedSince`; otherwise omitted.",
+                "True for a deleted key in a response with `changedSince`; otherwise omitted.",
             example = "true")
         @Nullable Boolean deleted) {
   static EntryJson of(Entry entry) {

@@ -31,7 +31,7 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Answers the read of a key: as the bytes that are stored, or as JSON. */
+/** Writes the response to the read of a key: as the bytes that are stored, or as JSON. */
 @Component
 public final class EntryResponseWriter {
   private static final int NOT_MODIFIED = 304;
@@ -84,10 +84,7 @@ public final class EntryResponseWriter {
     return found;
   }
 
-  /**
-   * Writes an entry in the form that {@code negotiation} chooses. For a path that has only one
-   * form, the wish is {@code Representation.ENTRY.wish(request)}.
-   */
+  /** Writes an entry in the representation that {@code negotiation} chooses. */
   public void write(
       HttpServletRequest request,
       HttpServletResponse response,

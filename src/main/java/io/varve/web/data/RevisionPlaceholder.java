@@ -15,11 +15,11 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 
 /**
- * The revision of a commit in an answer that is written before the commit has one.
+ * The placeholder for the revision in a response that is serialized before its commit.
  *
- * <p>An answer is kept with its commit, so its text is made before the commit. A zero byte stands
- * for the revision, and a byte of 1 for the revision in a key. JSON has these bytes nowhere else:
- * in a string they would be escaped. Once the revision is known, its digits replace them.
+ * <p>A response is stored with its commit, so it is serialized before the commit. A zero byte
+ * stands for the revision, and a byte of 1 for the revision in a key. JSON has these bytes nowhere
+ * else: in a string they would be escaped. Once the revision is known, its digits replace them.
  */
 public final class RevisionPlaceholder {
   /** Stands for the revision in the records that become JSON. */

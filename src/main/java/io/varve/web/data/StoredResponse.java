@@ -18,7 +18,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a write, as it is stored with the commit for repetitions of the same request.
+ * The response to a write, as it is stored with the commit for repetitions of the same request.
  * Integers are big-endian.
  *
  * <pre>
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param status the HTTP status
- * @param hasEtag whether the answer names the revision as the ETag of an entry
+ * @param hasEtag whether the response names the revision as the ETag of an entry
  * @param readRevision the revision that was read, where nothing was written; 0 for that of the
  *     commit
  * @param fingerprint the fingerprint of the request, {@link RequestFingerprint#BYTES} long
@@ -36,16 +36,16 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record StoredResponse(
     int status, boolean hasEtag, long readRevision, byte[] fingerprint, byte[] template) {
-  /** Bytes of a body that is kept for as long as its idempotency key. */
+  /** Bytes of a body that is stored for as long as its idempotency key. */
   public static final int MAX_BODY_BYTES = 64 << 10;
 
-  /** How long a larger body is kept: long enough for retries, too short to fill the table. */
+  /** How long a larger body is stored: long enough for retries, too short to fill the table. */
   static final Duration LARGE_TTL = Duration.ofMinutes(10);
 
   /** A body is in the heap as a template, as a record, and twice while it is filled. */
   static final int COPIES = 4;
 
-  /** A longer body is not kept, since its copies would take more than half of the heap. */
+  /** A longer body is not stored, since its copies would take more than half of the heap. */
   private static final long MAX_LARGE_BYTES =
       Math.min(Runtime.getRuntime().maxMemory() / 2 / COPIES, Integer.MAX_VALUE / 2);
 
@@ -57,7 +57,7 @@ public record StoredResponse(
       1 + Short.BYTES + 1 + Long.BYTES + RequestFingerprint.BYTES;
 
   /**
-   * Returns the bytes of {@code body}, or null if it is too long to be kept. For a large one,
+   * Returns the bytes of {@code body}, or null if it is too long to be stored. For a large one,
    * {@code reserve} first receives its length, and may throw.
    */
   static byte @Nullable [] template(JsonOutput.Content body, LongConsumer reserve) {
@@ -98,8 +98,8 @@ public record StoredResponse(
   }
 
   /**
-   * Returns the records that keep this response under {@code id}. A large one is in a second
-   * record, which ends sooner; the first still keeps the request from running again.
+   * Returns the records that store this response under {@code id}. A large one is in a second
+   * record, which expires sooner; the first still keeps the request from running again.
    */
   List<IdempotencyRecord> toRecords(IdempotencyId id, Duration ttl) {
     if (!isLarge()) {
@@ -161,11 +161,14 @@ public record StoredResponse(
         .array();
   }
 
-  /** The answer in an outcome. Throws {@code STORAGE_CORRUPTED} if there is none. */
+  /**
+   * Decodes the response in an idempotency record. Throws {@code STORAGE_CORRUPTED} if there is
+   * none.
+   */
   static StoredResponse decode(CommittedIdempotencyRecord committed) {
     ByteBuffer content = ByteBuffer.wrap(committed.record().content());
     if (content.remaining() < HEADER_BYTES || content.get() != FORMAT) {
-      throw StoreErrors.corrupted("the answer to a request cannot be read.", null);
+      throw StoreErrors.corrupted("the response in an idempotency record cannot be decoded.", null);
     }
     int status = content.getShort();
     boolean tagged = content.get() == 1;
@@ -181,7 +184,7 @@ public record StoredResponse(
     return request.matches(fingerprint);
   }
 
-  /** The revision that the answer is about; {@code commit} is that of the commit it came with. */
+  /** The revision that the response is about; {@code commit} is that of the commit it came with. */
   long revision(long commit) {
     return readRevision == 0 ? commit : readRevision;
   }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
-/** Shows transactions in the traces of requests; does nothing where there are no traces. */
+/** Creates the spans of transactions; does nothing if tracing is off. */
 @Component
 final class TransactionTracer {
   private final ObservationRegistry observations;

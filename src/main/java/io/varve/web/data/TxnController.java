@@ -97,7 +97,7 @@ final class TxnController {
   }
 
   /**
-   * Runs one of the lists in a new transaction and answers. What it reads counts in the share of
+   * Runs one of the lists in a new transaction and responds. What it reads counts in the share of
    * the request.
    */
   private void run(

@@ -22,13 +22,13 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Passes ordinary transactions to {@link TxnController} without Spring MVC in between. */
+/** A fast path that passes common transactions to {@link TxnController}, bypassing Spring MVC. */
 @Component(TxnFastPathHandler.NAME)
 final class TxnFastPathHandler implements HttpRequestHandler {
   /*
    * A transaction of a few keys is done sooner than Spring MVC has found its method, compared media
    * types and chosen converters. So what nearly all clients send, JSON of a known length by POST
-   * with a JSON answer welcome, is read and answered here. Whatever needs a decision, for instance
+   * that accepts a JSON response, is handled here. Whatever needs a decision, for instance
    * another method or a content type with parameters, goes the usual way and is judged by the
    * annotations of the controller alone. Both ways call the same method and end in the same errors.
    */

@@ -42,8 +42,8 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs writes and answers them. A write with an idempotency key runs once, however often it is
- * sent.
+ * Runs writes and sends their responses. A write with an idempotency key runs once, however often
+ * it is sent.
  */
 @Component
 public final class WriteExecutor {
@@ -75,7 +75,7 @@ public final class WriteExecutor {
   }
 
   /**
-   * Runs a write in a session, and keeps the records from {@code records} with the commit.
+   * Runs a write in a session, and stores the records from {@code records} with the commit.
    *
    * @param <T> the result of the write
    */
@@ -84,30 +84,30 @@ public final class WriteExecutor {
   }
 
   /**
-   * Makes the answer to a write.
+   * Creates the response to a write.
    *
    * @param <T> the result of the write
    */
   public interface ResponseFactory<T> {
-    /** Returns the answer. Both revisions may be {@link RevisionPlaceholder#VALUE}. */
+    /** Returns the response. Both revisions may be {@link RevisionPlaceholder#VALUE}. */
     WriteResponse create(T result, long revision, long durableRevision);
   }
 
   /**
-   * An answer to a write.
+   * A response to a write.
    *
    * @param status the HTTP status
    * @param hasEtag whether its revision is the ETag of an entry
    * @param body the body, which is written as JSON
    */
   public record WriteResponse(int status, boolean hasEtag, Object body) {
-    /** Returns an answer with status 200 and without an ETag. */
+    /** Returns a response with status 200 and without an ETag. */
     public static WriteResponse ok(Object body) {
       return new WriteResponse(200, false, body);
     }
   }
 
-  /** Runs {@code work} in a new transaction, on the thread of the request, and answers. */
+  /** Runs {@code work} in a new transaction, on the thread of the request, and responds. */
   <T> void run(
       HttpServletRequest request,
       HttpServletResponse response,
@@ -118,7 +118,7 @@ public final class WriteExecutor {
     run(request, response, options, work, responseFactory, false);
   }
 
-  /** Runs {@code work} in a new transaction, on a pool if {@code isLarge}, and answers. */
+  /** Runs {@code work} in a new transaction, on a pool if {@code isLarge}, and responds. */
   <T> void run(
       HttpServletRequest request,
       HttpServletResponse response,
@@ -144,7 +144,7 @@ public final class WriteExecutor {
   }
 
   /**
-   * Runs the write that a request asks for, unless it ran before, and answers. The body of the
+   * Runs the write that a request asks for, unless it ran before, and responds. The body of the
    * request must have been read.
    */
   public <T> void run(
@@ -171,7 +171,7 @@ public final class WriteExecutor {
           recordEarlierCommit(recorder, done);
         }
       }
-    } // the answer may take as long as the client does
+    } // the response may take as long as the client does
     if (recorded != null) {
       replay(response, recorded, recorder);
     } else if (done != null) {
@@ -179,7 +179,7 @@ public final class WriteExecutor {
     }
   }
 
-  /** Runs a write. Its span does not include the wait for its turn. */
+  /** Runs a write. Its span does not include the wait for a permit. */
   private <T> Executed<T> write(
       StoreSession session,
       Execution<T> execution,
@@ -188,8 +188,8 @@ public final class WriteExecutor {
   }
 
   /**
-   * Keeps the answer to a write that was done before, in a commit of its own, so that the key
-   * cannot be used for another request. If the store takes no writes, the answer is still right,
+   * Stores the response to a write that was done before, in a commit of its own, so that the key
+   * cannot be used for another request. If the store takes no writes, the response is still right,
    * and a retry finds it again by the transaction.
    */
   private <T> void recordEarlierCommit(ResponseRecorder<T> recorder, Executed<T> done) {
@@ -203,11 +203,14 @@ public final class WriteExecutor {
                       _ -> done,
                       _ -> recorder.toRecordsAfterCommit(done)));
     } catch (StoreException e) {
-      log.warn("The answer to a decided commit is not kept under its key. {}", e.getMessage());
+      log.warn(
+          "Cannot store the idempotency record of a committed transaction; a retry of the commit"
+              + " still gets the same response. {}",
+          e.getMessage());
     }
   }
 
-  /** Makes the answer that is kept with a commit, and remembers the last one it made. */
+  /** Creates the response that is stored with a commit, and remembers the last one. */
   private final class ResponseRecorder<T> {
     private final StoreSession session;
     private final IdempotencyId id;
@@ -239,7 +242,7 @@ public final class WriteExecutor {
       return toRecords(response, out -> writer.writeValue(out, response.body()), read);
     }
 
-    /** Makes the answer to what an earlier commit did: all its revisions are known. */
+    /** Creates the response to what an earlier commit did: all its revisions are known. */
     List<IdempotencyRecord> toRecordsAfterCommit(Executed<T> done) {
       long revision = done.revision().value();
       long durable = session.store().durable().value();
@@ -298,7 +301,7 @@ public final class WriteExecutor {
       ResponseRecorder<T> recorder,
       Executed<T> done)
       throws IOException {
-    if (recorder.last == null || recorder.last.isGone()) { // done before, or too long to be kept
+    if (recorder.last == null || recorder.last.isGone()) { // done before, or too long to be stored
       respond(request, response, recorder.responseFactory, done);
     } else {
       send(response, recorder.last, done.revision().value(), done.generatedKeys());
@@ -306,8 +309,8 @@ public final class WriteExecutor {
   }
 
   /**
-   * Writes an answer. A large one is made on a pool: the share of the request tells, since it
-   * includes what was read.
+   * Writes a response. A large one is serialized on a pool: the share of the request tells, since
+   * it includes what was read.
    */
   private <T> void respond(
       HttpServletRequest request,

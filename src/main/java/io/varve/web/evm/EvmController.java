@@ -31,7 +31,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Lists the chain of this service, and answers its JSON-RPC. */
+/** Lists the chain of this service, and serves its JSON-RPC. */
 @RestController
 @ConditionalOnBooleanProperty("varve.evm.enabled")
 @Hidden // JSON-RPC has its own specification and clients

@@ -13,8 +13,9 @@ import org.springframework.web.HttpRequestHandler;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Passes ordinary requests to {@link EvmController} without Spring MVC in between. Any request that
- * needs a decision, such as one with another method or media type, takes the usual way.
+ * A fast path that passes common requests to {@link EvmController}, bypassing Spring MVC. Any
+ * request that needs a decision, such as one with another method or media type, takes the usual
+ * way.
  */
 final class EvmFastPathHandler implements HttpRequestHandler {
   /** The name of the bean, and of the servlet, which looks for a bean of its own name. */
@@ -54,7 +55,7 @@ final class EvmFastPathHandler implements HttpRequestHandler {
     String accept = request.getHeader(HttpHeaders.ACCEPT);
     return request.getMethod().equals("POST")
         && RawRequestPath.of(request)
-            .equals(request.getServletPath()) // the spelling that the gate saw
+            .equals(request.getServletPath()) // the spelling that the filters saw
         && JSON.equals(request.getContentType())
         && UndeclaredInputInterceptor.hasNothingToCheck(request)
         && request.getHeader("Idempotency-Key") == null

@@ -16,8 +16,8 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
  * Creates a Tomcat with a second port, whose only path {@code /} is the JSON-RPC of a chain.
  *
  * <p>Spring Boot configures both connectors alike: address, TLS with its reloading, and limits. The
- * path is replaced before Tomcat maps it. So the gate, the audit log and the forwarding to a leader
- * see an ordinary request to {@code /v1/evm/{chain}}.
+ * path is replaced before Tomcat maps it. So authentication, the audit log and the forwarding to a
+ * leader see an ordinary request to {@code /v1/evm/{chain}}.
  */
 public final class EvmPortFactory extends TomcatServletWebServerFactory {
   private final @Nullable Integer evmPort;
@@ -61,7 +61,7 @@ public final class EvmPortFactory extends TomcatServletWebServerFactory {
     }
   }
 
-  /** Leads {@code /} to a path, and answers all other paths with 404. */
+  /** Leads {@code /} to a path, and responds to all other paths with 404. */
   private static final class RootAdapter extends CoyoteAdapter {
     private final String path;
 

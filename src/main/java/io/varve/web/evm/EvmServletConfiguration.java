@@ -8,7 +8,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.context.support.HttpRequestHandlerServlet;
 
-/** Configures the servlet that answers JSON-RPC beside Spring MVC. */
+/** Configures the servlet that serves JSON-RPC beside Spring MVC. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty("varve.evm.enabled")
 final class EvmServletConfiguration {

@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.http.MediaType;
 
 /**
- * Charges a caller for the bytes of a body and its answer while they pass.
+ * Charges a caller for the bytes of a body and its response while they pass.
  *
- * <p>Bodies and answers of bounded size pass at full speed, so they hold no memory for longer, and
- * later requests pay for them. Streams have no bound, so they are slowed down instead.
+ * <p>Bodies and responses of bounded size pass at full speed, so they hold no memory for longer,
+ * and later requests pay for them. Streams have no bound, so they are slowed down instead.
  */
 final class BandwidthThrottle {
   /** The most that a stream passes between two pauses. */

@@ -13,7 +13,7 @@ import org.springframework.web.cors.CorsProcessor;
 import org.springframework.web.cors.CorsUtils;
 import org.springframework.web.cors.DefaultCorsProcessor;
 
-/** Sites whose pages may read answers and send every request, see the Fetch standard, CORS. */
+/** The CORS policy: the origins whose pages may send every request and read the responses. */
 final class CorsPolicy {
   /** Response headers that a page may read. */
   private static final List<String> EXPOSED =
@@ -50,16 +50,14 @@ final class CorsPolicy {
     return origin != null && rules.checkOrigin(origin) != null && !origins.isEmpty();
   }
 
-  /** Tells caches that the answer depends on the origin. */
+  /** Tells caches that the response depends on the origin. */
   void addVary(HttpServletResponse response) {
     if (!origins.isEmpty()) {
       response.addHeader(HttpHeaders.VARY, HttpHeaders.ORIGIN);
     }
   }
 
-  /**
-   * Writes the CORS headers. Returns true if the request is answered with that, as a preflight is.
-   */
+  /** Writes the CORS headers. Returns true if that completes the response, as for a preflight. */
   boolean handle(HttpServletRequest request, HttpServletResponse response) throws IOException {
     return !processor.processRequest(rules, request, response)
         || CorsUtils.isPreFlightRequest(request);

@@ -19,7 +19,7 @@ import org.springframework.http.HttpHeaders;
 final class CrossSiteFilter implements Filter {
   /*
    * The browser of a user has the same network access as the user: on their machine, behind their
-   * firewall. Any page can make it send requests here, though it cannot read the answers.
+   * firewall. Any page can make it send requests here, though it cannot read the responses.
    *
    * Which requests are those of a foreign page is decided as CrossOriginProtection of Go's net/http
    * does: safe methods pass, for they change nothing. Others pass if Sec-Fetch-Site, which no page

@@ -16,8 +16,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Refuses new work once the service is told to stop. Running requests and open transactions go on
- * to their end, and probes are answered.
+ * Refuses new work once the service is told to stop. Running requests and open transactions run to
+ * their end, and probes still work.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 10) // after RevisionHeaders

@@ -68,7 +68,7 @@ final class FilterConfiguration {
     filters.add(CompleteResponseValve::markCompletion);
     filters.add(new DecompressionFilter());
     if (throttle.isEnabled()) {
-      filters.add(throttle::doFilter); // last: it counts plain bytes, on the node that answers
+      filters.add(throttle::doFilter); // last: it counts plain bytes, on the node that responds
     }
     var proxy =
         new FilterChainProxy(new DefaultSecurityFilterChain(AnyRequestMatcher.INSTANCE, filters));
@@ -78,7 +78,7 @@ final class FilterConfiguration {
     return registration;
   }
 
-  /** Sets safety headers on errors that the server finds and one of our handlers answers. */
+  /** Sets the security headers on error dispatches, which bypass the other filters. */
   @Bean
   FilterRegistrationBean<Filter> errorSecurityHeaders(SecurityHeaders securityHeaders) {
     var registration =
@@ -88,7 +88,7 @@ final class FilterConfiguration {
                   (HttpServletRequest) request, (HttpServletResponse) response);
               chain.doFilter(request, response);
             });
-    registration.setName("safetyOfErrors");
+    registration.setName("errorSecurityHeaders");
     registration.setDispatcherTypes(DispatcherType.ERROR);
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
     return registration;
@@ -101,14 +101,17 @@ final class FilterConfiguration {
     return new TomcatConfiguration(problems, securityHeaders, settings.bodyTimeout());
   }
 
-  /** Writes the safety headers before the rest of the chain, which may override them. */
+  /** Writes the security headers before the rest of the chain, which may override them. */
   private static Filter securityHeadersFilter(SecurityHeaders securityHeaders) {
     var filter = new HeaderWriterFilter(List.of(securityHeaders));
     filter.setShouldWriteHeadersEagerly(true);
     return filter;
   }
 
-  /** Lets requests without a token through to the gate, which knows what is open. */
+  /**
+   * Lets requests without a token through to {@link AuthenticationFilter}, which knows the public
+   * paths.
+   */
   private static Filter bearerTokenFilter(AuthenticationManager manager, ProblemWriter problems) {
     var converter = new BearerTokenAuthenticationConverter();
     converter.setBearerTokenResolver(new BearerTokenParser());
@@ -119,7 +122,7 @@ final class FilterConfiguration {
           StoreException problem =
               failure instanceof AuthenticationServiceException
                   ? StoreErrors.unavailable(
-                      "The issuer of the token does not answer, so the token cannot be verified."
+                      "The issuer of the token is unreachable, so the token cannot be verified."
                           + " Try again later.")
                   : AccessErrors.unauthenticated();
           problems.reject(request, response, problem);

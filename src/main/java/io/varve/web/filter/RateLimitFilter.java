@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Holds each caller of the API to the {@link CallerRateLimits}. A refusal comes before the body is
+ * Limits each caller of the API to the {@link CallerRateLimits}. A refusal comes before the body is
  * read, so it has no effect on the store. Not a {@code Filter}, which Spring Boot would register
  * again.
  */

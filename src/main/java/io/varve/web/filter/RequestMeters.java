@@ -24,7 +24,7 @@ import org.springframework.web.servlet.HandlerMapping;
 
 /**
  * Counts and times requests, under the names of Spring's own observation of them but without its
- * cost: one meter is looked up and nothing else is made for a request.
+ * cost: one meter is looked up and nothing else is allocated for a request.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 2) // inside of the span that an exemplar names
@@ -43,7 +43,7 @@ final class RequestMeters implements Filter {
   RequestMeters(MeterRegistry registry) {
     this.registry = registry;
     Gauge.builder(NAME + ".active", active, AtomicInteger::get)
-        .description("Requests that are not answered yet")
+        .description("Requests that are in progress")
         .register(registry);
   }
 

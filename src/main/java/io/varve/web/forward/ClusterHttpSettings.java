@@ -4,7 +4,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the nodes of a group reach each other's HTTP API.
+ * How the nodes of a cluster reach each other's HTTP API.
  *
  * @param tls the trust and identity of the nodes; null where the API is not encrypted
  */

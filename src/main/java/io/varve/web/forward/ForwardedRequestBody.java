@@ -36,7 +36,8 @@ final class ForwardedRequestBody extends InputStream {
     reading.lock();
     try {
       if (isClosed) {
-        throw new IOException("The request has ended.");
+        throw new IOException(
+            "Cannot read the body of a forwarded request that has already ended.");
       }
       return body.read(target, offset, length);
     } finally {

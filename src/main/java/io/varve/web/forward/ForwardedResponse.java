@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of another node's answer. The thread of the request copies it to the client while it
+ * The body of another node's response. The thread of the request copies it to the client while it
  * arrives.
  */
 final class ForwardedResponse implements BodySubscriber<ForwardedResponse>, AutoCloseable {
@@ -103,17 +103,19 @@ final class ForwardedResponse implements BodySubscriber<ForwardedResponse>, Auto
       }
       if (next == null && (!isWanted.getAsBoolean() || System.nanoTime() - deadlineNanos > 0)) {
         throw new IOException(
-            "The node is silent for too long, does not lead any more, or the client has left.");
+            "The forwarded response is aborted: the leader timed out or changed, or the client"
+                + " disconnected.");
       }
     }
     if (failure != null && next.isEmpty()) {
-      throw new IOException("The node has not sent all of its answer.", failure);
+      throw new IOException(
+          "The forwarded response is incomplete: the connection to the leader failed.", failure);
     }
     requestMore();
     return next;
   }
 
-  /** Gives up what has not arrived yet. */
+  /** Cancels what has not arrived yet. */
   @Override
   public void close() {
     Flow.Subscription source = connection;

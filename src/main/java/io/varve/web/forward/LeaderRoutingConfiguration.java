@@ -9,7 +9,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Configures the {@link LeaderRoutingFilter} of a node in a group. */
+/** Configures the {@link LeaderRoutingFilter} of a node in a cluster. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty("varve.cluster.enabled")
 final class LeaderRoutingConfiguration {

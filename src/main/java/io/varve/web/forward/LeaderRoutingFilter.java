@@ -27,10 +27,10 @@ import org.apache.catalina.connector.ClientAbortException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes each request to a node that can answer it. Any answer may imply that it is current, also a
- * failed comparison or a repeated outcome. So every request of the API waits until the store here
- * is current, unless it is about this node or asks for less. Followers then answer reads of keys
- * and watches; all else goes to the leader.
+ * Routes each request to a node that can serve it. Any response may imply that it is current, also
+ * a failed comparison or a replayed response. So every request of the API waits until the store
+ * here is current, unless it is about this node or asks for less. Followers then serve reads of
+ * keys and watches; all else goes to the leader.
  */
 public final class LeaderRoutingFilter implements Filter {
   /** Calls about this node, or that work on its own files. Any node runs a comparison. */
@@ -89,14 +89,14 @@ public final class LeaderRoutingFilter implements Filter {
       problems.reject(httpRequest, httpResponse, e);
       return;
     } catch (ClientAbortException _) {
-      return; // the client is gone, or so slow that the server itself answers
+      return; // the client is gone, or so slow that the server itself responds
     }
     if (here != null) {
       chain.doFilter(here, response);
     }
   }
 
-  /** Returns the request if this node is to answer it, or null once another one has. */
+  /** Returns the request if this node is to serve it, or null once another one has. */
   private @Nullable HttpServletRequest route(
       HttpServletRequest request, HttpServletResponse response)
       throws IOException, InterruptedException {
@@ -153,7 +153,7 @@ public final class LeaderRoutingFilter implements Filter {
       return REVISION.matcher(revision).matches()
           && stores.store().awaitVisible(new Revision(Long.parseLong(revision)), REVISION_TIMEOUT);
     } catch (StoreException _) {
-      return false; // the store here is being opened again, and the leader can answer
+      return false; // the store here is being opened again, and the leader can respond
     }
   }
 
@@ -172,8 +172,8 @@ public final class LeaderRoutingFilter implements Filter {
   }
 
   /**
-   * Sends a request to the leader, unless this node can answer it. Returns the request in that
-   * case, or null once it is answered.
+   * Sends a request to the leader, unless this node can serve it. Returns the request in that case,
+   * or null once the response is sent.
    */
   private @Nullable HttpServletRequest forwardIfNeeded(
       HttpServletRequest request,
@@ -227,7 +227,7 @@ public final class LeaderRoutingFilter implements Filter {
     }
     return StoreErrors.unavailable(
         node.leader() == null
-            ? "The group has no leader at the moment. Try again."
+            ? "The cluster has no leader at the moment. Try again."
             : "This node gets no confirmation from its cluster. Try again, or try another node.");
   }
 }

@@ -43,13 +43,13 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards requests unchanged to another node, and returns its answers. Thread-safe. */
+/** Forwards requests unchanged to another node, and returns its responses. Thread-safe. */
 final class RequestForwarder {
-  /** The longest body that is kept, so that the request can be sent to another node. */
+  /** The longest body that is buffered, so that the request can be sent to another node. */
   private static final BodySizeLimit REPLAYABLE_BODY =
       new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", 64 << 10);
 
-  /** Headers that belong to one connection, or are made anew for the next one. */
+  /** Hop-by-hop headers, and those that are set anew for the next connection. */
   private static final Set<String> HOP_BY_HOP_HEADERS =
       Set.of(
           "origin", // judged here already; the other node has another name
@@ -174,10 +174,11 @@ final class RequestForwarder {
     }
 
     /**
-     * Sends the request, and the answer back. False if the other node has changed nothing, since it
-     * cannot be reached, does not lead, or has not answered a read: the request may be sent again.
+     * Sends the request, and the response back. False if the other node has changed nothing, since
+     * it cannot be reached, does not lead, or has not responded to a read: the request may be sent
+     * again.
      *
-     * @param isLeader whether the node may still lead; if not, its answer is no longer waited for
+     * @param isLeader whether the node may still lead; if not, its response is no longer waited for
      */
     boolean sendTo(Member node, HttpServletResponse response, BooleanSupplier isLeader)
         throws IOException {
@@ -239,7 +240,7 @@ final class RequestForwarder {
       if (HttpMethods.isRead(request) && forwarded.isReplayable) {
         return false;
       }
-      throw TransactionErrors.unknownOutcome(e); // it may have arrived: only an answer could tell
+      throw TransactionErrors.unknownOutcome(e); // it may have arrived: only a response could tell
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
@@ -250,7 +251,7 @@ final class RequestForwarder {
         return false;
       }
       copy(upstream, response);
-      // A quiet watch would keep its place on both nodes long after its client has left.
+      // A quiet watch would hold its permit on both nodes long after its client has left.
       BooleanSupplier isWanted =
           () ->
               isLeader.getAsBoolean()
@@ -275,7 +276,8 @@ final class RequestForwarder {
       } catch (TimeoutException _) {
         if (!keepWaiting.getAsBoolean()) {
           response.cancel(true);
-          throw new IOException("The node has not answered in time, or does not lead any more.");
+          throw new IOException(
+              "No response to the forwarded request: the leader timed out or changed.");
         }
       }
     }

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
 
-/** Checks fields that several bodies and queries have. Errors are MALFORMED_REQUEST. */
+/** Validates fields that several bodies and queries have. Errors are MALFORMED_REQUEST. */
 public final class FieldValidation {
   /** The maximum length of a label, in characters. */
   public static final int MAX_LABEL_LENGTH = 128;

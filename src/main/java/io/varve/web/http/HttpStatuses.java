@@ -64,7 +64,7 @@ public final class HttpStatuses {
   public static StoreException errorOf(int status, @Nullable Throwable cause) {
     ErrorCode code = codeOf(status);
     return switch (code) {
-      case INTERNAL_ERROR -> StoreErrors.internal("answer", cause);
+      case INTERNAL_ERROR -> StoreErrors.internal("handle the request", cause);
       case MALFORMED_REQUEST ->
           StoreErrors.malformed("request", "The server could not read the request.");
       case UNAUTHENTICATED -> AccessErrors.unauthenticated();

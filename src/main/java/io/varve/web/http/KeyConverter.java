@@ -11,7 +11,7 @@ public final class KeyConverter {
    * The raw path is read here, and not what the server made of it: the server removes what follows
    * a semicolon, folds dots and repeated slashes, and replaces bytes that are no UTF-8, so that two
    * different paths could end at one key. Whatever it, or a proxy before it, may have changed is
-   * refused, encoded or not, and the answer names the form that carries every key.
+   * refused, encoded or not, and the response names the form that carries every key.
    *
    * An encoded slash is the exception: in the last part of a path, which is a key with slashes, it means
    * the same with and without a proxy that decodes it (ADR 11). So the rules are for the decoded key.

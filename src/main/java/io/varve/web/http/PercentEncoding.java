@@ -38,7 +38,7 @@ public final class PercentEncoding {
 
   /**
    * Returns {@code path} with all characters encoded that are not allowed in a path. A client can
-   * send an invalid URI, and an answer that names it must be valid.
+   * send an invalid URI, and a response that names it must be valid.
    */
   public static String toValidPath(String path) {
     StringBuilder valid = new StringBuilder(path.length());

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * refused, since a mistyped {@code revision} must not read the present.
  */
 public final class QueryParameters {
-  /** Which state of a group a read wants to see: the latest, or that of the node it asks. */
+  /** Which state of a cluster a read wants to see: the latest, or that of the node it asks. */
   public static final String CONSISTENCY = "consistency";
 
   public static final String LOCAL = "local";

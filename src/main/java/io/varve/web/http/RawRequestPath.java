@@ -3,7 +3,7 @@ package io.varve.web.http;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.regex.Pattern;
 
-/** Classifies paths by the access that they require. */
+/** Returns the undecoded path of a request, and classifies it by the access that it requires. */
 public final class RawRequestPath {
   /*
    * A path is compared as it was sent, byte for byte. The parts of a server normalize an unusual

@@ -36,7 +36,9 @@ public enum Representation {
     return tagSuffix;
   }
 
-  /** A request's wish for a form. */
+  /**
+   * The content negotiation of a request: the representation that it names, and what it accepts.
+   */
   public record Negotiation(@Nullable Representation named, List<MediaType> accepted) {
     /** The form for a value of the content type {@code stored}, which is null where unknown. */
     public Representation choose(@Nullable String stored) {

@@ -13,11 +13,11 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Adds the store id and the revisions to every answer. A controller that reads or makes a revision
- * other than the newest one sets it before it answers.
+ * Adds the store id and the revisions to every response. A controller that reads or commits a
+ * revision other than the newest one sets it before it responds.
  */
 @Component
-@Order(Ordered.HIGHEST_PRECEDENCE + 1) // after the gate
+@Order(Ordered.HIGHEST_PRECEDENCE + 1) // after the security filters
 public final class RevisionHeaders extends OncePerRequestFilter {
   public static final String REVISION = "Varve-Revision";
   public static final String DURABLE_REVISION = "Varve-Durable-Revision";
@@ -37,13 +37,16 @@ public final class RevisionHeaders extends OncePerRequestFilter {
     chain.doFilter(request, response);
   }
 
-  /** Sets all headers to the current state, for an answer that no controller makes. */
+  /** Sets all headers to the current state, for a response that no controller writes. */
   public void setAll(HttpServletResponse response) {
     response.setHeader(STORE_ID, stores.storeId().text());
     set(response, stores.visible());
   }
 
-  /** Sets the revision that an answer has read or made, or that its conditions were checked at. */
+  /**
+   * Sets the revision that a response has read or committed, or that its conditions were checked
+   * at.
+   */
   public void set(HttpServletResponse response, Revision revision) {
     response.setHeader(REVISION, revision.toString());
     response.setHeader(DURABLE_REVISION, stores.durable().toString());

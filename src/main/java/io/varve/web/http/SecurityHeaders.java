@@ -12,8 +12,8 @@ import org.springframework.security.web.header.writers.StaticHeadersWriter;
 import org.springframework.stereotype.Component;
 
 /**
- * Adds security headers to every answer: browsers must not run it, frame it, cache it, or guess its
- * type. Headers that are already set stay.
+ * Adds security headers to every response: browsers must not run it, frame it, cache it, or guess
+ * its type. Headers that are already set stay.
  */
 @Component
 public final class SecurityHeaders implements HeaderWriter {
@@ -66,7 +66,7 @@ public final class SecurityHeaders implements HeaderWriter {
   }
 
   /**
-   * Writes the strictest headers, for an answer that the server makes, perhaps before it has read
+   * Writes the strictest headers, for a response that the server writes, perhaps before it has read
    * the path.
    */
   public void writeStrict(HttpServletRequest request, HttpServletResponse response) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class IdempotencyKey {
   public static final String HEADER = "Idempotency-Key";
 
-  /** The header that marks a replayed answer. */
+  /** The header that marks a replayed response. */
   public static final String REPLAYED = "Idempotency-Replayed";
 
   public static final int MAX_LENGTH = 128;
@@ -31,7 +31,7 @@ public final class IdempotencyKey {
     return request.getHeader(HEADER) != null;
   }
 
-  /** Returns the id under which the outcome of a request is kept, or null if it has no key. */
+  /** Returns the id of the request's idempotency record, or null if it has no key. */
   public static @Nullable IdempotencyId of(HttpServletRequest request, String callerId) {
     List<String> keys = Collections.list(request.getHeaders(HEADER));
     if (keys.isEmpty()) {
@@ -49,7 +49,7 @@ public final class IdempotencyKey {
     return IdempotencyId.of(SCOPE + caller, key);
   }
 
-  /** Refuses a key on a call that keeps no response, unless the call is safe to repeat. */
+  /** Refuses a key on a call that stores no response, unless the call is safe to repeat. */
   public static void rejectUnlessRead(HttpServletRequest request) {
     if (isPresent(request) && !READS.contains(request.getMethod())) {
       throw StoreErrors.malformed(

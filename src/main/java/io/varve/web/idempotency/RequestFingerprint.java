@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * type and of that.
  *
  * @param bytes the fingerprint, {@link #BYTES} long
- * @param untyped the fingerprint without the type, which earlier versions kept with answers
+ * @param untyped the fingerprint without the type, which earlier versions stored with responses
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record RequestFingerprint(byte[] bytes, byte[] untyped) {
@@ -29,7 +29,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
   private static final String STORED_TYPE = RequestFingerprint.class.getName() + ".type";
   private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match");
 
-  /** Notes the type that is stored with the body, null for none: it is a part of the request. */
+  /** Sets the type that is stored with the body, null for none: it is a part of the request. */
   public static void setStoredType(HttpServletRequest request, @Nullable String contentType) {
     request.setAttribute(STORED_TYPE, contentType == null ? "" : contentType);
   }
@@ -76,7 +76,10 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     return new RequestFingerprint(digest.digest(untyped), untyped);
   }
 
-  /** Whether {@code stored} is of this request, made now or by an earlier version. */
+  /**
+   * Whether {@code stored} is the fingerprint of this request, computed by this or an earlier
+   * version.
+   */
   public boolean matches(byte[] stored) {
     return Arrays.equals(stored, bytes) || Arrays.equals(stored, untyped);
   }
@@ -99,7 +102,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("This JVM lacks the required algorithm SHA-256", e);
     }
   }
 }

@@ -15,8 +15,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A bound on the bytes of a body, checked against what the client announces and again while it is
- * read, so that a body over it is never held as a whole.
+ * A bound on the bytes of a body, checked against the Content-Length and again while it is read, so
+ * that a body over it is never held as a whole.
  *
  * @param code the error for a body over the limit
  * @param subject how messages name the body
@@ -28,7 +28,7 @@ public record BodySizeLimit(ErrorCode code, String subject, long bytes) {
     return new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", limits.requestBytes());
   }
 
-  /** Refuses a body whose announced length is too long; -1 means that none was announced. */
+  /** Refuses a body whose Content-Length is over the limit; -1 means that it is unknown. */
   void checkContentLength(long contentLength) {
     if (contentLength > bytes) {
       throw tooLarge(contentLength);
@@ -45,7 +45,7 @@ public record BodySizeLimit(ErrorCode code, String subject, long bytes) {
       share.add(contentLength);
       byte[] read = new byte[Math.toIntExact(contentLength)];
       if (body.readNBytes(read, 0, read.length) < contentLength) {
-        throw new EOFException("The body ended before its announced length.");
+        throw new EOFException("The body ended before its Content-Length.");
       }
       return read;
     }

@@ -28,14 +28,14 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonSerialize;
 
 /**
- * A byte string in JSON: a plain string, which is UTF-8, or {@code {"base64": "…"}}. Answers have
+ * A byte string in JSON: a plain string, which is UTF-8, or {@code {"base64": "…"}}. Responses have
  * the string wherever the bytes are valid UTF-8, except for large values full of control
  * characters. Immutable.
  */
 @Schema(
     description =
         "A byte string: either a string, which stands for its UTF-8 bytes, or an object with the"
-            + " base64 form. Answers contain a string wherever the bytes are valid UTF-8, except"
+            + " base64 form. Responses contain a string wherever the bytes are valid UTF-8, except"
             + " for a value over 1 KiB that escaping would more than double.",
     oneOf = {String.class, Bytes.Encoded.class},
     example = "users/42")

@@ -15,8 +15,8 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
- * Tells what is wrong with a JSON body: which field, and what should be there. The parser's own
- * messages quote the body, and so the values in it.
+ * Translates Jackson's exceptions into errors that name the field and what it must be. The parser's
+ * own messages quote the body, and so the values in it.
  */
 public final class JsonErrorTranslator {
   private static final String BODY = "body";

@@ -15,7 +15,7 @@ import tools.jackson.core.JacksonException;
 
 /**
  * JSON for a client, which takes no heap beyond the byte budget. JSON may be six times as long as
- * the values in it. So it is buffered only if the budget has room for that; otherwise it is written
+ * the values in it. So it is buffered only if the budget allows that; otherwise it is written
  * straight to the client. Used by one thread at a time.
  */
 public final class JsonOutput {
@@ -40,8 +40,8 @@ public final class JsonOutput {
   }
 
   /**
-   * Buffers {@code content} in {@code share} if there is room. Only computes, so it suits a pool.
-   * The caller has added the keys and values in {@code content} to the share.
+   * Buffers {@code content} in {@code share} if the budget allows. Only computes, so it suits a
+   * pool. The caller has added the keys and values in {@code content} to the share.
    */
   public static JsonOutput of(ByteBudget.Share share, Content content) {
     Buffer buffer = new Buffer(share);
@@ -125,7 +125,7 @@ public final class JsonOutput {
     }
   }
 
-  /** Keeps what is written, and fails when there is no room for it. */
+  /** Buffers what is written, and fails when the byte budget is used up. */
   private static final class Buffer extends OutputStream {
     private final ByteBudget.Share share;
     private final List<byte[]> parts = new ArrayList<>();
@@ -146,7 +146,8 @@ public final class JsonOutput {
       length += count;
       if (length > STEP_BYTES) {
         if (length > MAX_BUFFER_BYTES || !share.addIfSpare(length - countedBytes)) {
-          throw new IOException("There is no room to buffer " + length + " bytes.");
+          throw new IOException(
+              "The byte budget cannot buffer " + length + " bytes; the response is streamed.");
         }
         countedBytes = length;
       }

@@ -13,7 +13,7 @@ import tools.jackson.databind.SequenceWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An answer of JSON values, one per line ({@code application/x-ndjson}). Used by one thread. */
+/** A response of JSON values, one per line ({@code application/x-ndjson}). Used by one thread. */
 public final class NdjsonOutput {
   /** Asks a proxy to pass on each line at once. */
   private static final String UNBUFFERED = "X-Accel-Buffering";
@@ -53,7 +53,9 @@ public final class NdjsonOutput {
     out.write('\n');
   }
 
-  /** The lines of {@code values}. Touches no answer, so that a pool can make them. */
+  /**
+   * The lines of {@code values}. Does not touch the response, so that a pool can serialize them.
+   */
   public static JsonOutput lines(
       ByteBudget.Share share, ObjectWriter writer, Collection<?> values) {
     ObjectWriter lines =

@@ -1,7 +1,7 @@
 package io.varve.web.json;
 
 /**
- * An answer that may be large. If it is, its JSON is written on a pool before any of it is sent.
+ * A response that may be large. If it is, its JSON is written on a pool before any of it is sent.
  * Its handler must have added its keys and values to the request's share of the byte budget.
  */
 public interface OffloadableResponse {

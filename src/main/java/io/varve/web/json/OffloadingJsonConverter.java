@@ -23,8 +23,8 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads and writes JSON for Spring MVC. Large bodies and answers are parsed and written on a pool,
- * from and to bytes; the thread of the request receives and sends them.
+ * Reads and writes JSON for Spring MVC. Large bodies and responses are parsed and written on a
+ * pool, from and to bytes; the thread of the request receives and sends them.
  */
 @Component
 final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {

@@ -18,7 +18,7 @@ import tools.jackson.databind.type.LogicalType;
 
 /**
  * Provides the JSON mapper of the API, in place of Spring Boot's, which {@code spring.jackson.*}
- * would change. It is strict: a mistake of a client is refused, not misunderstood. Answers omit
+ * would change. It is strict: a mistake of a client is refused, not misunderstood. Responses omit
  * fields that are null, unless a record says otherwise.
  */
 @Configuration(proxyBeanMethods = false)

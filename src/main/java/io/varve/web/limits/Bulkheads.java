@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Limits how many calls of each kind run at a time, since virtual threads set no bound.
  * Thread-safe.
  *
- * <p>A permit is held while the store works, not while a body is read or an answer is written. So a
- * slow client takes nothing from the others but the bytes it holds, see {@link ByteBudget}.
+ * <p>A permit is held while the store works, not while a body is read or a response is written. So
+ * a slow client takes nothing from the others but the bytes it holds, see {@link ByteBudget}.
  */
 public final class Bulkheads {
   private final ConcurrencyLimit reads;

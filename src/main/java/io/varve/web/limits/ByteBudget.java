@@ -9,11 +9,12 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds the bytes of bodies and answers that requests hold in the heap, all of them together.
+ * Bounds the bytes of bodies and responses that requests hold in the heap, all of them together.
  *
- * <p>Each request has a share, which grows while it reads its body and makes its answer, and ends
- * with the request. Slow clients keep their shares, so when the budget is used up, further requests
- * are refused. A request that is nearly alone may take all it needs, which other limits bound.
+ * <p>Each request has a share, which grows while it reads its body and serializes its response, and
+ * ends with the request. Slow clients keep their shares, so when the budget is used up, further
+ * requests are refused. A request that is nearly alone may take all it needs, which other limits
+ * bound.
  */
 public final class ByteBudget {
   private static final String SHARE = ByteBudget.class.getName();
@@ -52,7 +53,8 @@ public final class ByteBudget {
     if (request.getAttribute(SHARE) instanceof Share share) {
       return share;
     }
-    throw new IllegalStateException("every request passes the filter");
+    throw new IllegalStateException(
+        "The request has no share of the byte budget: it has bypassed the security filters.");
   }
 
   /** Bytes that all requests may hold. */
@@ -78,7 +80,7 @@ public final class ByteBudget {
         throw LimitErrors.tooManyRequests(
             "Requests hold "
                 + held.get()
-                + " bytes of bodies and answers; the limit is "
+                + " bytes of bodies and responses; the limit is "
                 + maxBytes
                 + ". Try again later.",
             maxBytes,

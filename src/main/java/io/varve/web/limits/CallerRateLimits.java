@@ -4,10 +4,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rates of each caller.
+ * The rate limits of each caller.
  *
  * @param requestsPerSecond calls of the API; null for no limit
- * @param bytesPerSecond uncompressed bytes of bodies and answers; null for no limit
+ * @param bytesPerSecond uncompressed bytes of bodies and responses; null for no limit
  * @param burst how much unused time a caller may save up
  */
 public record CallerRateLimits(

@@ -14,7 +14,7 @@ public final class CallerTokenBuckets {
   /*
    * A bucket is one number: the time at which it is full again. A full bucket equals none, so it
    * can be forgotten. No other bucket is, or a caller could clear a debt by using many names.
-   * Callers that find no room share one bucket.
+   * Callers beyond the maximum share one bucket.
    */
 
   /** Threads that add callers at the same moment may each exceed this by one. */
@@ -58,7 +58,7 @@ public final class CallerTokenBuckets {
 
   /**
    * Takes {@code units}, on credit if necessary. Returns the nanoseconds until the bucket is half
-   * full: a stream that waits so long leaves room for the other requests of its caller.
+   * full: a stream that waits so long leaves capacity for the other requests of its caller.
    */
   public long take(String caller, long units) {
     long now = nanoTime.getAsLong();

@@ -47,7 +47,7 @@ public final class ConcurrencyLimit {
     T run() throws E;
   }
 
-  /** Runs {@code call} when it is its turn. Throws {@code TOO_MANY_REQUESTS}. */
+  /** Runs {@code call} once it has a permit. Throws {@code TOO_MANY_REQUESTS}. */
   <T extends @Nullable Object, E extends Exception> T run(Call<T, E> call) throws E {
     if (!permits.tryAcquire()) {
       awaitPermit();
@@ -55,7 +55,7 @@ public final class ConcurrencyLimit {
     return runWithPermit(call);
   }
 
-  /** Runs {@code call} for work that was admitted before, however long it waits for its turn. */
+  /** Runs {@code call} for work that was admitted before, however long it waits for a permit. */
   <T extends @Nullable Object, E extends Exception> T runAdmitted(Call<T, E> call) throws E {
     try {
       permits.acquire();

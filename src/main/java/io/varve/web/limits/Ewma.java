@@ -2,9 +2,9 @@ package io.varve.web.limits;
 
 import java.util.concurrent.TimeUnit;
 
-/** A mean of durations in which the latest count most. Thread-safe. */
+/** An exponentially weighted moving average (EWMA) of durations. Thread-safe. */
 final class Ewma {
-  /** A new duration counts for one part in this many of the mean. */
+  /** The inverse of the weight of a new sample. */
   private static final int SMOOTHING = 16;
 
   private static final long MAX_RETRY_MS = 60_000;

@@ -7,7 +7,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 public record PoolSettings(
     @Schema(
             description =
-                "Threads for scans, for streams, and for the JSON of large bodies and answers.",
+                "Threads for scans, for streams, and for the JSON of large bodies and responses.",
             example = "2")
         int work,
     @Schema(description = "Threads for transactions that are large or scan.", example = "2")

@@ -3,17 +3,17 @@ package io.varve.web.limits;
 import java.time.Duration;
 
 /**
- * Limits on requests and answers.
+ * Limits on requests and responses.
  *
  * @param requestBytes bytes of a JSON body, and of a line of a bulk load
- * @param resultBytes bytes of keys and values in one answer to a transaction or a history
+ * @param resultBytes bytes of keys and values in one response to a transaction or a history
  * @param pageBytes bytes of keys and values at which a page ends
  * @param pageEntries entries of a page at most
  * @param pageEntriesDefault entries of a page where the request does not say
  * @param pageLease how long the revision of a page stays readable for the next page
  * @param attempts how often the server runs a request that conflicts
- * @param bytesInFlight bytes of bodies and answers that all requests together may hold
- * @param idempotencyTtl how long the answer to a request with an idempotency key is kept
+ * @param bytesInFlight bytes of bodies and responses that all requests together may hold
+ * @param idempotencyTtl how long the response to a request with an idempotency key is stored
  * @param concurrency how many calls of each kind run at a time
  * @param pools how many threads long work has
  */

@@ -71,7 +71,7 @@ public final class WorkPool implements AutoCloseable {
 
   /**
    * Like {@link #run}, but is never refused: for what has begun, such as the next step of a stream
-   * or the answer of a write that is committed. Limits on what may begin bound how many wait.
+   * or the response of a write that is committed. Limits on what may begin bound how many wait.
    */
   <T extends @Nullable Object, E extends Exception> T runNext(ConcurrencyLimit.Call<T, E> call)
       throws E {
@@ -98,7 +98,7 @@ public final class WorkPool implements AutoCloseable {
         mean.retryMs(waiting(), threads));
   }
 
-  /** A call and its outcome. The first thread to claim it runs it or drops it. */
+  /** A call and its result. The first thread to claim it runs it or drops it. */
   private static final class Task<T extends @Nullable Object, E extends Exception>
       implements Runnable {
     private final ConcurrencyLimit.Call<T, E> call;
@@ -168,7 +168,8 @@ public final class WorkPool implements AutoCloseable {
       }
       ConcurrencyLimit.Call<T, E> ended = completion;
       if (ended == null) {
-        throw new IllegalStateException("a task that is done has an outcome");
+        throw new IllegalStateException(
+            "A pool task has finished without a result or an exception.");
       }
       return ended.run();
     }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * long work is split into many tasks. See docs/adr/0010.
  */
 public final class WorkPools implements AutoCloseable {
-  /** A body or an answer of more bytes is parsed, written and hashed on a pool. */
+  /** A body or a response of more bytes is parsed, written and hashed on a pool. */
   public static final int LARGE_BYTES = 64 << 10;
 
-  /** Operations from which a transaction is large, and items from which an answer is. */
+  /** Operations from which a transaction is large, and items from which a response is. */
   static final int LARGE_OPERATIONS = 256;
 
   private final WorkPool work;
@@ -94,7 +94,7 @@ public final class WorkPools implements AutoCloseable {
     return isLarge(request, operations.size()) || operations.stream().anyMatch(WorkPools::isLong);
   }
 
-  /** Whether an answer has many items, or {@code request} holds many bytes for them. */
+  /** Whether a response has many items, or {@code request} holds many bytes for them. */
   public static boolean isLarge(ServletRequest request, int itemCount) {
     return itemCount >= LARGE_OPERATIONS || ByteBudget.of(request).bytes() > LARGE_BYTES;
   }

@@ -11,7 +11,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Describes what operations take: keys, ranges, conditions and values. */
+/** OpenAPI annotations for common parameters: keys, ranges, conditions and values. */
 public final class ApiParams {
   private ApiParams() {}
 
@@ -20,7 +20,7 @@ public final class ApiParams {
       name = "id",
       in = ParameterIn.PATH,
       required = true,
-      description = "The id from the answer of `POST /v1/transactions`.",
+      description = "The id from the response of `POST /v1/transactions`.",
       example = "0b6d1c5e7f20a4d3863f2a9c01d4e5b6")
   @ApiErrors(ErrorCode.TRANSACTION_NOT_FOUND)
   @Target(ElementType.METHOD)
@@ -32,7 +32,7 @@ public final class ApiParams {
       name = "id",
       in = ParameterIn.PATH,
       required = true,
-      description = "The id from the answer of `POST /v1/admin/holds`.",
+      description = "The id from the response of `POST /v1/admin/holds`.",
       example = "3f2a9c01d4e5b678")
   @ApiErrors(ErrorCode.HOLD_NOT_FOUND)
   @Target(ElementType.METHOD)
@@ -44,7 +44,7 @@ public final class ApiParams {
       name = "id",
       in = ParameterIn.PATH,
       required = true,
-      description = "The id from the answer of `POST /v1/admin/checkpoints`.",
+      description = "The id from the response of `POST /v1/admin/checkpoints`.",
       example = "20261124T104500Z-r913")
   @ApiErrors(ErrorCode.CHECKPOINT_NOT_FOUND)
   @Target(ElementType.METHOD)
@@ -126,15 +126,16 @@ public final class ApiParams {
   @Parameter(
       name = "whole",
       description =
-          "Answers 503 if a mirror has not copied the whole range yet. By default, the read"
+          "Responds with 503 if a mirror has not copied the whole range yet. By default, the read"
               + " returns what has been copied so far.",
       schema = @Schema(type = "boolean", defaultValue = "false"),
       example = "true")
   @Parameter(
       name = "consistency",
       description =
-          "For a node of a group. `latest` returns all writes that any node acknowledged before the"
-              + " read. `local` returns the state of this node, and `Varve-Lag` its maximum age.",
+          "For a node of a cluster. `latest` returns all writes that any node acknowledged before"
+              + " the read. `local` returns the state of this node, and `Varve-Lag` its maximum"
+              + " age.",
       schema =
           @Schema(
               type = "string",
@@ -144,7 +145,7 @@ public final class ApiParams {
   @Parameter(
       name = "atLeast",
       description =
-          "For a node of a group. If this node has this revision, it answers the read itself;"
+          "For a node of a cluster. If this node has this revision, it serves the read itself;"
               + " otherwise the leader does. So a client sees its own writes on every node.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "905")
@@ -167,7 +168,7 @@ public final class ApiParams {
       in = ParameterIn.HEADER,
       description =
           "Applies the request only if the entry has one of these tags; `*` requires that an entry"
-              + " exists. Otherwise the answer is 412 with the current `ETag`.",
+              + " exists. Otherwise the response is 412 with the current `ETag`.",
       example = "\"\\\"3f2a9c01d4e5b678-7\\\"\"")
   @Parameter(
       name = "If-None-Match",

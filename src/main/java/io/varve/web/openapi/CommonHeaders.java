@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The headers that answers have. */
+/** The response headers that the OpenAPI document describes. */
 final class CommonHeaders {
   static final String ETAG = "ETag";
   static final String RETRY_AFTER = "Retry-After";
   static final String WWW_AUTHENTICATE = "WWW-Authenticate";
 
-  /** The headers of every answer. */
+  /** The headers of every response. */
   static final Set<String> ALWAYS =
       Set.of("Varve-Store-Id", "Varve-Revision", "Varve-Durable-Revision");
 
@@ -25,7 +25,7 @@ final class CommonHeaders {
           entry(
               "Varve-Store-Id",
               always(
-                  "The id of the store that answered.",
+                  "The id of the store that responded.",
                   text("^[0-9a-f]{16}$"),
                   "3f2a9c01d4e5b678")),
           entry(
@@ -60,7 +60,7 @@ final class CommonHeaders {
           entry(
               "Idempotency-Replayed",
               header(
-                  "`true` if an earlier request with the same `Idempotency-Key` got this answer.",
+                  "`true` if an earlier request with the same `Idempotency-Key` got this response.",
                   text("^true$"),
                   "true")),
           entry(

@@ -23,7 +23,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.method.HandlerMethod;
 
-/** Gives every operation the answers that its {@link ApiErrors} name, one for each status. */
+/** Gives every operation the responses that its {@link ApiErrors} name, one for each status. */
 @Component
 final class ErrorResponses implements OperationCustomizer {
   static final String PROBLEM_JSON = "application/problem+json";
@@ -31,7 +31,7 @@ final class ErrorResponses implements OperationCustomizer {
   private static final String FIRST_ERROR = "400";
   private static final String PROBLEM = "#/components/schemas/Problem";
 
-  /** Errors that every operation may answer with. */
+  /** Errors that every operation may return. */
   static final Set<ErrorCode> COMMON =
       Set.copyOf(
           EnumSet.of(
@@ -70,7 +70,7 @@ final class ErrorResponses implements OperationCustomizer {
     return operation;
   }
 
-  /** Returns the answers to requests whose path or method belongs to no operation. */
+  /** Returns the responses to requests whose path or method belongs to no operation. */
   Map<String, ApiResponse> forUnknownOperations() {
     return Map.of(
         "NotFound", toResponse(List.of(ErrorCode.NOT_FOUND)),
@@ -120,7 +120,7 @@ final class ErrorResponses implements OperationCustomizer {
     return response;
   }
 
-  /** Describes the codes of an answer, for people. */
+  /** Describes the codes of a response, for people. */
   static String describe(Collection<ErrorCode> codes) {
     return codes.stream()
         .map(code -> "`" + code.name() + "`: " + code.title())

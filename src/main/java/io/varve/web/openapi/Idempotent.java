@@ -10,14 +10,15 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A write that commits, once however often it is sent. The server runs it again when it conflicts.
+ * Documents a write that supports {@code Idempotency-Key}, so it commits once however often it is
+ * sent. The server runs it again when it conflicts.
  */
 @Parameter(
     name = "Idempotency-Key",
     in = ParameterIn.HEADER,
     description =
         "A unique name for this request. If the request is repeated with the same key within 24"
-            + " hours, it is not applied again: it gets the first answer, with"
+            + " hours, it is not applied again: it gets the first response, with"
             + " `Idempotency-Replayed: true`.",
     schema = @Schema(type = "string", minLength = 1, maxLength = 128, pattern = "^[\\x21-\\x7E]+$"),
     example = "order-4711")

@@ -10,7 +10,7 @@ import java.util.List;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Configures springdoc, which makes the document when it is first requested. */
+/** Configures springdoc, which generates the document when it is first requested. */
 @Configuration(proxyBeanMethods = false)
 final class OpenApiConfiguration {
   private static final String TOKEN = "token";
@@ -19,19 +19,19 @@ final class OpenApiConfiguration {
       A transactional, multi-version key-value store.
 
       Keys and values are bytes. In JSON, a byte string is either a string, which stands for its \
-      UTF-8 bytes, or `{"base64": "…"}`. Requests may use both forms; answers contain the string \
+      UTF-8 bytes, or `{"base64": "…"}`. Requests may use both forms; responses contain the string \
       wherever the bytes are valid UTF-8. Every commit creates a revision, a number that only \
       rises. Past states can be read by revision or by time as long as they are retained.
 
-      Every answer has the headers `Varve-Store-Id`, `Varve-Revision` and \
+      Every response has the headers `Varve-Store-Id`, `Varve-Revision` and \
       `Varve-Durable-Revision`. Every error is a problem as in RFC 9457 with a stable `code`; \
       `retryable` says whether the same request may succeed later. Errors never contain values. An \
       unknown path gets 404 `NOT_FOUND`, and an unknown method 405 `METHOD_NOT_ALLOWED`. \
       `GET /v1/limits` lists all limits.
 
       With `varve.security.mode=token` or `jwt`, every request needs a valid bearer token; \
-      otherwise the answer is 401 `UNAUTHENTICATED`. If the caller has no grant for a part of a \
-      request, the answer is 403 `FORBIDDEN`, and nothing was done.
+      otherwise the response is 401 `UNAUTHENTICATED`. If the caller has no grant for a part of a \
+      request, the response is 403 `FORBIDDEN`, and nothing was done.
       """;
 
   @Bean

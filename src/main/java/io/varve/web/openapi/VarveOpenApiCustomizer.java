@@ -199,7 +199,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     }
   }
 
-  /** A HEAD has the same handler as a GET, and its answers have no bodies. */
+  /** A HEAD has the same handler as a GET, and its responses have no bodies. */
   private static void toHead(Operation operation) {
     operation.setOperationId(operation.getOperationId().replaceFirst("^get", "head"));
     operation.setSummary(operation.getSummary() + ", headers only");
@@ -234,7 +234,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
         .forEach(components::addSchemas);
     components.setSchemas(new TreeMap<>(components.getSchemas()));
     components.setHeaders(CommonHeaders.components());
-    // Answers to requests that are no operation.
+    // Responses to requests that are no operation.
     components.setResponses(new TreeMap<>(responses.forUnknownOperations()));
     components.getResponses().values().forEach(VarveOpenApiCustomizer::addCommonHeaders);
     components.setExamples(new TreeMap<>());
@@ -246,7 +246,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
                     new Example().summary(code.title()).value(problems.example(code))));
   }
 
-  /** Every error that an answer of the document refers to. */
+  /** Every error that a response of the document refers to. */
   private static Set<ErrorCode> errors(OpenAPI document) {
     return Stream.concat(
             document.getPaths().values().stream()

@@ -7,7 +7,7 @@ import org.springframework.web.HttpRequestHandler;
 import org.springframework.web.servlet.handler.AbstractHandlerMapping;
 
 /**
- * Answers 404 where no other mapping has a handler. The fallback of Spring MVC would read the
+ * Responds with 404 where no other mapping has a handler. The fallback of Spring MVC would read the
  * content type, and report one with a wildcard as an internal error.
  */
 @Component

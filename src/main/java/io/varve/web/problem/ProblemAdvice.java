@@ -80,7 +80,7 @@ public final class ProblemAdvice {
 
   /**
    * Rethrows the failure. The server then closes the connection, so that the client cannot mistake
-   * a part of the answer for the whole.
+   * a part of the response for the whole.
    */
   private static void abortResponse(Exception e) throws IOException, ServletException {
     switch (e) {
@@ -107,7 +107,7 @@ public final class ProblemAdvice {
       case HttpMediaTypeNotAcceptableException other ->
           StoreErrors.of(
               ErrorCode.NOT_ACCEPTABLE,
-              "The answer is " + supportedTypes(other) + ", which Accept does not allow.");
+              "The response is " + supportedTypes(other) + ", which Accept does not allow.");
       case MethodArgumentTypeMismatchException mismatch ->
           StoreErrors.malformed(mismatch.getName(), "This has the wrong type.");
       case InvalidMimeTypeException _ ->
@@ -124,7 +124,7 @@ public final class ProblemAdvice {
       case IOException _ ->
           StoreErrors.malformed("body", "The connection ended before the request was complete.");
       case ServletException _ when e.getCause() instanceof StoreException ours -> ours;
-      default -> StoreErrors.internal("answer", e);
+      default -> StoreErrors.internal("handle the request", e);
     };
   }
 

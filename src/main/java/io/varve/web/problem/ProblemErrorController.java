@@ -10,7 +10,7 @@ import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.RequestMapping;
 
-/** Answers requests that failed outside of every controller, for instance in a filter. */
+/** Responds to requests that failed outside of every controller, for instance in a filter. */
 @Controller
 final class ProblemErrorController implements ErrorController {
   private static final int NOT_FOUND = 404;

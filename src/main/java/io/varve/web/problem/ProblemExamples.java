@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.stereotype.Component;
 
-/** An example of each problem for the OpenAPI document, made in the same way as a real one. */
+/** An example of each problem for the OpenAPI document, created in the same way as a real one. */
 @Component
 final class ProblemExamples implements ProblemCatalog {
   private static final Key KEY = Key.wrap("users/42".getBytes(StandardCharsets.UTF_8));
@@ -110,7 +110,7 @@ final class ProblemExamples implements ProblemCatalog {
       case STORAGE_CORRUPTED ->
           StoreErrors.corrupted("the log record of revision 7 is cut short.", null);
       case STORAGE_IO -> StoreErrors.io("append to the log", "No space left on device", null);
-      case INTERNAL_ERROR -> StoreErrors.internal("answer", null);
+      case INTERNAL_ERROR -> StoreErrors.internal("handle the request", null);
       case NOT_A_VARVE_STORE -> StoreErrors.notAVarveStore(DIRECTORY, "it holds other files.");
       case UNKNOWN_FORMAT -> StoreErrors.unknownCheckpointFormat("20261124T101500Z-r42", 2, 4);
       case STORE_LOCKED -> StoreErrors.storeLocked(DIRECTORY, null);
@@ -124,7 +124,7 @@ final class ProblemExamples implements ProblemCatalog {
       case METHOD_NOT_ALLOWED ->
           StoreErrors.of(code, "This resource does not support the method PATCH.");
       case NOT_ACCEPTABLE ->
-          StoreErrors.of(code, "The answer is application/json, which Accept does not allow.");
+          StoreErrors.of(code, "The response is application/json, which Accept does not allow.");
       case UNSUPPORTED_MEDIA_TYPE ->
           StoreErrors.of(code, "The body must be application/json; set Content-Type to it.");
       case TOO_MANY_REQUESTS ->

@@ -97,11 +97,19 @@ public record ProblemJson(
         @Nullable String state,
     @Schema(description = "The number of the invalid line in a bulk load.", example = "25001")
         @Nullable Long line,
+    @Schema(description = "The number of idempotency records.", example = "5000000")
+        @Nullable Long idempotencyRecords,
+    @Schema(description = "The size of the idempotency records, in bytes.", example = "1073741824")
+        @Nullable Long idempotencyBytes,
     @Schema(
-            description = "The number of kept answers to requests with an idempotency key.",
-            example = "5000000")
+            description = "The same as `idempotencyRecords`. The next release removes it.",
+            example = "5000000",
+            deprecated = true)
         @Nullable Long outcomes,
-    @Schema(description = "The size of these kept answers, in bytes.", example = "1073741824")
+    @Schema(
+            description = "The same as `idempotencyBytes`. The next release removes it.",
+            example = "1073741824",
+            deprecated = true)
         @Nullable Long outcomeBytes,
     @Schema(
             description = "How long to wait before the next attempt, in milliseconds.",
@@ -112,7 +120,7 @@ public record ProblemJson(
         @Nullable String mirror,
     @Schema(description = "The former name of `mirror`.", example = "settings", deprecated = true)
         @Nullable String follower,
-    @Schema(description = "The checkpoint that is damaged.", example = "20261124T104500Z-r913")
+    @Schema(description = "The checkpoint that is corrupt.", example = "20261124T104500Z-r913")
         @Nullable String checkpoint,
     @Schema(description = "The writes that conflict with the transaction.")
         @Nullable List<ConflictJson> conflicts,

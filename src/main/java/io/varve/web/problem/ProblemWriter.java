@@ -57,7 +57,7 @@ public final class ProblemWriter {
     this.headers = headers;
   }
 
-  /** Answers a request that has not reached a controller, with the headers of every answer. */
+  /** Rejects a request that has not reached a controller, with the headers of every response. */
   public void reject(
       HttpServletRequest request, HttpServletResponse response, StoreException problem)
       throws IOException {
@@ -71,7 +71,8 @@ public final class ProblemWriter {
     rejections.record(problem.code());
     audit.logFailure(request, response, problem.code());
     if (response.isCommitted()) {
-      log.debug("The answer has begun already: {}", problem.toString());
+      log.debug(
+          "Cannot send an error, since the response is already committed: {}", problem.toString());
       return;
     }
     HttpStatus status = HttpStatuses.of(problem.code());
@@ -84,7 +85,7 @@ public final class ProblemWriter {
     response.getOutputStream().write(body);
   }
 
-  /** Returns the members of a problem, in order, for an answer of which it is only a part. */
+  /** Returns the members of a problem, in order, for a response of which it is only a part. */
   public static Map<String, Object> body(HttpServletRequest request, StoreException problem) {
     Map<String, Object> body = body(instance(request), problem);
     if (isServerFault(problem.code())) {
@@ -150,7 +151,8 @@ public final class ProblemWriter {
         traced == null
             ? HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong())
             : traced;
-    log.error("A request failed, trace id {}", traceId, problem);
+    log.error(
+        "A request failed with a server error; its response has the trace id {}", traceId, problem);
     return traceId;
   }
 

@@ -10,9 +10,9 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
 /**
- * Ends an answer whose handler has returned normally although the body of the request failed, for
- * instance that of a bulk load whose client fell silent. Otherwise the server would notice the
- * failure and close the connection before the last chunk, as if the answer had broken off.
+ * Completes a response whose handler has returned normally although the body of the request failed,
+ * for instance that of a bulk load whose client fell silent. Otherwise the server would notice the
+ * failure and close the connection before the last chunk, as if the response had broken off.
  */
 public final class CompleteResponseValve extends ValveBase {
   private static final String COMPLETED = CompleteResponseValve.class.getName();

@@ -13,7 +13,7 @@ import org.apache.tomcat.util.net.ApplicationBufferHandler;
 
 /**
  * Discards what a request has left of its body, for a bounded time, so that the client sees its
- * answer before the connection ends.
+ * response before the connection ends.
  */
 final class DrainBodyValve extends ValveBase {
   /*
@@ -94,7 +94,7 @@ final class DrainBodyValve extends ValveBase {
 
     @Override
     public void expand(int size) {
-      // Nothing is kept.
+      // Nothing is buffered.
     }
   }
 }

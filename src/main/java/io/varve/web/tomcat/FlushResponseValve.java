@@ -7,13 +7,13 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
-/** Sends the rest of each answer, and makes a stopping server wait until that is done. */
+/** Sends the rest of each response, and makes a stopping server wait until that is done. */
 final class FlushResponseValve extends ValveBase {
   /*
    * Spring Boot closes all connections once no request is in a servlet or counted as asynchronous.
    * But Tomcat sends what it has buffered only after the servlet has returned, and that is all of a
-   * short answer. So a write could be committed and lose its answer. Here each request is counted
-   * as asynchronous until its answer is sent; nothing but a stop reads that count.
+   * short response. So a write could be committed and lose its response. Here each request is counted
+   * as asynchronous until its response is sent; nothing but a stop reads that count.
    */
   private final Context context;
 

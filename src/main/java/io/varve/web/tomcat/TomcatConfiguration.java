@@ -15,8 +15,8 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 
 /**
- * Configures Tomcat. Accepts paths that it would refuse, answers its errors with problems in place
- * of its own page, and sets limits that {@code server.tomcat} has no setting for.
+ * Configures Tomcat. Accepts paths that it would refuse, replaces its error page with problem
+ * details, and sets limits that {@code server.tomcat} has no setting for.
  */
 public final class TomcatConfiguration
     implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
@@ -49,9 +49,9 @@ public final class TomcatConfiguration
           var host = context.getParent();
           host.getPipeline()
               .addValve(new ProblemValve(problems, securityHeaders, context.getPath()));
-          // Outside of the valve for problems, since an error is an answer too.
+          // Outside of the valve for problems, since an error is a response too.
           host.getParent().getPipeline().addValve(new DrainBodyValve(bodyTimeout));
-          // Inside of DrainBodyValve, which needs the answer sent, and which a stop does not wait
+          // Inside of DrainBodyValve, which needs the response sent, and which a stop does not wait
           // for.
           host.getParent().getPipeline().addValve(new FlushResponseValve(context));
         });
@@ -73,7 +73,10 @@ public final class TomcatConfiguration
       server.setDocumentRoot(documents.toFile());
     } catch (IOException e) {
       log.warn(
-          "Tomcat makes directories of its own, since {} cannot be used: {}", base, e.toString());
+          "Cannot use {} as Tomcat's base directory ({}); Tomcat creates temporary directories"
+              + " instead",
+          base,
+          e.toString());
     }
   }
 

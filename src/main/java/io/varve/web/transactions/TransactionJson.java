@@ -72,7 +72,7 @@ record TransactionJson(
     COMMITTED,
     /** Its commit was refused. */
     CONFLICTED,
-    /** It was given up. */
+    /** It was rolled back. */
     ROLLED_BACK,
     /** It was open for too long. */
     EXPIRED;

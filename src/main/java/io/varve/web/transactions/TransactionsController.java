@@ -105,7 +105,7 @@ final class TransactionsController {
   @Operation(
       summary = "Read the state of a transaction",
       description =
-          "The state of a committed transaction is kept for an hour, also across restarts.")
+          "The state of a committed transaction is retained for an hour, also across restarts.")
   @ApiParams.TransactionId
   @ApiResponse(responseCode = "200", description = "The state of the transaction.")
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
@@ -115,7 +115,7 @@ final class TransactionsController {
 
   @Operation(
       summary = "Commit a transaction",
-      description = "A repeated commit gets the same answer.")
+      description = "A repeated commit gets the same response.")
   @ApiParams.TransactionId
   @ApiErrors.InTransaction
   @Idempotent
@@ -156,7 +156,8 @@ final class TransactionsController {
   }
 
   /**
-   * Returns the durable revision at the time of the commit, so that a repeated answer is the same.
+   * Returns the durable revision at the time of the commit, so that a repeated response is the
+   * same.
    */
   private static long durable(CommittedTransaction done, long byNow) {
     return byNow == RevisionPlaceholder.VALUE ? byNow : done.durable().value();

@@ -49,7 +49,7 @@ public final class ReadinessMonitor {
       int ended = feed.get().endOpenWatchers(FeedEndReason.NOT_READY);
       if (ended > 0) {
         log.warn(
-            "This node has not been ready for {} ms, so it ends its watches ({}). Their clients can"
+            "This node has not been ready for {} ms, so it closes its {} watches. Their clients can"
                 + " resume on another node",
             Duration.ofNanos(now - unreadySinceNanos).toMillis(),
             ended);

@@ -13,7 +13,7 @@ import org.springframework.stereotype.Component;
 /** Meters of watchers: how many there are, how far they are behind, and what they were sent. */
 @Component
 final class WatchMeters {
-  /** How long numbers are kept, so that all gauges of a scrape share one reading. */
+  /** How long numbers are cached, so that all gauges of a scrape share one reading. */
   private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final StoreManager stores;
@@ -96,18 +96,18 @@ final class WatchMeters {
     return new Reading(stores.latest().feed().stats(), System.nanoTime());
   }
 
-  /** Notes commits that went to a watcher. */
+  /** Counts commits that went to a watcher. */
   void sent(int commits, long sentBytes) {
     events.increment(commits);
     bytes.increment((double) sentBytes);
   }
 
-  /** Notes a stream that ended with this line. */
+  /** Counts a stream that ended with this line. */
   void ended(WatchJson last) {
     (last instanceof WatchJson.Failure ? failed : closed).increment();
   }
 
-  /** Notes a stream whose client has left. */
+  /** Counts a stream whose client has left. */
   void disconnected() {
     disconnected.increment();
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What a watcher asks for.
  *
  * @param range the keys that it watches
- * @param start where it begins
+ * @param start where it starts
  * @param values whether it wants the values
  * @param previous whether each change has the previous value
  * @param mirror the store that keeps a copy of the range, by the id of its lineage; or null
@@ -34,19 +34,19 @@ record WatchRequest(
   private static final Duration MIN_PROGRESS = Duration.ofSeconds(1);
   private static final Duration MAX_PROGRESS = Duration.ofMinutes(5);
 
-  /** The place where a watch begins. */
+  /** The position where a watch starts. */
   sealed interface Start {
-    /** Begins with the next commit. */
+    /** Starts with the next commit. */
     record Now() implements Start {}
 
-    /** Begins with the oldest commit in the log. */
+    /** Starts with the oldest commit in the log. */
     record Oldest() implements Start {}
 
-    /** Begins with the entries of the range, and goes on with what comes after them. */
+    /** Starts with the entries of the range, and continues with what comes after them. */
     record Snapshot() implements Start {}
 
     /**
-     * Begins with the first commit after a revision.
+     * Starts with the first commit after a revision.
      *
      * @param revision the revision
      * @param storeId the store that the revision is of, or null where the client does not say
@@ -81,7 +81,7 @@ record WatchRequest(
   }
 
   /**
-   * Returns where to begin. A browser repeats the URL when it resumes, so its header takes
+   * Returns where to start. A browser repeats the URL when it resumes, so its header takes
    * precedence.
    */
   private static Start start(QueryParameters query, @Nullable String lastEventId) {

@@ -27,13 +27,13 @@ public final class WatcherLimit {
     this.nextFreeNanos = new AtomicLong(nanoTime.getAsLong());
   }
 
-  /** The place of one watcher, which is free again once this is closed. */
+  /** The permit of one watcher, which is free again once this is closed. */
   interface Permit extends AutoCloseable {
     @Override
     void close();
   }
 
-  /** Takes a place for a caller. Throws TOO_MANY_REQUESTS. */
+  /** Acquires a permit for a caller. Throws TOO_MANY_REQUESTS. */
   Permit acquire(String callerId) {
     if (all.incrementAndGet() > settings.maxWatchers()) {
       all.decrementAndGet();
@@ -60,7 +60,8 @@ public final class WatcherLimit {
   }
 
   /**
-   * Notes that {@code bytes} were read from the log. Returns how long to wait before reading more.
+   * Records that {@code bytes} were read from the log. Returns how long to wait before reading
+   * more.
    */
   long throttleNanos(long bytes) {
     long now = nanoTime.getAsLong();

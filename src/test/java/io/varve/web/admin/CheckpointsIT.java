@@ -49,7 +49,7 @@ final class CheckpointsIT {
   }
 
   @Test
-  void create_answersWithAllThereIsToKnow() {
+  void create_returnsAllFields() {
     long revision = api.put("/v1/kv/checkpointed", "v").revision();
     Response created = api.post(PATH, "");
     assertThat(created.status()).isEqualTo(201);
@@ -70,7 +70,7 @@ final class CheckpointsIT {
   }
 
   @Test
-  void verify_ofASoundOne() {
+  void verify_ofAValidCheckpoint() {
     JsonNode made = api.post(PATH, "").json();
     Response verified = api.post(PATH + "/" + made.get("id").asString() + "/verify", "");
     JsonNode found = verified.json();
@@ -94,7 +94,7 @@ final class CheckpointsIT {
   }
 
   @Test
-  void damagedOne_isSeenAndCanBeDeleted() throws Exception {
+  void corruptCheckpoint_isListedAndCanBeDeleted() throws Exception {
     String id = api.post(PATH, "").json().get("id").asString();
     Path manifest = settings.directory().resolve(id).resolve("manifest.json");
     Files.writeString(manifest, "rubbish");

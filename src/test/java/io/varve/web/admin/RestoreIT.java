@@ -53,7 +53,7 @@ final class RestoreIT {
     assertThat(refused.json().get("code").asString()).isEqualTo(code);
   }
 
-  /** A retry whose first answer was lost must not take back what was written since. */
+  /** A retry whose first response was lost must not take back what was written since. */
   @Test
   void restore_sentAgain_doesNothing() {
     String id = checkpoint();

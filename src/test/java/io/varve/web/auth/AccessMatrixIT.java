@@ -173,7 +173,7 @@ final class AccessMatrixIT {
         String whom = method.equals("PUT") || method.equals("DELETE") ? WRITE : DATA;
         String body = method.equals("PUT") ? "x" : "";
         all.add(new Endpoint(method, pattern + "/**", base + "/YWJj", body, whom));
-        // Without a key: there is none to ask for, and the answer is 400 to everybody.
+        // Without a key: there is none to ask for, and the response is 400 to everybody.
         all.add(new Endpoint(method, pattern, base, body, ALL));
       }
     }
@@ -194,7 +194,7 @@ final class AccessMatrixIT {
         Endpoint.of("POST", "/v1/pop", "{\"prefix\":\"none/\"}", WRITE),
         new Endpoint("GET", "/v1/history", "/v1/history?key=a", "", DATA),
         new Endpoint("GET", "/v1/revisions/{revision}", "/v1/revisions/1", "", DATA),
-        // In the future, so that the stream does not begin, and the answer ends.
+        // In the future, so that the stream does not begin, and the response ends.
         new Endpoint("GET", "/v1/watch", "/v1/watch?after=999999999", "", DATA),
         Endpoint.of(
             "POST",

@@ -236,7 +236,7 @@ final class AccessPropertyIT {
     assertThat(after.headers().map().keySet()).as(what).isEqualTo(before.headers().map().keySet());
   }
 
-  /** That of the whole store is no secret: the headers of every answer tell it. */
+  /** That of the whole store is no secret: the headers of every response tell it. */
   private static String withoutRevision(Response response) {
     if (response.header("Content-Type").startsWith("application/x-ndjson")
         || !response.body().startsWith("{")) {
@@ -376,7 +376,7 @@ final class AccessPropertyIT {
     assertThat(others.body()).contains("\"value\":2");
     grant(List.of(Grant.everywhere(Role.READER)));
     assertThat(post(CALLER, "/v1/txn", add, "Idempotency-Key", "k").status())
-        .as("a kept answer needs the grant too")
+        .as("a kept response needs the grant too")
         .isEqualTo(403);
   }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 
-/** Bodies and answers that are compressed on their way. */
+/** Bodies and responses that are compressed on their way. */
 @VarveServer
 @TestPropertySource(
     properties = {
@@ -125,7 +125,7 @@ final class CompressionIT {
   }
 
   @Test
-  void bulk_whoseLinesAreFlushed_isAnsweredBeforeItsEnd() throws IOException {
+  void bulk_whoseLinesAreFlushed_isCommittedBeforeItsEnd() throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(60_000);
       OutputStream out = socket.getOutputStream();
@@ -150,7 +150,7 @@ final class CompressionIT {
   }
 
   @Test
-  void bulk_cutOff_isToldInTheLastLine() throws IOException {
+  void bulk_truncated_isReportedInTheLastLine() throws IOException {
     byte[] whole = gzip(line("c/1"));
     byte[] half = Arrays.copyOf(whole, whole.length - 4);
     Response ended = api.send("POST", "/v1/bulk", half, TYPE, NDJSON, ENCODING, "gzip");
@@ -198,7 +198,7 @@ final class CompressionIT {
   }
 
   @Test
-  void damagedBody_isMalformed() throws IOException {
+  void corruptBody_isMalformed() throws IOException {
     byte[] whole = gzip(LONG_TEXT);
     Response cut =
         api.send("PUT", "/v1/kv/half", Arrays.copyOf(whole, whole.length / 2), ENCODING, "gzip");
@@ -341,7 +341,7 @@ final class CompressionIT {
   }
 
   @Test
-  void largeAnswers_areCompressed() {
+  void largeResponses_areCompressed() {
     api.put("/v1/kv/page/1", LONG_TEXT.repeat(300), TYPE, "text/plain");
     Response page = api.get("/v1/entries?prefix=page/", GZIP);
     assertThat(page.header(ENCODING)).isEqualTo("gzip");
@@ -394,7 +394,7 @@ final class CompressionIT {
   }
 
   @Test
-  void answer_thatBecomesAProblem_isNotCompressed() {
+  void response_thatBecomesAProblem_isNotCompressed() {
     Response problem = api.get("/test/unfinished", GZIP);
     assertThat(problem.status()).isEqualTo(503);
     assertThat(problem.header(ENCODING)).isEmpty();
@@ -414,7 +414,7 @@ final class CompressionIT {
   }
 
   @Test
-  void bulkAnswer_isCompressed_andThereLineByLine() throws IOException {
+  void bulkResponse_isCompressed_andArrivesLineByLine() throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(60_000);
       OutputStream out = socket.getOutputStream();
@@ -450,7 +450,7 @@ final class CompressionIT {
     return head.toString();
   }
 
-  /** Of HTTP/1.0, so that the answer comes without chunks. */
+  /** Of HTTP/1.0, so that the response comes without chunks. */
   private static String head(String coding, int length) {
     return String.join(
         "\r\n",

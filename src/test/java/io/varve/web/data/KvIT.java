@@ -282,7 +282,7 @@ final class KvIT {
   }
 
   @Test
-  void put_unacceptableAnswer_writesNothing() {
+  void put_unacceptableResponse_writesNothing() {
     Response put = api.put("/v1/kv/unacceptable", "v", "Accept", "text/html");
     assertProblem(
         put,
@@ -290,7 +290,7 @@ final class KvIT {
             406,
             "NOT_ACCEPTABLE",
             "No acceptable representation",
-            "The answer is application/json, which Accept does not allow.",
+            "The response is application/json, which Accept does not allow.",
             "/v1/kv/unacceptable"));
     assertThat(api.get("/v1/kv/unacceptable").status()).isEqualTo(404);
   }

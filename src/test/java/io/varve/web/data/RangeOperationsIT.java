@@ -415,7 +415,7 @@ final class RangeOperationsIT {
   private static final String APPEND =
       "{\"put\":{\"key\":{\"prefix\":\"log \\\"a\\\"/\",\"revision\":true},\"value\":\"%s\"}}";
 
-  /** Ordered by commit, told in the answer, and in that of a retry. */
+  /** Ordered by commit, told in the response, and in that of a retry. */
   @Test
   void put_ofKeysMadeOfTheRevision() {
     String body = "{\"success\":[" + APPEND.formatted("1") + "," + APPEND.formatted("2") + "]}";

@@ -66,13 +66,13 @@ final class StoredResponseTest {
   }
 
   @Test
-  void revision_ofAnAnswerThatWrote_isThatOfItsCommit() {
+  void revision_ofAResponseThatWrote_isThatOfItsCommit() {
     assertThat(new StoredResponse(200, false, 0, FINGERPRINT, new byte[0]).revision(9))
         .isEqualTo(9);
   }
 
   @Test
-  void fill_everyPlace() {
+  void fill_everyPlaceholder() {
     assertThat(RevisionPlaceholder.fill(utf8("\0,\0,x"), 1234, List.of()))
         .isEqualTo(utf8("1234,1234,x"));
     assertThat(RevisionPlaceholder.fill(utf8("{}"), 1, List.of())).isEqualTo(utf8("{}"));
@@ -99,7 +99,7 @@ final class StoredResponseTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "01", "0200c9010000000000000007"})
-  void decode_damaged(String hex) {
+  void decode_corrupt(String hex) {
     byte[] start = HexFormat.of().parseHex(hex);
     byte[] content = start.length > 2 ? Arrays.copyOf(start, 60) : start;
     assertThatThrownBy(() -> StoredResponse.decode(kept(content)))

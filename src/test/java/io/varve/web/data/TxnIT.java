@@ -302,7 +302,7 @@ final class TxnIT {
         " ",
         ""
       })
-  void bothWays_answerAlike(String body) {
+  void bothWays_respondAlike(String body) {
     String json = body.replace('\'', '"');
     Response ordinary = api.txn(json);
     Response other =

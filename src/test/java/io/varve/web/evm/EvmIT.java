@@ -92,7 +92,7 @@ final class EvmIT {
     return TestRpc.http(method, port, path, body, AUTHORIZATION, "Bearer " + token);
   }
 
-  /** Calls the rest of the API, whose answers must fit its description. */
+  /** Calls the rest of the API, whose responses must fit its description. */
   private Api.Response api(String method, String path, String body) {
     String type = path.equals("/v1/bulk") ? "application/x-ndjson" : "application/json";
     return new Api(port)
@@ -130,7 +130,7 @@ final class EvmIT {
   }
 
   @Test
-  void gate_isThatOfTheService() {
+  void authentication_isThatOfTheService() {
     assertStatus(200, "reader", CHAIN_ID);
     assertStatus(200, "reader", CHAIN_ID, "Content-Type", "application/json; charset=utf-8");
     assertStatus(204, "reader", "{'jsonrpc':'2.0','method':'eth_chainId'}");

@@ -207,7 +207,7 @@ final class CrossSiteFilterIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"https://app.example", "http://localhost:3000"})
-    void pageOfAnAllowedSite_mayWriteAndReadTheAnswer(String origin) throws IOException {
+    void pageOfAnAllowedSite_mayWriteAndReadTheResponse(String origin) throws IOException {
       Response put = send(port, "PUT", "/v1/kv/cors", HOST + "Origin: " + origin);
       assertThat(put.status()).isIn(200, 201);
       assertThat(put.header("Access-Control-Allow-Origin")).isEqualTo(origin);
@@ -223,7 +223,7 @@ final class CrossSiteFilterIT {
     }
 
     @Test
-    void preflight_ofAnAllowedSite_isAnswered() throws IOException {
+    void preflight_ofAnAllowedSite_succeeds() throws IOException {
       Response response =
           send(
               port,

@@ -40,7 +40,7 @@ final class RequestMetersIT {
     double before = read(meter);
     Api.Response response = api.send(method, path, body, "Content-Type", "application/json");
     assertThat(response.status()).as(response.body()).isEqualTo(status);
-    // The answer is sent a moment before it is counted.
+    // The response is sent a moment before it is counted.
     await().untilAsserted(() -> assertThat(read(meter)).isEqualTo(before + 1));
     assertThat(metrics()).doesNotContainIgnoringCase("secret");
   }

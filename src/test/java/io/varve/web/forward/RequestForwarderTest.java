@@ -121,7 +121,7 @@ final class RequestForwarderTest {
     }
   }
 
-  /** As when its machine loses power in the middle of an answer. */
+  /** As when its machine loses power in the middle of a response. */
   @Test
   void silentNode_thatDoesNotLeadAnyMore_isGivenUp() throws IOException {
     try (ServerSocket node = listen()) {
@@ -138,7 +138,7 @@ final class RequestForwarderTest {
     }
   }
 
-  /** The node still leads, and takes the connection, but no answer comes. */
+  /** The node still leads, and takes the connection, but no response comes. */
   @Test
   void deadline_endsAWriteWithAnUnknownOutcome_andLetsAReadBeSentAgain() throws IOException {
     RequestForwarder hasty =
@@ -153,7 +153,7 @@ final class RequestForwarderTest {
   }
 
   @Test
-  void deadline_endsAnAnswerThatFallsSilent() throws IOException {
+  void deadline_endsAResponseThatFallsSilent() throws IOException {
     RequestForwarder hasty =
         new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
     try (ServerSocket node = listen()) {
@@ -167,7 +167,7 @@ final class RequestForwarderTest {
     }
   }
 
-  /** Sends a part of an answer, and leaves the connection open. */
+  /** Sends a part of a response, and leaves the connection open. */
   private static Socket answerInPart(ServerSocket node) {
     try {
       Socket connection = node.accept();

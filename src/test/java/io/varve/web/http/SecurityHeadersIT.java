@@ -24,7 +24,9 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestPropertySource;
 
-/** Every answer, of whatever part of the server and on both ports, tells browsers what they may. */
+/**
+ * Every response, of whatever part of the server and on both ports, tells browsers what they may.
+ */
 @VarveServer
 @ContextConfiguration(initializers = {EmptyStore.class, TokenFixture.TokensNeeded.class})
 @TestPropertySource(
@@ -82,7 +84,7 @@ final class SecurityHeadersIT {
     "GET, /swagger-ui.html, 302",
     "POST, /test/bug, 500"
   })
-  void mainPort_answersSafely(String method, String path, int status) {
+  void mainPort_sendsSecurityHeaders(String method, String path, int status) {
     Response response = api.send(method, path, new byte[0], KNOWN);
     assertThat(response.status()).isEqualTo(status);
     assertSafe(response);
@@ -113,7 +115,7 @@ final class SecurityHeadersIT {
   }
 
   @Test
-  void value_mayBeKeptButNotRun() {
+  void value_mayBeCachedButNotRun() {
     String page = "<script>alert(1)</script>";
     Response put = api.put("/v1/kv/page", page, KNOWN[0], KNOWN[1], "Content-Type", "text/html");
     assertSafe(put);
@@ -173,7 +175,7 @@ final class SecurityHeadersIT {
     "/actuator/metrics/nothing, 404",
     "/nothing, 404"
   })
-  void managementPort_answersSafely(String path, int status) {
+  void managementPort_sendsSecurityHeaders(String path, int status) {
     Response response = new Api(managementPort).get(path, KNOWN);
     assertThat(response.status()).isEqualTo(status);
     assertSafe(response);

@@ -148,7 +148,7 @@ final class IdempotencyIT {
   }
 
   @Test
-  void conditionThatFails_isKeptTheSameWay() {
+  void conditionThatFails_isStoredTheSameWay() {
     String body =
         "{\"compare\":[{\"key\":\"idem/absent\",\"exists\":true}],\"success\":[{\"put\":{\"key\":\"idem/absent\","
             + "\"value\":\"v\"}}]}";
@@ -183,7 +183,7 @@ final class IdempotencyIT {
   }
 
   @Test
-  void failure_isNotKept() {
+  void failure_isNotStored() {
     Response refused =
         api.put("/v1/kv/idem/later", "v", "Idempotency-Key", "fail-1", "If-Match", "\"none\"");
     assertThat(refused.status()).isEqualTo(412);
@@ -291,7 +291,7 @@ final class IdempotencyIT {
   }
 
   @Test
-  void twinOfARunningRequest_isToldToWait() {
+  void duplicateOfARunningRequest_mustWait() {
     Response held = api.send("POST", "/test/claim?key=held-1", "");
     assertThat(held.status()).isEqualTo(200);
     assertProblem(
@@ -301,7 +301,7 @@ final class IdempotencyIT {
                 "IDEMPOTENCY_IN_PROGRESS",
                 "Request is in progress",
                 "A request with this Idempotency-Key is running. Send this one again to get its"
-                    + " answer.",
+                    + " response.",
                 "/v1/txn")
             .asRetryable()
             .with("\"retryAfterMs\":1000"));
@@ -330,7 +330,7 @@ final class IdempotencyIT {
 
   /** A key names one request, also where the transaction was committed before the key came. */
   @Test
-  void commit_alreadyDone_keepsItsAnswer() {
+  void commit_alreadyDone_storesItsResponse() {
     String first = written("idem/decided-1");
     String second = written("idem/decided-2");
     Response done = api.send("POST", first + "/commit", "");

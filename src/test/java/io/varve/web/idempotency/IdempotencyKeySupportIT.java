@@ -15,7 +15,9 @@ import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
-/** Every call that is not a read keeps its answer under an idempotency key, or refuses the key. */
+/**
+ * Every call that is not a read keeps its response under an idempotency key, or refuses the key.
+ */
 @VarveServer
 final class IdempotencyKeySupportIT {
   private static final Set<RequestMethod> READS =
@@ -32,7 +34,7 @@ final class IdempotencyKeySupportIT {
   }
 
   @Test
-  void everyCall_keepsItsAnswerOrRefusesTheKey() {
+  void everyCall_storesItsResponseOrRefusesTheKey() {
     Set<String> kept = new TreeSet<>();
     Set<String> refused = new TreeSet<>();
     handlers

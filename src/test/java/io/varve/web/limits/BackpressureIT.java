@@ -72,7 +72,7 @@ final class BackpressureIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"reads", "writes", "scans"})
-  void kindThatIsFull_isRefused_andTheOthersGoOn(String full) throws Exception {
+  void fullBulkhead_refuses_andTheOthersContinue(String full) throws Exception {
     api.put("/v1/kv/press/read", "v");
     List<Future<Response>> holding = new ArrayList<>();
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -191,7 +191,9 @@ final class BackpressureIT {
     assertThat(sessions.registry().openBytes()).isZero();
   }
 
-  /** The body of a put may be held for a moment after its answer, and with it there is no room. */
+  /**
+   * The body of a put may be held for a moment after its response, and with it there is no room.
+   */
   private void putAndLetGo(String path) {
     assertThat(api.put(path, "v".repeat(3 * MEBIBYTE)).status()).isEqualTo(201);
     awaitNothingHeld();

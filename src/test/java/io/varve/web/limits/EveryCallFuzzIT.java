@@ -27,7 +27,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Fuzzes each call of the OpenAPI document, with each of its parameters and fields. Each answer
+ * Fuzzes each call of the OpenAPI document, with each of its parameters and fields. Each response
  * must have a status that the document lists for the call, and report no fault of the service.
  *
  * <p>A call fails if no request gets past its checks. A new call then needs what it works on in

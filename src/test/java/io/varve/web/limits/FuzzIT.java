@@ -44,7 +44,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Whatever a client sends, it gets an answer of the contract in time, and nothing is left behind.
+ * Whatever a client sends, it gets a response of the contract in time, and nothing is left behind.
  */
 @VarveServer
 @TestPropertySource(
@@ -87,7 +87,7 @@ final class FuzzIT {
 
   @ParameterizedTest(name = "seed={0}")
   @MethodSource("seeds")
-  void anything_isAnswered(long seed, CapturedOutput output) throws Exception {
+  void anyRequest_getsAResponse(long seed, CapturedOutput output) throws Exception {
     List<Future<?>> clients = new ArrayList<>();
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < CLIENTS; i++) {
@@ -147,7 +147,7 @@ final class FuzzIT {
       throws IOException {
     RawMessage response = connection.exchange(request);
     if (response == null) {
-      assertThat(request.isWhole()).as("a whole request has an answer").isFalse();
+      assertThat(request.isWhole()).as("a whole request has a response").isFalse();
       count("none");
     } else {
       check(request, response);
@@ -182,7 +182,7 @@ final class FuzzIT {
     checkForm(request, response);
   }
 
-  /** Asserts the headers of every answer, and the form of its body. */
+  /** Asserts the headers of every response, and the form of its body. */
   static void checkForm(FuzzRequest request, RawMessage response) throws IOException {
     int status = response.status();
     assertThat(response.header("Varve-Store-Id")).as("%s", response).matches("[0-9a-f]{16}");
@@ -244,7 +244,7 @@ final class FuzzIT {
       this.port = port;
     }
 
-    /** The answer; null where the server hung up instead. */
+    /** The response; null where the server hung up instead. */
     @Nullable RawMessage exchange(FuzzRequest request) throws IOException {
       boolean wasOpen = socket != null;
       RawMessage response = tryOnce(request);

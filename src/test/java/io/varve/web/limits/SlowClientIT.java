@@ -132,7 +132,7 @@ final class SlowClientIT {
   }
 
   @Test
-  void bodyNobodyWants_isNotReadForEver() throws IOException {
+  void unreadBody_isNotDrainedForEver() throws IOException {
     try (OpenConnection client = new OpenConnection(port)) {
       client.begin("PUT", "/nothing", MANY);
       drip(client, "x");
@@ -144,7 +144,7 @@ final class SlowClientIT {
   }
 
   @Test
-  void bodyNobodyWants_isReadIfItComes() throws IOException {
+  void unreadBody_isDrainedIfItComes() throws IOException {
     try (OpenConnection client = new OpenConnection(port)) {
       assertThat(client.exchange("PUT", "/nothing", "x".repeat(MANY)).status()).isEqualTo(404);
       assertThat(client.exchange("GET", "/livez", "").status()).isEqualTo(200);
@@ -225,7 +225,7 @@ final class SlowClientIT {
   }
 
   @Test
-  void slowClients_standInNobodysWay() throws IOException {
+  void slowClients_blockNoOthers() throws IOException {
     List<OpenConnection> slow = new ArrayList<>();
     try {
       for (int i = 0; i < CLIENTS; i++) {

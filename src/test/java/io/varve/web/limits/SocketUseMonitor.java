@@ -20,7 +20,7 @@ import org.springframework.boot.test.context.TestComponent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Notes each use of a body or an answer by a thread of a pool: it might wait for a client. */
+/** Notes each use of a body or a response by a thread of a pool: it might wait for a client. */
 @TestComponent
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class SocketUseMonitor implements Filter {

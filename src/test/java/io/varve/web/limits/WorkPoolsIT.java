@@ -93,7 +93,7 @@ final class WorkPoolsIT {
   }
 
   @Test
-  void answerInATransaction_waitsForAThreadOnlyIfItIsLarge() throws Exception {
+  void responseInATransaction_waitsForAThreadOnlyIfItIsLarge() throws Exception {
     api.put("/v1/kv/answers/small", "v");
     api.put("/v1/kv/answers/large", "v".repeat(LARGE));
     String path = api.post("/v1/transactions", "{}").header("Location") + "/operations";
@@ -117,7 +117,7 @@ final class WorkPoolsIT {
    */
   @ParameterizedTest
   @CsvSource({"100, 0", "256, 1"})
-  void page_takesASecondTurnOnlyIfItIsLarge(int entries, int moreTurns) throws Exception {
+  void page_takesASecondTaskOnlyIfItIsLarge(int entries, int moreTurns) throws Exception {
     String puts =
         IntStream.range(0, entries)
             .mapToObj("{\"put\":{\"key\":\"turns/%d\",\"value\":\"v\"}}"::formatted)

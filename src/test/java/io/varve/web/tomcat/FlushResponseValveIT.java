@@ -45,7 +45,7 @@ final class FlushResponseValveIT {
 
   @ParameterizedTest
   @EnumSource
-  void write_thatIsCommitted_getsItsAnswer(Place place) {
+  void write_thatIsCommitted_getsItsResponse(Place place) {
     Api api = new Api(server.getPort());
     CompletableFuture<Api.Response> response =
         CompletableFuture.supplyAsync(() -> api.put("/v1/kv/" + place, "value"));

@@ -113,7 +113,7 @@ final class AbandonedTransactionsIT {
     String transaction = begun.header("Location");
     if (begun.status() == 201 && number % 3 > 0) {
       client.exchange("GET", transaction + "/kv/gone/read", "");
-      // It does not wait for this answer.
+      // It does not wait for this response.
       client.request("PUT", transaction + "/kv/gone/write/" + number, "v".repeat(1_000));
     }
     return begun;

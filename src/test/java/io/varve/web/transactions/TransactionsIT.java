@@ -439,7 +439,7 @@ final class TransactionsIT {
   }
 
   @Test
-  void commitOfNothing_isAnsweredWithWhatWasRead() {
+  void commitOfNothing_returnsTheReadRevision() {
     long revision = api.put("/v1/kv/tx/read-only", "v").revision();
     for (String body : new String[] {"{}", "{\"readOnly\":true}"}) {
       String transaction = begin(body);

@@ -91,7 +91,7 @@ final class WatchIT {
   }
 
   @Test
-  void watch_beginsWithASnapshot() {
+  void watch_startsWithASnapshot() {
     api.put("/v1/kv/state/a", "1");
     api.put("/v1/kv/state/b", "2");
     long last = api.delete("/v1/kv/state/b").revision();

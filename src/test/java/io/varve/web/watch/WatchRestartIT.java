@@ -103,7 +103,9 @@ final class WatchRestartIT {
     return WatchedLines.open(server.port(), "prefix=n/", lastEventId.isEmpty() ? accept : resume);
   }
 
-  /** A key of its own for each write; whether one that has no answer was done, the store knows. */
+  /**
+   * A key of its own for each write; whether one that has no response was done, the store knows.
+   */
   private Void writeUntilItIsGone(Api api) {
     while (true) {
       api.put("/v1/kv/n/" + written.incrementAndGet(), "");

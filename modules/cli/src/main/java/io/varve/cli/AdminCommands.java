@@ -52,7 +52,7 @@ final class AdminCommands {
           "/openSnapshots",
           "/lag/revisions",
           "/lag/seconds",
-          "/overlayBytes",
+          "/memtableBytes",
           "/logBytes",
           "/sstBytes",
           "/diskFreeBytes");

@@ -128,7 +128,7 @@ final class ResponseJson {
     for (JsonNode member : answer.required("members")) {
       members.put(text(member, "id"), text(member, "http"));
     }
-    if (members.isEmpty() && answer.has("group")) {
+    if (members.isEmpty() && answer.has("node")) {
       throw new IllegalArgumentException("The cluster is being formed.");
     }
     return members.isEmpty()

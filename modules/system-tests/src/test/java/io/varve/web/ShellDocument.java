@@ -192,7 +192,7 @@ final class ShellDocument {
         .replaceAll("(\"nextPageToken\":\")[^\"]+", "$1<token>")
         .replaceAll(
             "(\"(?:opsPerSecond|averageOpsPerSecond|bestOpsPerSecond|rsd|lastDurationMs"
-                + "|uptimeSeconds|sstBytes|diskFreeBytes|bytesInFlight|overlayBytes|bytes|seconds"
+                + "|uptimeSeconds|sstBytes|diskFreeBytes|bytesInFlight|memtableBytes|overlayBytes|bytes|seconds"
                 + "|expectedBytes|durationMs|ceiling|files|windowSeconds|perSecond|committedPerSecond"
                 + "|p50Ms|p90Ms|p99Ms|lastBytes|watchers|openTransactionBytes)\":)[0-9.Ee+-]+",
             "$1<n>");

@@ -69,14 +69,14 @@ final class BulkController {
   }
 
   /**
-   * Reads the body to its end or to the first bad line. The answer has a line for each chunk and a
-   * last one about the end; the status says only that the load has begun. A client should read
+   * Reads the body to its end or to the first bad line. The response has a line for each chunk and
+   * a last one about the end; the status says only that the load has begun. A client should read
    * while it sends.
    */
   @Operation(
       summary = "Load any number of writes",
       description =
-          "Reads one put or delete per line and commits them in chunks as they arrive. The answer"
+          "Reads one put or delete per line and commits them in chunks as they arrive. The response"
               + " has a line for each committed chunk (in a long load, one line for several) and a"
               + " final line. If the load ended early, the final line contains the problem.")
   @Parameter(
@@ -106,7 +106,7 @@ final class BulkController {
   })
   @ApiResponse(
       responseCode = "200",
-      description = "The load has started. The lines of the answer report its progress.",
+      description = "The load has started. The lines of the response report its progress.",
       content =
           @Content(
               mediaType = MediaType.APPLICATION_NDJSON_VALUE,
@@ -120,7 +120,7 @@ final class BulkController {
   @PostMapping(
       path = "/v1/bulk",
       consumes = {MediaType.APPLICATION_NDJSON_VALUE, MediaType.APPLICATION_OCTET_STREAM_VALUE},
-      // Generated Java clients accept problems alone where an operation has no answer in plain
+      // Generated Java clients accept problems alone where an operation has no response in plain
       // JSON.
       produces = {MediaType.APPLICATION_NDJSON_VALUE, MediaType.APPLICATION_PROBLEM_JSON_VALUE})
   void bulkLoad(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -212,7 +212,7 @@ final class BulkController {
           ? new LoadResult.Failed(truncated(report.entries(), expected), null)
           : new LoadResult.Done(report);
     } catch (StoreException e) {
-      // The chunk in the making is dropped; the answer waits for the one that is on its way.
+      // The pending chunk is dropped; the response waits for the one that is being committed.
       boolean isBadLine =
           HttpStatuses.of(e.code()).is4xxClientError()
               && !DecompressingInputStream.isCodingError(e);

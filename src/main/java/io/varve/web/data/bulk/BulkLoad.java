@@ -16,12 +16,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ObjectReader;
 
-/** One bulk load while it runs: its lines, and the chunk in the making. */
+/** One bulk load while it runs: its lines, and the pending chunk. */
 final class BulkLoad {
   /*
-   * The thread of the request reads. It processes the lines that have arrived in one step, under a
-   * permit of Admission. While it waits for more lines it holds no permit, so a load whose client
-   * pauses does not block other loads. When a chunk has been in the making for long enough, another
+   * The thread of the request reads. It processes the lines that have arrived in one step, under a permit of Bulkheads. While it waits for more lines it holds no permit, so a load whose client
+   * pauses does not block other loads. When a chunk has been pending for long enough, another
    * thread commits it as it is, whether or not a line comes.
    *
    * A thread that works takes the permit first and then the lock, never the other way round:
@@ -30,7 +29,7 @@ final class BulkLoad {
   /** Approximate bytes that an open load holds besides its long lines and its chunks. */
   static final long OPEN_BYTES = 512 << 10;
 
-  /** Chunks held at a time: one may be on its way into the log while the next is made. */
+  /** Chunks held at a time: one may be on its way into the log while the next is filled. */
   private static final int CHUNKS_HELD = 2;
 
   private final Bulkheads bulkheads;
@@ -47,7 +46,7 @@ final class BulkLoad {
   @GuardedBy("lock")
   private long lineBytes;
 
-  /** Whether a task waits for the chunk in the making to be due. */
+  /** Whether a task waits for the pending chunk to be due. */
   @GuardedBy("lock")
   private boolean isTimerScheduled;
 
@@ -58,7 +57,7 @@ final class BulkLoad {
   @GuardedBy("lock")
   private @Nullable StoreException failure;
 
-  /** Begins a load whose lines already take {@code lineBytes} of {@code share}. */
+  /** Starts a load whose lines already take {@code lineBytes} of {@code share}. */
   BulkLoad(
       Bulkheads bulkheads,
       ByteBudget.Share share,
@@ -193,7 +192,7 @@ final class BulkLoad {
         });
   }
 
-  /** Drops the chunk in the making, if there is one. */
+  /** Drops the pending chunk, if there is one. */
   void abort() {
     lock.lock();
     try {

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a bulk load, which is written while the load goes on. */
+/** The response to a bulk load, which is written while the load goes on. */
 final class BulkResponse implements AutoCloseable {
   /*
    * A thread of its own waits for each chunk and writes its line, so that a client hears of a
@@ -45,7 +45,7 @@ final class BulkResponse implements AutoCloseable {
   private static final double RSD_STEPS = 10_000;
 
   private final NdjsonOutput out;
-  private final Thread thread = Thread.ofVirtual().name("varve-bulk-answer").unstarted(this::run);
+  private final Thread thread = Thread.ofVirtual().name("varve-bulk-response").unstarted(this::run);
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -75,7 +75,7 @@ final class BulkResponse implements AutoCloseable {
     this.out = out;
   }
 
-  /** Sends the headers of the answer and starts its thread. */
+  /** Sends the headers of the response and starts its thread. */
   static BulkResponse start(NdjsonOutput out) throws IOException {
     out.flush();
     BulkResponse response = new BulkResponse(out);
@@ -107,7 +107,7 @@ final class BulkResponse implements AutoCloseable {
         second.revision());
   }
 
-  /** Throws if the client is known not to read the answer. */
+  /** Throws if the client is known not to read the response. */
   void requireConnected() throws IOException {
     IOException why = writeFailure;
     if (why != null) {
@@ -123,7 +123,7 @@ final class BulkResponse implements AutoCloseable {
     } catch (StoreException e) {
       failure = e;
     } catch (RuntimeException e) {
-      failure = StoreErrors.internal("answer", e);
+      failure = StoreErrors.internal("handle the request", e);
     } finally {
       writeUnreported();
     }

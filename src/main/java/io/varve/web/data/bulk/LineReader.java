@@ -46,7 +46,7 @@ final class LineReader {
   private long number;
 
   /**
-   * @param announced the announced length of the body, or -1 if none was announced
+   * @param announced the Content-Length of the body, or -1 if it is unknown
    * @param maxBytes the maximum length of a line
    * @param growth called with the heap bytes that a long line takes; may throw
    */
@@ -93,7 +93,7 @@ final class LineReader {
 
   private boolean takeLast() throws EOFException {
     if (announced >= 0 && bytesRead < announced) {
-      throw new EOFException("The body ended before its announced length.");
+      throw new EOFException("The body ended before its Content-Length.");
     }
     if (start == end) {
       length = 0;

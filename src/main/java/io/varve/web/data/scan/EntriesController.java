@@ -38,7 +38,7 @@ import org.springframework.web.bind.annotation.RestController;
 final class EntriesController {
   private static final String PATH = "/v1/entries";
 
-  /** Keys that are counted in one turn on a pool; other scans get their turns in between. */
+  /** Keys that are counted in one task of a pool; other scans run in between. */
   private static final long STEP_KEYS = 50_000;
 
   private final StoreManager stores;
@@ -68,7 +68,7 @@ final class EntriesController {
       summary = "Read a range",
       description =
           "A page ends at `limit` entries, or at the number of bytes in `GET /v1/limits`. With"
-              + " `Accept: application/x-ndjson` the answer is one stream with an entry per line,"
+              + " `Accept: application/x-ndjson` the response is one stream with an entry per line,"
               + " and `limit` applies to the whole stream. It is complete only if it ends with"
               + " `{\"done\":true,\"entries\":…}`. If the stream fails midway, its last"
               + " line is `{\"problem\":…}` and the connection is aborted.")

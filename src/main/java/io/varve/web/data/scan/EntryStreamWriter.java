@@ -49,7 +49,7 @@ public final class EntryStreamWriter {
 
   /**
    * Sends what {@code scan} selects in {@code view}, at most {@code limit} entries; for a HEAD only
-   * the headers. A failure before the first line leaves the answer unsent. Throws {@link
+   * the headers. A failure before the first line leaves the response unsent. Throws {@link
    * UncheckedIOException} where the client is gone.
    */
   void write(
@@ -95,7 +95,7 @@ public final class EntryStreamWriter {
   }
 
   /**
-   * The result of one turn on a pool.
+   * The result of one task of a pool.
    *
    * @param lines the lines of its entries
    * @param entries the number of entries

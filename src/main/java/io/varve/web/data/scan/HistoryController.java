@@ -247,7 +247,7 @@ final class HistoryController {
           List<WriteJson> operations,
       @Schema(
               description =
-                  "True if the commit has more operations than an answer may contain; otherwise"
+                  "True if the commit has more operations than a response may contain; otherwise"
                       + " omitted.",
               example = "true")
           @Nullable Boolean more)

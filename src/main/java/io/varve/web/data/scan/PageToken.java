@@ -6,7 +6,7 @@ import io.varve.model.StoreId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place where a paged scan continues.
+ * The position where a paged scan continues.
  *
  * @param storeId the store that was read
  * @param revision the revision that all pages show

@@ -101,13 +101,14 @@ public final class PageTokenCodec {
       return new PageToken(
           storeId, revision, scope, reverse, whole, rest, keysOnly, limit, readTimeMs);
     } catch (IOException e) {
-      throw new UncheckedIOException("a token with our signature is ours", e);
+      throw new UncheckedIOException(
+          "Cannot decode a page token although its signature is valid.", e);
     }
   }
 
   private static StoreException invalid() {
     return StoreErrors.invalidPageToken(
-        "This page token belongs to another store or another caller. Begin again without one.");
+        "This page token belongs to another store or another caller. Restart the scan without it.");
   }
 
   private byte[] mac(String owner, byte[] content) {
@@ -120,7 +121,7 @@ public final class PageTokenCodec {
       mac.update(whose);
       return mac.doFinal(content);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+      throw new IllegalStateException("This JVM lacks the required algorithm " + ALGORITHM, e);
     }
   }
 

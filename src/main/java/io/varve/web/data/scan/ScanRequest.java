@@ -55,7 +55,7 @@ public record ScanRequest(
       QueryParameters query, PageToken token, StoreId storeId, String scope) {
     if (!token.storeId().equals(storeId)) {
       throw StoreErrors.invalidPageToken(
-          "This page token is from before a restore. Begin again without one.");
+          "This page token is from before a restore. Restart the scan without it.");
     }
     if (!token.scope().equals(scope)) {
       throw StoreErrors.invalidPageToken(

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A client that reads nothing before it has sent everything, and for longer than the server waits
- * for one that takes nothing of its answer.
+ * for one that takes nothing of its response.
  */
 @VarveServer
 @TestPropertySource(
@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class BulkDuplexIT {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
-  /** They, and the lines of the answer, are more than all buffers between the two ends hold. */
+  /** They, and the lines of the response, are more than all buffers between the two ends hold. */
   private static final int LINES = 120_000;
 
   private static final String VALUE = "x".repeat(200);

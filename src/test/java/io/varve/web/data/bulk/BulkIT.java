@@ -55,7 +55,7 @@ final class BulkIT {
     return api.send("POST", "/v1/bulk", body, NDJSON);
   }
 
-  /** The answer without its measurements, which must be there. */
+  /** The response without its measurements, which must be there. */
   private static String withoutRates(Response response) {
     return response
         .body()
@@ -309,8 +309,8 @@ final class BulkIT {
             406,
             "NOT_ACCEPTABLE",
             "No acceptable representation",
-            "The answer is application/problem+json or application/x-ndjson, which Accept does not"
-                + " allow.",
+            "The response is application/problem+json or application/x-ndjson, which Accept does"
+                + " not allow.",
             "/v1/bulk"));
   }
 
@@ -351,7 +351,7 @@ final class BulkIT {
 
   /** A client hears of a chunk although it has not sent the next line. */
   @Test
-  void chunk_isToldAtOnce() throws IOException {
+  void chunk_isReportedAtOnce() throws IOException {
     try (Socket socket = open("Transfer-Encoding: chunked")) {
       BufferedReader in = reader(socket);
       sendChunk(socket, put("live/1"));
@@ -366,7 +366,7 @@ final class BulkIT {
   }
 
   @Test
-  void expectContinue_isAnswered() throws IOException {
+  void expectContinue_gets100() throws IOException {
     try (Socket socket = open("Expect: 100-continue\r\nTransfer-Encoding: chunked")) {
       BufferedReader in = reader(socket);
       skipTo(in, "HTTP/1.1 100");

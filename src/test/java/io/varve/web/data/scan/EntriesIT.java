@@ -160,7 +160,8 @@ final class EntriesIT {
             400,
             "INVALID_PAGE_TOKEN",
             "Invalid page token",
-            "This page token belongs to another store or another caller. Begin again without one.",
+            "This page token belongs to another store or another caller. Restart the scan without"
+                + " it.",
             "/v1/entries"));
   }
 

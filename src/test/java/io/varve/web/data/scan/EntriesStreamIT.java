@@ -156,7 +156,7 @@ final class EntriesStreamIT {
   }
 
   @Test
-  void stream_goesOnFromAPage() {
+  void stream_resumesFromAPage() {
     write("page/", 5, "v");
     Response page = api.get("/v1/entries?prefix=page/&limit=2");
     api.put("/v1/kv/page/99999", "later");
@@ -208,7 +208,8 @@ final class EntriesStreamIT {
             406,
             "NOT_ACCEPTABLE",
             "No acceptable representation",
-            "The answer is application/json or application/x-ndjson, which Accept does not allow.",
+            "The response is application/json or application/x-ndjson, which Accept does not"
+                + " allow.",
             "/v1/entries"));
   }
 
@@ -318,7 +319,7 @@ final class EntriesStreamIT {
   }
 
   @Test
-  void latePage_isToldWhatToDo() {
+  void latePage_getsARemedy() {
     write("late/", 3, "old");
     String token =
         api.get("/v1/entries?prefix=late/&limit=1").json().get("nextPageToken").asString();

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
-/** Values that are left out count nowhere; twelve of 2 MiB are more than any answer may have. */
+/** Values that are left out count nowhere; twelve of 2 MiB are more than any response may have. */
 @VarveServer
 final class KeysOnlyIT {
   private static final int KEYS = 12;

@@ -136,7 +136,7 @@ public final class TestFaults {
     stream.write(new FailingSecondStep(), scan, Long.MAX_VALUE, request, response);
   }
 
-  /** A long answer that fails before any of it is sent. */
+  /** A long response that fails before any of it is sent. */
   @GetMapping("/test/unfinished")
   void unfinished(HttpServletResponse response) throws IOException {
     response.setContentType("application/json");
