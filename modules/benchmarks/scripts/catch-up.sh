@@ -44,7 +44,7 @@ main() {
   done
   for i in 1 2 3; do start_node "$i" 1 2 3; done
   start_node 4 1 2 4
-  await "${pids[n1]}" "$work/n1.log" grep -q "has all of its members" "$work/n1.log"
+  await "${pids[n1]}" "$work/n1.log" grep -q "The bootstrap of the cluster is complete" "$work/n1.log"
   curl -s --json '{"to":"n1"}' "${urls[n1]}/v1/admin/cluster/transfer" > /dev/null
   padding=$(printf '%0190d' 0)
   seq "$entries" | sed "s|.*|{\"put\":{\"key\":\"data/&\",\"value\":\"$padding\"}}|" \
@@ -62,7 +62,7 @@ main() {
   wait "$measuring"
   measure after 2 --skip-load
   measure after 2 --skip-load
-  grep "goes on with a copy" "$work/n4.log" | tail -n 1
+  grep "installs a snapshot from the leader" "$work/n4.log" | tail -n 1
   cut -d, -f1,2,6,11,13 "$work/results.csv"
 }
 

@@ -35,7 +35,7 @@ start_varve_cluster() {
     PORT=${http[i]} start_varve "varve3-$i" "$jar" --varve.cluster.enabled=true \
       --varve.cluster.node-id="n$i" --varve.cluster.members="$members"
   done
-  await "${pids[varve3-1]}" "$work/varve3-1.log" grep -q "has all of its members" "$work/varve3-1.log"
+  await "${pids[varve3-1]}" "$work/varve3-1.log" grep -q "The bootstrap of the cluster is complete" "$work/varve3-1.log"
 }
 
 start_etcd_cluster() {

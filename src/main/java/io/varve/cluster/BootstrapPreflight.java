@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks whether a single store could begin a cluster with the other nodes of its settings. */
+/** Checks whether a single store could bootstrap a cluster with the other nodes of its settings. */
 final class BootstrapPreflight {
   private static final Logger log = LoggerFactory.getLogger(BootstrapPreflight.class);
 
@@ -29,7 +29,8 @@ final class BootstrapPreflight {
     Handshake own = Handshake.outsideOfCluster(settings);
     List<String> obstacles = new ArrayList<>();
     if (!settings.listed().getFirst().id().equals(settings.nodeId())) {
-      obstacles.add("Only the first member begins a cluster: list " + settings.nodeId() + " first");
+      obstacles.add(
+          "Only the first member bootstraps a cluster: list " + settings.nodeId() + " first");
     }
     for (Member other : settings.listed()) {
       if (other.id().equals(settings.nodeId())) {
@@ -40,9 +41,10 @@ final class BootstrapPreflight {
         if (handshake.clusterName().equals(settings.clusterName())
             && handshake.state() == MemberState.LEADER) {
           log.error(
-              "Node {} leads a cluster that lacks this store. This store stops serving, and keeps"
-                  + " its data",
-              other.id());
+              "Node {} leads a cluster that does not include this store. This store stops serving,"
+                  + " so that clients do not see two stores; its data is retained. If the cluster"
+                  + " has the right data, restart this node with an empty data directory",
+              other.describe());
           return null;
         }
         String incompatibility =
@@ -50,8 +52,10 @@ final class BootstrapPreflight {
         if (incompatibility != null) {
           obstacles.add(incompatibility);
         }
-      } catch (IOException _) {
-        obstacles.add("Node " + other.id() + " does not respond");
+      } catch (IOException e) {
+        obstacles.add(
+            "Cannot reach node %s (%s). Start it, or remove it from the members file"
+                .formatted(other.describe(), e.getMessage()));
       }
     }
     return obstacles.isEmpty() ? null : obstacles.getFirst();
@@ -60,6 +64,6 @@ final class BootstrapPreflight {
   private static String otherData(Member node) {
     return ("Node %s has the data of another cluster. If that is not needed, start the node with an"
             + " empty data directory; on Kubernetes, delete its claim and its pod")
-        .formatted(node.id());
+        .formatted(node.describe());
   }
 }

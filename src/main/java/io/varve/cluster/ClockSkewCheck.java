@@ -41,7 +41,7 @@ final class ClockSkewCheck {
 
   /** Asks another node for the time. */
   interface PeerClocks {
-    /** Returns its {@link Handshake#aheadMs}. Throws if it does not answer within seconds. */
+    /** Returns its {@link Handshake#aheadMs}. Throws if it does not respond within seconds. */
     long aheadMs(Member node) throws IOException;
   }
 
@@ -109,8 +109,10 @@ final class ClockSkewCheck {
     if (isSkewed && !wasWrong) {
       log.warn(
           "The clock of this node is more than 10 s away from those of other nodes, which are ahead"
-              + " by {} ms, so it does not lead. Synchronize the system clocks, as with NTP",
-          aheadMs);
+              + " by {} ms. Node {} cannot be the leader until a majority agrees with its clock."
+              + " Synchronize the system clocks with NTP",
+          aheadMs,
+          nodeId);
     }
   }
 
@@ -137,7 +139,7 @@ final class ClockSkewCheck {
     try {
       response = Optional.of(clocks.aheadMs(other));
     } catch (IOException e) {
-      log.debug("Node {} does not tell its time", other.id(), e);
+      log.debug("Cannot read the clock of node {}", other.describe(), e);
     } finally {
       responses.add(response);
     }

@@ -25,17 +25,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Begins a cluster, and makes nodes members of it. */
+/** Bootstraps a cluster, and adds and removes its members. */
 final class ClusterBootstrap {
   /*
-   * The first of the members in the settings begins the cluster, alone and with the store that it
-   * has, and then takes the others in, one after the other. Each gets a copy of the store first. So
+   * The first of the members in the settings bootstraps the cluster, alone and with the store that it
+   * has, and then adds the others, one after the other. Each gets a snapshot of the store first. So
    * the store of a cluster has one origin, and a store that has run alone becomes a cluster in the same
    * way.
    *
    * A member that has lost its disk looks like one that was never there. If it could vote, the
-   * cluster might lose writes that it has acknowledged. So a node without a cluster never begins one
-   * unless all others answer that they have none either, and it never makes itself a member: it
+   * cluster might lose writes that it has acknowledged. So a node without a cluster never bootstraps one unless all others respond that they have none either, and it never makes itself a member: it
    * waits until it is made one.
    *
    * Ratis takes the whole list of members with each change. So changes are made under the lock of
@@ -44,14 +43,17 @@ final class ClusterBootstrap {
   private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
 
   /**
-   * The file that exists while this node has begun the cluster, and not all members are in it yet.
+   * The file that exists while this node has bootstrapped the cluster, and not all members are in
+   * it yet.
    */
   private static final String FORMING_FILE = "FORMING";
 
   /** The file with {@link #inCluster}. */
   private static final String AWAITED_FILE = "AWAITED";
 
-  /** A node that waits for long greets the others less often: each handshake is a handshake. */
+  /**
+   * A node that waits for long contacts the others less often: each attempt opens a new connection.
+   */
   private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final ClusterSettings settings;
@@ -79,7 +81,7 @@ final class ClusterBootstrap {
     this.formingFile = settings.directory().resolve(FORMING_FILE);
   }
 
-  /** Whether this node has begun the cluster, and not all of its members are in it yet. */
+  /** Whether this node has bootstrapped the cluster, and not all of its members are in it yet. */
   static boolean isUnfinished(ClusterSettings settings) {
     return Files.exists(settings.directory().resolve(FORMING_FILE));
   }
@@ -116,33 +118,40 @@ final class ClusterBootstrap {
         nextAttemptNanos = now + Math.min((now - createdNanos) / 10, MAX_PAUSE_NANOS);
       }
     } else if (isFirstEntryLost()) {
-      node.removeRaftGroup(); // and begin it anew
+      node.removeRaftGroup(); // and bootstrap it again
     }
   }
 
-  /** Begins the cluster if this node is the first member, and all others answer and fit. */
+  /**
+   * Bootstraps the cluster if this node is the first member, and all others respond and are
+   * compatible.
+   */
   private void tryBootstrap() {
     boolean isFirst = settings.listed().getFirst().id().equals(settings.nodeId());
-    // All are greeted in any case: they learn the address of this node from that.
+    // All are contacted in any case: they learn the address of this node from that.
     List<String> obstacles =
         otherNodes().stream()
             .map(other -> obstacle(other, isFirst))
             .filter(Objects::nonNull)
             .toList();
     if (node.division() != null) {
-      return; // a leader has begun to add this node meanwhile
+      return; // a leader has started to add this node meanwhile
     }
     rememberCluster();
     if (!obstacles.isEmpty()) {
-      logOnce(obstacles.getFirst());
+      logOnce(
+          "Node "
+              + settings.nodeId()
+              + " is waiting to join or bootstrap a cluster. "
+              + obstacles.getFirst());
     } else if (!isFirst) {
-      logOnce("This node is in no cluster yet, and waits until it is made a member");
+      logOnce(
+          "Node %s is not a member of a cluster yet, and waits until the leader adds it"
+              .formatted(settings.nodeId()));
     } else if (!inCluster.isEmpty()) {
       logOnce(
-          "This node has no cluster, and node "
-              + inCluster.getFirst()
-              + " has. If this node has lost its disk, the leader must add it again. If its store"
-              + " is the right one, empty the data directories of the others");
+          "Node %s does not bootstrap a cluster, because node %s already belongs to one. If this node has lost its disk, the leader must add it again. If its store is the right one, empty the data directories of the other nodes"
+              .formatted(settings.nodeId(), inCluster.getFirst()));
     } else {
       bootstrap();
     }
@@ -159,9 +168,10 @@ final class ClusterBootstrap {
       }
       return incompatibility;
     } catch (IOException e) {
-      log.debug("Node {} does not answer", other.id(), e);
+      log.debug("Cannot reach node {}", other.describe(), e);
       return isFirst
-          ? "The cluster begins when all of its members answer; node " + other.id() + " does not"
+          ? "Cannot reach node %s (%s), and bootstrapping needs all members. Start that node, or check its address; retrying"
+              .formatted(other.describe(), e.getMessage())
           : null;
     }
   }
@@ -173,16 +183,16 @@ final class ClusterBootstrap {
         Files.createFile(formingFile);
       }
     } catch (IOException e) {
-      throw StoreErrors.io("begin the cluster", String.valueOf(e.getMessage()), e);
+      throw StoreErrors.io("bootstrap the cluster", String.valueOf(e.getMessage()), e);
     }
     store.position().resetForBootstrap();
     node.bootstrap();
-    log.info("This node has begun the cluster {}", settings.clusterName());
+    log.info("Node {} has bootstrapped the cluster {}", settings.nodeId(), settings.clusterName());
   }
 
   /**
-   * Whether the cluster was begun here and its first entry, which has this node as a member, did
-   * not reach the disk: the cluster has no members, and can never decide anything.
+   * Whether the cluster was bootstrapped here and its first entry, which has this node as a member,
+   * did not reach the disk: the cluster has no members, and can never commit anything.
    */
   private boolean isFirstEntryLost() {
     return Files.exists(formingFile) && node.hasEmptyConfiguration();
@@ -199,7 +209,9 @@ final class ClusterBootstrap {
     }
   }
 
-  /** Adds the next member of the settings, if this node has begun the cluster. Thread-safe. */
+  /**
+   * Adds the next member of the settings, if this node has bootstrapped the cluster. Thread-safe.
+   */
   void continueBootstrap() {
     if (Files.exists(formingFile)) {
       addNextOrFinish();
@@ -207,14 +219,15 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Throws {@code STORE_UNAVAILABLE} unless the forming is over or can be ended now. Until then
-   * this node has priority, and no other can lead.
+   * Throws {@code STORE_UNAVAILABLE} unless the bootstrap is complete or can be completed now.
+   * Until then this node has priority, and no other can lead.
    */
   void requireFinished() {
     continueBootstrap();
     if (Files.exists(formingFile)) {
       throw StoreErrors.unavailable(
-          "The cluster is still taking in its first members. Try again when it has them all.");
+          "The cluster is still adding its initial members. Try again when all of them have"
+              + " joined.");
     }
   }
 
@@ -237,9 +250,10 @@ final class ClusterBootstrap {
     try {
       Files.delete(formingFile);
     } catch (IOException e) {
-      throw StoreErrors.io("end the forming of the cluster", String.valueOf(e.getMessage()), e);
+      throw StoreErrors.io(
+          "complete the bootstrap of the cluster", String.valueOf(e.getMessage()), e);
     }
-    log.info("The cluster has all of its members: {}", here);
+    log.info("The bootstrap of the cluster is complete; its members are {}", here);
   }
 
   /**
@@ -252,7 +266,10 @@ final class ClusterBootstrap {
     try {
       handshake = peerClient.handshake(member);
     } catch (IOException e) {
-      throw cannotJoin(member, String.valueOf(e.getMessage()));
+      throw cannotJoin(
+          member,
+          "cannot reach node %s (%s). Start it, or check its address"
+              .formatted(member.describe(), e.getMessage()));
     }
     String incompatibility = handshake.incompatibility(member, node.handshake());
     if (incompatibility != null) {
@@ -274,7 +291,7 @@ final class ClusterBootstrap {
     var _ = store.position().flushAndPersist();
     members.add(joining);
     node.setMembers(members);
-    log.info("Node {} is a member of the cluster", member.id());
+    log.info("Added node {} to the cluster", member.describe());
   }
 
   /** Removes members in one step; this node must lead. Throws {@code NOT_FOUND}. Thread-safe. */
@@ -284,11 +301,13 @@ final class ClusterBootstrap {
       throw noSuchMember();
     }
     node.setMembers(rest);
-    ids.forEach(id -> log.info("Node {} is no member of the cluster any more", id));
+    ids.forEach(id -> log.info("Removed node {} from the cluster", id));
   }
 
   static StoreException noSuchMember() {
-    return StoreErrors.of(ErrorCode.NOT_FOUND, "The cluster has no such member.");
+    return StoreErrors.of(
+        ErrorCode.NOT_FOUND,
+        "The cluster has no member with this id. GET /v1/cluster lists the members.");
   }
 
   private static boolean isSame(RaftPeer one, RaftPeer other) {

@@ -38,9 +38,9 @@ final class ClusterMonitor {
   private static final long LONG_AGO_NANOS = Duration.ofDays(1).toNanos();
 
   /**
-   * How far the cluster had decided at a moment.
+   * The commit index of the cluster at a moment.
    *
-   * @param index the last entry that it had decided
+   * @param index the last committed entry
    * @param nanos the moment, by {@link System#nanoTime}
    */
   private record CommitPoint(long index, long nanos) {}
@@ -84,8 +84,8 @@ final class ClusterMonitor {
   }
 
   /**
-   * Returns the last decision that the leader has reported. The log here does not know of entries
-   * that it could not take in.
+   * Returns the last commit index that the leader has reported. The log here does not know of
+   * entries that it could not append.
    */
   private CommitPoint leaderCommit(RaftServer.Division division) {
     long index =
@@ -150,7 +150,7 @@ final class ClusterMonitor {
     return lagMs() <= settings.electionTimeout().plusSeconds(1).toMillis();
   }
 
-  /** Whether the leader runs a version that tells no state, and gives no read index. */
+  /** Whether the leader runs a version that reports no state, and gives no read index. */
   boolean isLeaderOlder() {
     RaftServer.Division division = node.division();
     RaftPeerId id = division == null ? null : division.getInfo().getLeaderId();
@@ -159,7 +159,7 @@ final class ClusterMonitor {
     return handshake != null && handshake.state() == null;
   }
 
-  /** The oldest revision that a follower in service reads, or may begin to read. */
+  /** The oldest revision that a follower in service reads, or may start to read. */
   long oldestReadOfFollowers() {
     return peers.handshakes().stream()
         .filter(handshake -> handshake.state() == MemberState.FOLLOWER)
@@ -185,19 +185,19 @@ final class ClusterMonitor {
 
   private List<MemberStatus> members(RaftServer.Division division) {
     Map<String, Long> silentMs = silentMsById(division.getInfo().getRoleInfoProto());
-    Map<String, Long> confirmed = new HashMap<>();
+    Map<String, Long> commitIndexes = new HashMap<>();
     if (store.isLeading()) {
       for (CommitInfoProto each : division.getCommitInfos()) {
-        confirmed.put(idOf(each.getServer()), each.getCommitIndex());
+        commitIndexes.put(idOf(each.getServer()), each.getCommitIndex());
       }
     }
-    long decided = division.getRaftLog().getLastCommittedIndex();
+    long committed = division.getRaftLog().getLastCommittedIndex();
     return node.members().stream()
         .map(
             peer -> {
               Member member = Member.of(peer);
-              Long index = confirmed.get(member.id());
-              Long missing = index == null ? null : Math.max(0, decided - index);
+              Long index = commitIndexes.get(member.id());
+              Long missing = index == null ? null : Math.max(0, committed - index);
               PeerConnection other = peers.get(peer.getId());
               return new MemberStatus(
                   member,

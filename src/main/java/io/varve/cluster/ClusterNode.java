@@ -94,7 +94,7 @@ public final class ClusterNode implements AutoCloseable {
 
   /**
    * A member that is not started; {@code store} is the replication with which the store is opened.
-   * {@code isDiskFull} tells whether the store refuses all writes for lack of space.
+   * {@code isDiskFull} tells whether the store refuses all writes for lack of disk space.
    */
   public ClusterNode(
       ClusterSettings settings,
@@ -110,7 +110,7 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Joins the cluster with a store that is open, or begins one. Called once. Throws {@code
+   * Joins the cluster with a store that is open, or bootstraps one. Called once. Throws {@code
    * STORE_UNAVAILABLE} if another process runs as this node, or its disk does not fit the cluster,
    * and {@code STORAGE_IO} if the disk fails.
    */
@@ -183,9 +183,9 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   private String duplicateIdMessage() {
-    return "Another process runs as this node, and answers in its place: "
-        + settings.self()
-        + ". Give each node an id of its own (varve.cluster.node-id), and each disk to one node.";
+    return ("Another process already runs as node %s. Give each node its own id"
+            + " (varve.cluster.node-id), and each disk to one node only.")
+        .formatted(settings.self().describe());
   }
 
   private RaftStateMachine newStateMachine() {
@@ -215,7 +215,7 @@ public final class ClusterNode implements AutoCloseable {
   private Running running() {
     Running now = running;
     if (now == null) {
-      throw StoreErrors.unavailable("This node has not joined its cluster yet.");
+      throw StoreErrors.unavailable("This node has not joined its cluster yet. Try again later.");
     }
     return now;
   }
@@ -242,16 +242,35 @@ public final class ClusterNode implements AutoCloseable {
     } catch (RuntimeException e) {
       String problem = String.valueOf(e.getMessage());
       if (!problem.equals(lastProblem)) {
-        log.warn("The cluster is not as it should be, which is tried again until it is", e);
+        log.warn(
+            "Node {} (state {}) cannot {}, and keeps retrying. {}",
+            nodeId(),
+            state(),
+            taskOf(state()),
+            problem,
+            e);
         lastProblem = problem;
       }
     }
   }
 
+  /** Names what {@link #tick} does in a state, for the log. */
+  private static String taskOf(MemberState state) {
+    return switch (state) {
+      case DUPLICATE -> "stop its Raft server";
+      case FAILED, STARTING -> "restart its Raft server";
+      case JOINING -> "join or bootstrap the cluster";
+      case ELECTED, REPAIRING -> "transfer leadership";
+      case LEADER, CANDIDATE, FOLLOWER, LAGGING, DISK_FULL, REMOVED, STALLED, CLOSED ->
+          "complete a task of the leader";
+    };
+  }
+
   /** Leaves the cluster until the next start: two processes with one id could vote twice. */
   private void leave(LocalRaftServer node) {
     if (!node.isStopped()) {
-      log.error("{} This one is in no cluster until it is started again", duplicateIdMessage());
+      log.error(
+          "{} This process stays out of the cluster until it is restarted", duplicateIdMessage());
       node.close();
     }
   }
@@ -261,7 +280,9 @@ public final class ClusterNode implements AutoCloseable {
     if (System.nanoTime() - rejoinedNanos >= REJOIN_INTERVAL_NANOS && !now.node.isStopping()) {
       if (!now.selfCheck.isRemoved()) {
         log.warn(
-            "This node could not go on in its cluster, and joins it again: see the lines above");
+            "The Raft server of node {} has failed, and is restarted to rejoin the cluster. The"
+                + " cause is a disk or store error logged above, or a long pause of the process",
+            nodeId());
       }
       rejoinedNanos = System.nanoTime();
       store.position().rewind();
@@ -273,10 +294,14 @@ public final class ClusterNode implements AutoCloseable {
     }
   }
 
-  /** Transfers the lead if this node was elected, but its store still takes no writes. */
+  /** Transfers leadership if this node was elected, but its store still takes no writes. */
   private void transferIfNotWritable(Running now) {
     if (lifecycle.hasBeen(MemberState.ELECTED, ELECTED_TIMEOUT) && !isLeader()) {
-      log.warn("The store here takes no writes, so another node should lead the cluster");
+      log.warn(
+          "Node {} was elected, but does not accept writes after {} ms; transferring leadership to"
+              + " another node. Check the state of its store and its clock",
+          nodeId(),
+          ELECTED_TIMEOUT.toMillis());
       now.transfer.toAny();
     }
   }
@@ -297,7 +322,10 @@ public final class ClusterNode implements AutoCloseable {
     if (now.selfCheck.isClockSkewed()) {
       now.transfer.toAny();
     } else if (isDiskFull.getAsBoolean() && now.transfer.hasSuccessor()) {
-      log.warn("The disk of this node is full, so a node that has room takes the lead");
+      log.warn(
+          "The disk of node {} is full; transferring leadership to another node. Free disk space,"
+              + " or enlarge the volume",
+          nodeId());
       now.transfer.toAny();
     } else {
       now.bootstrap.continueBootstrap();
@@ -307,12 +335,19 @@ public final class ClusterNode implements AutoCloseable {
 
   private void becomeLeader(long term, BooleanSupplier isElected) {
     if (running != null && !running().selfCheck.mayLead()) {
-      return; // it hands over before long
+      return; // the next ticks transfer leadership
     }
     try {
       store.lead(new RaftCommitLog.Leadership(term, this::propose), isElected);
     } catch (StoreException e) {
-      log.warn("The store here cannot lead the cluster", e); // it hands over before long
+      // The next ticks transfer leadership.
+      log.warn(
+          "Node {} was elected in term {}, but its store cannot accept writes; another node will"
+              + " take over. {}",
+          nodeId(),
+          term,
+          e.getMessage(),
+          e);
       if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
         fail(); // it gets the entries again
       }
@@ -327,7 +362,7 @@ public final class ClusterNode implements AutoCloseable {
             .whenComplete(
                 (reply, error) -> {
                   if (reply == null || !reply.isSuccess()) {
-                    log.debug("A proposal was refused", error);
+                    log.debug("Ratis has refused a proposal; this node steps down", error);
                     store.proposalFailed(proposal.log()); // it is unknown which members have it
                   }
                 });
@@ -378,12 +413,12 @@ public final class ClusterNode implements AutoCloseable {
     return now == null ? 0 : now.stateMonitor.stalls();
   }
 
-  /** Whether the store differs or is damaged, and has not been replaced yet. */
+  /** Whether the store differs or is corrupt, and has not been replaced yet. */
   public boolean needsRepair() {
     return store.quarantine().needsRepair();
   }
 
-  /** How often this node has begun to replace a store that differed or was damaged. */
+  /** How often this node has started to replace a store that differed or was corrupt. */
   public long repairs() {
     return store.quarantine().count();
   }
@@ -395,7 +430,7 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Compares the stores of all members; those that differ from the majority begin their repair.
+   * Compares the stores of all members; those that differ from the majority start their repair.
    * Works on any member. Throws {@code STORE_UNAVAILABLE} if this node is in no cluster yet.
    */
   public DigestComparison compareStores() {
@@ -454,14 +489,14 @@ public final class ClusterNode implements AutoCloseable {
         .transfer
         .hasResponsiveMajorityWithout(id)) { // it could neither be made nor taken back
       throw StoreErrors.unavailable(
-          "Most of the nodes that would be left do not answer, so no write could be confirmed any"
-              + " more. Start them first.");
+          "Cannot remove node %s: most of the remaining members do not respond, so the cluster could commit no writes. Start them first."
+              .formatted(id));
     }
     running().bootstrap.remove(List.of(id));
   }
 
   /**
-   * Transfers the lead to the node {@code to}, or to one of the cluster's choice if it is null.
+   * Transfers leadership to the node {@code to}, or to one of the cluster's choice if it is null.
    * Throws {@code NOT_FOUND}, and {@code STORE_UNAVAILABLE} if that node cannot lead at the moment,
    * or as {@link #add} does.
    */
@@ -484,8 +519,8 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   /**
-   * Transfers the lead, if this node has it, before it is stopped. Requests that still arrive here
-   * are sent to the new leader.
+   * Transfers leadership, if this node has it, before it is stopped. Requests that still arrive
+   * here are sent to the new leader.
    */
   public void transferLeadership() {
     if (!isLeader() || running().node.members().size() == 1) {
@@ -494,19 +529,24 @@ public final class ClusterNode implements AutoCloseable {
     try {
       running().transfer.toAny();
     } catch (RuntimeException e) {
-      log.info("No other node could take the lead: {}", e.getMessage());
+      log.info(
+          "Node {} could not transfer leadership; the other nodes elect a leader once it has"
+              + " stopped. {}",
+          nodeId(),
+          e.getMessage());
     }
   }
 
   private void requireLeader() {
     if (!isLeader()) {
-      throw StoreErrors.unavailable("This node does not lead its cluster.");
+      throw StoreErrors.unavailable(
+          "This node is not the leader. Send the request to the leader, or try again.");
     }
   }
 
   /**
-   * Stops taking part in the cluster, after another node has taken the lead if this one has it. The
-   * store is closed afterwards.
+   * Stops taking part in the cluster, after another node has taken over leadership if this one has
+   * it. The store is closed afterwards.
    */
   @Override
   public void close() {

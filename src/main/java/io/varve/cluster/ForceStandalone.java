@@ -39,12 +39,12 @@ public final class ForceStandalone {
    * may have entries that were acknowledged, and that its store lacks. They are applied first, with
    * those whose outcome is unknown to the clients.
    *
-   * The store then forgets its position in the log of the cluster, so it cannot rejoin with commits
+   * The store then forgets its position in the Raft log, so it cannot rejoin with commits
    * that the others lack. Only after that the log is deleted: a crash in between repeats all of it.
    */
   private static final Logger log = LoggerFactory.getLogger(ForceStandalone.class);
 
-  /** The files of a cluster are in {@code GROUP/current}. */
+  /** Ratis stores its files in {@code RAFT_GROUP_ID/current}. */
   private static final int DEPTH = 3;
 
   private final Path directory;
@@ -54,7 +54,7 @@ public final class ForceStandalone {
   private TermIndex last = AppliedIndex.START.entry();
 
   /**
-   * Reads the log of a cluster.
+   * Reads the Raft log of a node.
    *
    * @param directory the directory of the log, see {@link ClusterSettings#directory}
    * @param isForced whether the store may leave a cluster that has other members
@@ -83,7 +83,7 @@ public final class ForceStandalone {
     if (!isLastMember() && !isForced) {
       throw StoreErrors.unavailable(
           "This store belongs to a cluster, and other nodes may have newer writes. Start it with"
-              + " varve.cluster.enabled=true. If the other nodes are lost, or this store shall"
+              + " varve.cluster.enabled=true. If the other nodes are lost, or this store is to"
               + " leave them, start it with varve.recovery.leave-cluster=true.");
     }
   }
@@ -108,7 +108,7 @@ public final class ForceStandalone {
   }
 
   private static RuntimeException cannotRead(IOException e) {
-    return StoreErrors.io("read the log of the cluster", String.valueOf(e.getMessage()), e);
+    return StoreErrors.io("read the Raft log", String.valueOf(e.getMessage()), e);
   }
 
   private void forEachEntry(Consumer<LogEntryProto> action) throws IOException {
@@ -125,8 +125,8 @@ public final class ForceStandalone {
   }
 
   /**
-   * Applies what the log of the cluster has and the store lacks, and deletes that log. A store that
-   * was restored from a checkpoint is in no cluster, and stays as it is.
+   * Applies what the Raft log has and the store lacks, and deletes that log. A store that was
+   * restored from a checkpoint is in no cluster, and stays as it is.
    *
    * @param opening opens the store as a member of a cluster
    * @param acceptsDataLoss whether a store that awaits a repair may leave
@@ -142,8 +142,8 @@ public final class ForceStandalone {
         var _ = store.flush();
         replica.deletePosition();
         log.info(
-            "The store has left its cluster at revision {}. The log of the cluster ended here with"
-                + " entry {} of term {}",
+            "The store has left its cluster at revision {}, and is standalone now. Its Raft log"
+                + " ended with entry {} of term {}",
             replica.applied(),
             last.getIndex(),
             last.getTerm());

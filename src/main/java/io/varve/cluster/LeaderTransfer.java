@@ -17,7 +17,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses the successor of this node as the leader, and hands over to it. Thread-safe. */
+/**
+ * Chooses the successor of this node as the leader, and transfers leadership to it. Thread-safe.
+ */
 final class LeaderTransfer {
   private static final Logger log = LoggerFactory.getLogger(LeaderTransfer.class);
 
@@ -38,7 +40,7 @@ final class LeaderTransfer {
     this.clusterMonitor = watch;
   }
 
-  /** Transfers the lead to a node that can lead at once, or leaves the choice to an election. */
+  /** Transfers leadership to a node that can lead at once, or leaves the choice to an election. */
   void toAny() {
     node.transferLeadership(successor().orElse(null));
   }
@@ -57,18 +59,15 @@ final class LeaderTransfer {
   }
 
   /**
-   * Transfers the lead to the node {@code id}. Throws {@code NOT_FOUND}, and {@code
+   * Transfers leadership to the node {@code id}. Throws {@code NOT_FOUND}, and {@code
    * STORE_UNAVAILABLE} if that node cannot lead at the moment.
    */
   void to(String id) {
     MemberStatus next = status(id).orElseThrow(ClusterBootstrap::noSuchMember);
     if (isFarBehind(next)) {
       throw StoreErrors.unavailable(
-          "Node "
-              + id
-              + " lacks "
-              + next.missingEntries()
-              + " entries. Try again when it has them.");
+          "Node %s is %s Raft entries behind the leader; the limit for a transfer is %s. Try again when it has caught up."
+              .formatted(id, next.missingEntries(), MAX_MISSING_ENTRIES));
     }
     if (isOutOfService(next)) {
       throw StoreErrors.unavailable(
@@ -78,7 +77,7 @@ final class LeaderTransfer {
   }
 
   /**
-   * Ends the lead of a stalled leader, and returns at once. A transfer would wait until the
+   * Ends the leadership of a stalled leader, and returns at once. A transfer would wait until the
    * successor has the entries that are stuck here. So the follower with the longest log is told to
    * start an election instead, before this node can win one with its longer log. Does nothing if
    * the others could not elect a leader without this node.
@@ -121,13 +120,13 @@ final class LeaderTransfer {
     }
   }
 
-  /** Whether most members answer this leader, itself included. */
+  /** Whether most members respond to this leader, itself included. */
   boolean hasResponsiveMajority() {
     List<MemberStatus> members = clusterMonitor.status().members();
     return members.stream().filter(this::isResponsive).count() > members.size() / 2;
   }
 
-  /** Whether most of the members other than {@code id} answer this leader, itself included. */
+  /** Whether most of the members other than {@code id} respond to this leader, itself included. */
   boolean hasResponsiveMajorityWithout(String id) {
     List<MemberStatus> rest =
         clusterMonitor.status().members().stream()

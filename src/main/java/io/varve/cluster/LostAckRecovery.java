@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes followers acknowledge again what they have. Used by one thread, which it never blocks. */
+/**
+ * Recovers from a lost acknowledgment: makes followers acknowledge their entries again. Used by one
+ * thread, which it never blocks.
+ */
 final class LostAckRecovery {
   /*
    * Ratis 3.3.0 learns what a follower has only from the response to an entry, not from heartbeats.

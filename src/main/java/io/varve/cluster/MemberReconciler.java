@@ -91,7 +91,9 @@ final class MemberReconciler implements AutoCloseable {
     if (failures.isEmpty()) {
       warning.clear();
     } else {
-      warning.log("The members differ from the file. " + String.join(" ", failures));
+      warning.log(
+          "Cannot change the members of the cluster to those of the members file yet; retrying. "
+              + String.join(" ", failures));
     }
   }
 

@@ -105,14 +105,14 @@ final class MemberStateMonitor implements AutoCloseable {
     boolean needsFollowers = division != null && waitsForFollowers(division.getRaftLog());
     acknowledgments.check(
         needsFollowers ? pending : null, division != null && division.getInfo().isLeaderReady());
-    // A leader that waits for its last follower is not at fault, and still answers reads.
+    // A leader that waits for its last follower is not at fault, and still serves reads.
     boolean isToBlame = pending != null && (!needsFollowers || transfer.canStepDown());
     Duration limit = wasStalled || !peers.reachesMajority() ? limit().dividedBy(2) : limit();
     if (detector.isStalled(isToBlame ? pending : null, limit)) {
       stall(limit);
     } else if (!wasStalled || hasRecovered(division, pending)) {
       if (lifecycle.enter(role(division)) && wasStalled) {
-        log.info("This node has caught up with its cluster, and serves again");
+        log.info("Node {} has caught up with its cluster, and serves again", settings.nodeId());
       }
     }
   }
@@ -155,8 +155,10 @@ final class MemberStateMonitor implements AutoCloseable {
     if (lifecycle.enter(MemberState.STALLED)) {
       stalls.incrementAndGet();
       log.warn(
-          "The entries of this leader have not committed for {} ms. It steps down if the others can"
-              + " elect another. Check its disk, and whether its network drops large packets",
+          "The entries of the leader {} have not committed for {} ms. It steps down if the other"
+              + " nodes can elect a leader. Check its disk, and whether its network drops large"
+              + " packets",
+          settings.nodeId(),
           limit.toMillis());
     }
     transfer.stepDown();

@@ -16,7 +16,10 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks twice a second whether this node still fits its cluster. Thread-safe. */
+/**
+ * Checks twice a second whether this node was removed, its clock is skewed, or another process has
+ * its id. Thread-safe.
+ */
 final class NodeSelfCheck implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeSelfCheck.class);
 
@@ -103,12 +106,14 @@ final class NodeSelfCheck implements AutoCloseable {
     isJoining = isJoining && !node.isMember();
     pauseOrResumeElections(handshakes);
     checksAsRemoved = !isJoining && removedFor > 0 && removedFor >= most ? checksAsRemoved + 1 : 0;
-    isRemoved =
-        say(
-            isRemoved,
-            checksAsRemoved >= CHECKS_UNTIL_REMOVED,
-            "This node is no member of its cluster any more, and stays out until it is added"
-                + " again");
+    boolean wasRemoved = isRemoved;
+    isRemoved = checksAsRemoved >= CHECKS_UNTIL_REMOVED;
+    if (isRemoved && !wasRemoved) {
+      log.warn(
+          "Node {} is no longer a member of its cluster, and gets no more writes. Stop it, or add"
+              + " it again with POST /v1/admin/cluster/members or in the members file",
+          settings.nodeId());
+    }
   }
 
   /**
@@ -116,7 +121,7 @@ final class NodeSelfCheck implements AutoCloseable {
    * member while it is being added again, and its copy of the store would never arrive.
    */
   private void pauseOrResumeElections(List<Handshake> handshakes) {
-    // A node that has just been added may get the lead while its handshakes are still older.
+    // A node that has just been added may become the leader while its handshakes are still older.
     RaftServer.Division division = node.division();
     boolean isFollowing =
         node.isMember() && division != null && division.getInfo().getLeaderId() != null;
@@ -138,15 +143,7 @@ final class NodeSelfCheck implements AutoCloseable {
     }
   }
 
-  /** Logs a problem when it begins; returns whether there is one. */
-  private static boolean say(boolean was, boolean is, String what) {
-    if (is && !was) {
-      log.warn("{}", what);
-    }
-    return is;
-  }
-
-  /** Whether a process other than {@code own} answers as this node, at the address of this one. */
+  /** Whether a process other than {@code own} responds as this node, at the address of this one. */
   static boolean isIdTaken(PeerClient peerClient, ClusterSettings settings, String own) {
     try {
       Handshake there = peerClient.handshake(settings.self());
@@ -154,7 +151,7 @@ final class NodeSelfCheck implements AutoCloseable {
           && there.nodeId().equals(settings.nodeId())
           && !there.process().equals(own);
     } catch (IOException e) {
-      log.debug("This node does not reach itself", e);
+      log.debug("Cannot reach this node at its own address", e);
       return false;
     }
   }

@@ -69,7 +69,7 @@ final class ShutdownQuorumGuard {
   /**
    * Returns once the others have a majority, this node has no cluster to keep alive, or {@code
    * timeout} has passed. The node works as usual meanwhile. A later call returns at once: the node
-   * has begun to stop by then, so the others must not count on it again.
+   * has started to stop by then, so the others must not count on it again.
    */
   void await(Duration timeout) throws InterruptedException {
     if (lifecycle.shutdownPhase() != ShutdownPhase.RUNNING) {
@@ -85,8 +85,8 @@ final class ShutdownQuorumGuard {
   }
 
   private void awaitDispensable(Duration timeout) throws InterruptedException {
-    long beganNanos = System.nanoTime();
-    long neededNanos = beganNanos;
+    long startNanos = System.nanoTime();
+    long neededNanos = startNanos;
     for (boolean isFirst = true; ; isFirst = false) {
       lifecycle.enter(ShutdownPhase.STOPPING);
       Map<RaftPeerId, Handshake> handshakes = handshakeAll(peers.reachable());
@@ -97,18 +97,26 @@ final class ShutdownQuorumGuard {
       if (keepsClusterAlive(handshakes.values())) {
         neededNanos = System.nanoTime();
       } else if (hasPassed(giveUpTime(), neededNanos)) {
-        log.info("This node stops: it was removed, the cluster has no leader, or all nodes stop");
+        log.info(
+            "Node {} stops without waiting for a majority: it was removed, the cluster has no"
+                + " leader, or all nodes are stopping",
+            settings.nodeId());
         return;
       }
-      if (hasPassed(timeout, beganNanos)) {
+      if (hasPassed(timeout, startNanos)) {
         log.warn(
-            "This node stops after {} s, and the cluster loses its majority", timeout.toSeconds());
+            "Node {} stops after waiting {} s (varve.cluster.stop-timeout), and the cluster loses"
+                + " its majority. Writes fail until more members are running",
+            settings.nodeId(),
+            timeout.toSeconds());
         return;
       }
       if (isFirst) {
         log.warn(
-            "The cluster would have no majority without this node. It stops when more members are"
-                + " ready, or in {} s (varve.cluster.stop-timeout)",
+            "The cluster would have no majority without this node. Node {} delays its shutdown"
+                + " until more members are ready, for at most {} s (varve.cluster.stop-timeout)."
+                + " Start the members that are down",
+            settings.nodeId(),
             timeout.toSeconds());
       }
       transferLeadership(handshakes.values());
@@ -132,7 +140,7 @@ final class ShutdownQuorumGuard {
         Handshake handshake = peerClient.handshake(member);
         handshakes.put(handshake.peerId(), handshake);
       } catch (IOException e) {
-        log.debug("Node {} does not respond", member.id(), e);
+        log.debug("Cannot reach node {}", member.describe(), e);
       }
     }
     return handshakes;
@@ -198,7 +206,7 @@ final class ShutdownQuorumGuard {
             .ifPresent(member -> transfer.to(member.nodeId()));
       }
     } catch (RuntimeException e) {
-      log.debug("No other node has taken the lead", e);
+      log.debug("Cannot transfer leadership before the shutdown", e);
     }
   }
 }

@@ -102,7 +102,9 @@ public final class StandaloneMode {
           return;
         }
         if (!obstacle.equals(logged)) {
-          log.warn("This store cannot begin a cluster yet, and serves alone. {}", obstacle);
+          log.warn(
+              "This store cannot bootstrap a cluster yet, and keeps serving standalone. {}",
+              obstacle);
           logged = obstacle;
         }
       }

@@ -78,7 +78,7 @@ final class JobsConfiguration {
   }
 
   @Bean
-  WriteMonitor writeWatch(
+  WriteMonitor writeMonitor(
       StoreManager sessions,
       WriteAdmission admission,
       StoreProperties store,
@@ -122,7 +122,7 @@ final class JobsConfiguration {
   }
 
   @Bean
-  JobRunner<WriteMonitorStats> watchRunner(WriteMonitor watch, JobListener listener) {
+  JobRunner<WriteMonitorStats> monitorRunner(WriteMonitor watch, JobListener listener) {
     return new JobRunner<>(watch, System::nanoTime, listener);
   }
 
@@ -141,9 +141,9 @@ final class JobsConfiguration {
     return scheduler("varve-expire-");
   }
 
-  @Bean(name = JobSchedules.WATCH_SCHEDULER, defaultCandidate = false)
-  ThreadPoolTaskScheduler watchScheduler() {
-    return scheduler("varve-watch-");
+  @Bean(name = JobSchedules.MONITOR_SCHEDULER, defaultCandidate = false)
+  ThreadPoolTaskScheduler monitorScheduler() {
+    return scheduler("varve-monitor-");
   }
 
   /** Connects the flush signal to the flush job, once both exist. */

@@ -82,7 +82,7 @@ final class MetricsConfiguration {
             "flush", intervals.flush(),
             "prune", intervals.prune(),
             "expire", intervals.expire(),
-            "monitor", intervals.watch(),
+            "monitor", intervals.monitor(),
             "checkpoint", checkpoint.interval(),
             "scrub", ScrubJob.TICK,
             "compact", Duration.ZERO),

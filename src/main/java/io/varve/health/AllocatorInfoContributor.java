@@ -16,6 +16,8 @@ public final class AllocatorInfoContributor implements InfoContributor {
   private final String allocator;
 
   /**
+   * Creates the contributor.
+   *
    * @param maps the memory map of this process, {@code /proc/self/maps} on Linux; read once, since
    *     an allocator does not change
    */

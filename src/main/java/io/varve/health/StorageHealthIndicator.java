@@ -49,7 +49,7 @@ public final class StorageHealthIndicator implements HealthIndicator {
     } catch (TimeoutException _) {
       return Health.down()
           .withDetail("state", sessions.state().name())
-          .withDetail("reason", "A read takes longer than " + timeout + ": look at the disk.")
+          .withDetail("reason", "A read takes longer than " + timeout + ". Check the disk.")
           .build();
     } catch (ExecutionException e) {
       return Health.down(e).build();
@@ -80,7 +80,7 @@ public final class StorageHealthIndicator implements HealthIndicator {
       var _ = sessions.store().status();
       return null;
     } catch (StoreException e) {
-      // A damaged block must not take all other keys out of service.
+      // A corrupt block must not take all other keys out of service.
       return e.code() == ErrorCode.STORAGE_CORRUPTED ? null : e;
     }
   }

@@ -13,10 +13,10 @@ import org.springframework.boot.health.contributor.HealthContributors;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
 
 /**
- * The health endpoint, which answers a path below a component that does not exist with 404.
+ * The health endpoint, which responds to a path below a component that does not exist with 404.
  *
- * <p>Spring Boot 4.1.2 answers {@code /actuator/health/none/below} with 500: it looks for {@code
- * below} in a component that it has not found. All else is Spring Boot's behavior.
+ * <p>Spring Boot 4.1.2 responds to {@code /actuator/health/none/below} with 500: it looks for
+ * {@code below} in a component that it has not found. All else is Spring Boot's behavior.
  */
 public final class StoreHealthEndpoint extends HealthEndpointWebExtension {
   private final HealthContributorRegistry registry;

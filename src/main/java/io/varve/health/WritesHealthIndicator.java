@@ -10,7 +10,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
  * Reports whether all writes are accepted. Not part of readiness: a read-only store is more useful
- * than none, and a restart does not make room on a disk.
+ * than none, and a restart frees no disk space.
  */
 public final class WritesHealthIndicator implements HealthIndicator {
   private final StoreManager sessions;
@@ -36,7 +36,7 @@ public final class WritesHealthIndicator implements HealthIndicator {
         .withDetail("diskFreeBytes", seen.reading().freeBytes())
         .withDetail("reserveBytes", seen.reserveBytes());
     if (stuck) {
-      health.withDetail("reason", "A write of the log hangs: look at the disk.");
+      health.withDetail("reason", "A write to the commit log hangs. Check the disk.");
     } else if (!sessions.stateReason().isEmpty()) {
       health.withDetail("reason", sessions.stateReason());
     }

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Makes a checkpoint, verifies it, and removes old ones. */
+/** Creates a checkpoint, verifies it, and removes old ones. */
 public final class CheckpointJob implements Job<CheckpointManifest> {
   /** The earliest time after a start at which a checkpoint is created: a start has enough to do. */
   private static final Duration START_DELAY = Duration.ofMinutes(5);
@@ -29,7 +29,7 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
    * A job over these checkpoints.
    *
    * @param keep the number of scheduled checkpoints to keep
-   * @param verify whether each is verified once it is made
+   * @param verify whether each is verified once it is created
    */
   public CheckpointJob(
       CheckpointService checkpoints, int keep, boolean verify, LongSupplier nanoTime) {
@@ -49,7 +49,7 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
     return runOnce(CheckpointOrigin.SCHEDULED);
   }
 
-  /** Makes a checkpoint as {@link #runOnce()} does, but on behalf of {@code origin}. */
+  /** Creates a checkpoint as {@link #runOnce()} does, but on behalf of {@code origin}. */
   public CheckpointManifest runOnce(CheckpointOrigin origin) {
     long started = nanoTime.getAsLong();
     try {

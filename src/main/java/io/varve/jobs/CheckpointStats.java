@@ -5,13 +5,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Totals of the checkpoints made since the start.
+ * Totals of the checkpoints created since the start.
  *
- * @param runs checkpoints that were made and, if asked for, found sound
+ * @param runs checkpoints that were created and, if asked for, found valid
  * @param failures attempts that failed
- * @param last the last one that was made, or null before the first
+ * @param last the last one that was created, or null before the first
  * @param lastDuration time that the last attempt took
- * @param lastError what the last attempt threw, or null if it ended well
+ * @param lastError what the last attempt threw, or null if it succeeded
  */
 public record CheckpointStats(
     long runs,

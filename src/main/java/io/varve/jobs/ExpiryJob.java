@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.function.IntSupplier;
 
 /**
- * Ends whatever has expired: transactions, revisions kept for the next page, outcomes of requests,
- * holds, and keys.
+ * Ends whatever has expired: transactions, snapshots of paged scans, idempotency records, holds,
+ * and keys.
  */
 public final class ExpiryJob implements Job<Integer> {
-  /** How often a run begins again while expired keys are left; each time takes about a second. */
+  /** How often a run starts again while expired keys are left; each time takes about a second. */
   private static final int MAX_ROUNDS = 10;
 
   private final StoreManager sessions;

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes the store's calls for a flush to the flush job. The store is built first, so the job is
- * connected later; a call before that is kept. Thread-safe.
+ * connected later; a call before that is remembered. Thread-safe.
  */
 public final class FlushSignal implements MvccListener {
   private static final Logger log = LoggerFactory.getLogger(FlushSignal.class);
@@ -46,7 +46,7 @@ public final class FlushSignal implements MvccListener {
 
   @Override
   public void becameReadOnly(String reason, Throwable cause) {
-    log.error("The store is read-only and will be opened again. {}", reason, cause);
+    log.error("The store has become read-only, and will be reopened. {}", reason, cause);
   }
 
   @Override
@@ -61,6 +61,6 @@ public final class FlushSignal implements MvccListener {
 
   @Override
   public void reopened(Revision revision) {
-    log.info("The store was opened again at revision {}", revision);
+    log.info("The store was reopened at revision {}", revision);
   }
 }

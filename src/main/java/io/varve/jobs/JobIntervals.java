@@ -3,4 +3,4 @@ package io.varve.jobs;
 import java.time.Duration;
 
 /** The time between two scheduled runs of each job. */
-public record JobIntervals(Duration flush, Duration prune, Duration expire, Duration watch) {}
+public record JobIntervals(Duration flush, Duration prune, Duration expire, Duration monitor) {}

@@ -26,7 +26,7 @@ public final class JobRunner<R> {
   /** Held during a run. One thread may acquire it, and the one that runs the job releases it. */
   private final Semaphore running = new Semaphore(1, true);
 
-  /** Why the last run failed; empty if it did not. Some jobs have a turn each second. */
+  /** Why the last run failed; empty if it did not. Some jobs run each second. */
   private volatile String lastFailure = "";
 
   public JobRunner(Job<R> job, LongSupplier nanoTime, JobListener listener) {
@@ -48,7 +48,7 @@ public final class JobRunner<R> {
     }
   }
 
-  /** Waits for a run under way to end, then runs the job. A failure is only logged. */
+  /** Waits for a run in progress to end, then runs the job. A failure is only logged. */
   public void runNext() {
     runNext(job::runOnce);
   }
@@ -135,13 +135,16 @@ public final class JobRunner<R> {
       String failure =
           code == ErrorCode.STORE_UNAVAILABLE ? String.valueOf(e.getMessage()) : code.name();
       if (code == ErrorCode.SHUTTING_DOWN) {
-        log.info("The {} job does not run any more: the service is stopping.", job.name());
+        log.info("The {} job no longer runs: the service is stopping.", job.name());
       } else if (code.retryable() && code != ErrorCode.STORAGE_IO) {
         if (!failure.equals(lastFailure)) {
-          log.warn("The {} job runs again at its next turn. {}", job.name(), e.getMessage());
+          log.warn(
+              "The {} job could not run, and is retried at its next interval. {}",
+              job.name(),
+              e.getMessage());
         }
       } else if (code == ErrorCode.INTERNAL_ERROR || !failure.equals(lastFailure)) {
-        log.error("The {} job failed; it runs again at its next turn.", job.name(), e);
+        log.error("The {} job failed, and is retried at its next interval.", job.name(), e);
       }
       lastFailure = failure;
     }

@@ -9,7 +9,7 @@ public final class JobSchedules {
   public static final String FLUSH_SCHEDULER = "flushScheduler";
   public static final String PRUNE_SCHEDULER = "pruneScheduler";
   public static final String EXPIRE_SCHEDULER = "expireScheduler";
-  public static final String WATCH_SCHEDULER = "watchScheduler";
+  public static final String MONITOR_SCHEDULER = "monitorScheduler";
 
   /** The scheduler of the checkpoint job, whose timer can be off. */
   public static final String CHECKPOINT_SCHEDULER = "checkpointScheduler";
@@ -17,22 +17,22 @@ public final class JobSchedules {
   private static final String FLUSH_INTERVAL = "#{@jobIntervals.flush().toString()}";
   private static final String PRUNE_INTERVAL = "#{@jobIntervals.prune().toString()}";
   private static final String EXPIRE_INTERVAL = "#{@jobIntervals.expire().toString()}";
-  private static final String WATCH_INTERVAL = "#{@jobIntervals.watch().toString()}";
+  private static final String MONITOR_INTERVAL = "#{@jobIntervals.monitor().toString()}";
 
   private final JobRunner<FlushResult> flush;
   private final PruneThenCompactTask prune;
   private final JobRunner<Integer> expire;
-  private final JobRunner<WriteMonitorStats> watch;
+  private final JobRunner<WriteMonitorStats> monitor;
 
   public JobSchedules(
       JobRunner<FlushResult> flush,
       PruneThenCompactTask prune,
       JobRunner<Integer> expire,
-      JobRunner<WriteMonitorStats> watch) {
+      JobRunner<WriteMonitorStats> monitor) {
     this.flush = flush;
     this.prune = prune;
     this.expire = expire;
-    this.watch = watch;
+    this.monitor = monitor;
   }
 
   @Scheduled(
@@ -60,10 +60,10 @@ public final class JobSchedules {
   }
 
   @Scheduled(
-      initialDelayString = WATCH_INTERVAL,
-      fixedDelayString = WATCH_INTERVAL,
-      scheduler = WATCH_SCHEDULER)
-  void watch() {
-    watch.runIfDue();
+      initialDelayString = MONITOR_INTERVAL,
+      fixedDelayString = MONITOR_INTERVAL,
+      scheduler = MONITOR_SCHEDULER)
+  void monitor() {
+    monitor.runIfDue();
   }
 }

@@ -43,7 +43,7 @@ public final class PruneJob implements Job<PruneResult> {
     return run(new PruneRequest(retention, dryRun, budget));
   }
 
-  /** Prunes when space has run out, and trims all of the log that can be trimmed. */
+  /** Prunes when disk space has run out, and trims all of the log that can be trimmed. */
   PruneResult reclaimSpace() {
     return run(PruneRequest.reclaimingSpace(budget));
   }
@@ -61,7 +61,10 @@ public final class PruneJob implements Job<PruneResult> {
     }
   }
 
-  /** Bytes that a compaction may free: of pruned versions, and of removed outcomes and expiries. */
+  /**
+   * Bytes that a compaction may free: of pruned versions, and of removed idempotency records and
+   * expiries.
+   */
   long removedBytes() {
     return stats.work().bytes() + store.get().removedMetaBytes();
   }

@@ -45,7 +45,9 @@ public record PruneThenCompactTask(
         compact.start(compactions, () -> now.compactGarbage(freeBytes.getAsLong()));
       }
     } catch (StoreException | RejectedExecutionException e) {
-      log.debug("A compaction runs already, or the store closes: the next prune tries again", e);
+      log.debug(
+          "A compaction is already running, or the store is closing; retrying after the next prune",
+          e);
     }
   }
 }

@@ -3,10 +3,13 @@ package io.varve.jobs;
 import io.varve.model.Revision;
 import java.time.Duration;
 
-/** Decides when to make room again while an alarm about it lasts. Used by one thread at a time. */
+/**
+ * Decides when to reclaim space again while a disk or quota alarm lasts. Used by one thread at a
+ * time.
+ */
 final class ReclaimBackoff {
   /*
-   * Deletes make room only once they are flushed and pruned, so the next attempt follows soon after
+   * Deletes free space only once they are flushed and pruned, so the next attempt follows soon after
    * a commit. Without commits, versions only become removable with time, and each pause is twice
    * the previous one.
    */
@@ -17,7 +20,7 @@ final class ReclaimBackoff {
   private long lastNanos;
   private long pauseNanos = FIRST_PAUSE_NANOS;
 
-  /** Notes that an alarm has begun or changed, for which room is made at once. */
+  /** Resets the backoff: an alarm has started or changed, so space is reclaimed at once. */
   void reset(Revision visible, long nowNanos) {
     seen = visible;
     lastNanos = nowNanos;

@@ -37,7 +37,7 @@ public final class ScrubJob implements Job<Long> {
    * just written, and waits for the next pass. The position is saved after each run, so a service
    * that restarts often still gets through.
    *
-   * The store itself reacts to damage of the engine's files, see MvccStore.stopIfDamaged, and the
+   * The store itself reacts to corruption of the engine's files, see MvccStore.stopIfDamaged, and the
    * checkpoint service to that of a checkpoint. This job only reports.
    */
 
@@ -56,7 +56,7 @@ public final class ScrubJob implements Job<Long> {
 
   private final Deque<ScrubTask> remaining = new ArrayDeque<>();
 
-  /** The store that {@link #remaining} belongs to; null if no pass is under way. */
+  /** The store that {@link #remaining} belongs to; null if no pass is in progress. */
   private @Nullable MvccStore scrubbed;
 
   /** When the bytes that were read so far are within the rate. */
@@ -72,7 +72,7 @@ public final class ScrubJob implements Job<Long> {
   /**
    * The settings of the scrub.
    *
-   * @param interval the least time between the beginnings of two passes; zero for no scrub
+   * @param interval the least time between the starts of two passes; zero for no scrub
    * @param positionFile where the position is saved
    */
   public record Settings(Duration interval, long bytesPerSecond, Path positionFile) {}
@@ -143,7 +143,7 @@ public final class ScrubJob implements Job<Long> {
     return read;
   }
 
-  /** Begins a pass, or continues one after a start, a reopening or a restore. */
+  /** Starts a pass, or continues one after a start, a reopening or a restore. */
   private void plan(MvccStore store, Instant now) {
     List<ScrubTask> all = new ArrayList<>(store.scrubTasks());
     all.addAll(checkpoints.get());
@@ -172,7 +172,11 @@ public final class ScrubJob implements Job<Long> {
         throw e;
       }
       failed.put(task.file(), store);
-      log.warn("The scrub cannot verify {}: {}", task.file(), StoreErrors.damage(e));
+      log.warn(
+          "The scrub found {} corrupt or unreadable: {} Check the disk; see"
+              + " docs/operate/operations.md for the recovery",
+          task.file(),
+          StoreErrors.damage(e));
       return 0;
     }
   }
@@ -182,7 +186,7 @@ public final class ScrubJob implements Job<Long> {
     return bytes.get();
   }
 
-  /** The number of files of the store that were damaged or unreadable when they were last read. */
+  /** The number of files of the store that were corrupt or unreadable when they were last read. */
   public int failedFiles() {
     return failed.size();
   }

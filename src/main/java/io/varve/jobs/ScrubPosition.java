@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * How far the scrub has come. Its file has one line for each field, and is not synced: a lost
- * position only begins a new pass.
+ * position only starts a new pass.
  *
  * @param started when the last pass began
  * @param ended when the last complete pass ended
@@ -23,7 +23,7 @@ record ScrubPosition(Instant started, Instant ended, String lastFile) {
 
   private static final ScrubPosition NONE = new ScrubPosition(Instant.EPOCH, Instant.EPOCH, "");
 
-  /** Reads a position. One that is missing, damaged or after {@code now} makes a pass due. */
+  /** Reads a position. One that is missing, corrupt or after {@code now} makes a pass due. */
   static ScrubPosition read(Path file, Instant now) {
     try {
       List<String> lines = Files.readAllLines(file);

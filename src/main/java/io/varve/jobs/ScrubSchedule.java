@@ -2,7 +2,7 @@ package io.varve.jobs;
 
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Gives the scrub a turn at each {@link ScrubJob#TICK}. The job decides whether it is due. */
+/** Triggers the scrub job at each {@link ScrubJob#TICK}. The job decides whether it is due. */
 public final class ScrubSchedule {
   public static final String SCHEDULER = "scrubScheduler";
 

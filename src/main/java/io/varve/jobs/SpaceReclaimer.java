@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes room when the disk or the store is full: flushes, prunes, trims the log down to its newest
- * file, and compacts if much was pruned. Only one such run is under way at a time. Thread-safe.
+ * Reclaims disk space when the disk or the store is full: flushes, prunes, trims the log down to
+ * its newest file, and compacts if much was pruned. Only one such run is in progress at a time.
+ * Thread-safe.
  */
 public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
   private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
@@ -35,7 +36,7 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
   private long compactedAtBytes;
 
   /**
-   * Makes room with these jobs.
+   * Creates a reclaimer that uses these jobs.
    *
    * @param thread runs flush and prune
    * @param compactions runs compactions, which may take long
@@ -55,7 +56,7 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
     this.compact = compact;
   }
 
-  /** Starts to make room, unless that is under way, and returns at once. */
+  /** Starts to reclaim space, unless that is in progress, and returns at once. */
   @Override
   public void accept(WriteMonitorStats seen) {
     if (!isRunning.compareAndSet(false, true)) {
@@ -78,7 +79,7 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
     }
   }
 
-  /** Compacts if much was removed, and the disk has room for a second copy of the store. */
+  /** Compacts if much was removed, and the disk has space for a second copy of the store. */
   private void compactIfWorthwhile(WriteMonitorStats seen) {
     try {
       long removed = pruneJob.removedBytes();
@@ -90,7 +91,9 @@ public final class SpaceReclaimer implements Consumer<WriteMonitorStats> {
         compactedAtBytes = removed;
       }
     } catch (StoreException e) {
-      log.info("{} It will be tried again while the alarm lasts.", e.getMessage());
+      log.info(
+          "Cannot start a compaction to reclaim disk space; retrying while the alarm lasts. {}",
+          e.getMessage());
     }
   }
 }

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the disk and the engine, and decides which writes are let in. Runs often, and costs a few
- * system calls.
+ * Monitors the disk and the engine, and decides which writes are admitted. Runs often, and costs a
+ * few system calls.
  */
 public final class WriteMonitor implements Job<WriteMonitorStats> {
   private static final Logger log = LoggerFactory.getLogger(WriteMonitor.class);
@@ -45,10 +45,10 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   private volatile boolean isDamaged;
 
   /**
-   * A watch.
+   * Creates the monitor.
    *
    * @param directories of the store and of its log, which may be on two disks
-   * @param makeRoom is called when an alarm about room begins or changes, and again from time to
+   * @param makeRoom is called when a disk or quota alarm starts or changes, and again from time to
    *     time while it lasts; must return at once
    */
   public WriteMonitor(
@@ -100,7 +100,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
         }
       }
     } catch (IOException e) {
-      throw StoreErrors.io("ask for the free disk space", e.toString(), e);
+      throw StoreErrors.io("read the free disk space", e.toString(), e);
     }
     long pending = session.store().memTableBytes();
     try {
@@ -144,11 +144,30 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
       return false;
     }
     if (now.alarm() == WriteRules.Alarm.NONE) {
-      log.info("The {} alarm is over: all writes are let in.", before.alarm());
+      log.info("The {} alarm has cleared; all writes are admitted.", before.alarm());
     } else {
-      log.warn("{} alarm: writes let in: {}. {}", now.alarm(), now.policy().admitted(), reading);
+      log.warn(
+          "{} alarm; writes admitted: {}. {}",
+          now.alarm(),
+          now.policy().admitted(),
+          explain(now.alarm(), reading));
     }
     return true;
+  }
+
+  private static String explain(WriteRules.Alarm alarm, WriteRules.Reading reading) {
+    return switch (alarm) {
+      case DISK ->
+          "The disk has %s of %s bytes free. Free disk space, delete keys, or enlarge the volume."
+              .formatted(reading.freeBytes(), reading.diskBytes());
+      case QUOTA ->
+          "The store has %s bytes. Delete keys, or raise varve.disk.max-store-bytes."
+              .formatted(reading.storeBytes());
+      case STALL ->
+          "Compaction is behind, with %s files in level 0 and %s bytes pending. Writes are delayed or refused until it catches up."
+              .formatted(reading.level0Files(), reading.compactionBytes());
+      case NONE -> "";
+    };
   }
 
   /** Returns the last known status of the store, or null. Never waits for a disk. */
@@ -156,7 +175,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     return lastStatus;
   }
 
-  /** Whether the store was read-only because of a damaged file when it was last seen open. */
+  /** Whether the store was read-only because of a corrupt file when it was last seen open. */
   public boolean isDamaged() {
     return isDamaged;
   }

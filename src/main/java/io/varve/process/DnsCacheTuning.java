@@ -3,7 +3,7 @@ package io.varve.process;
 import java.security.Security;
 
 /**
- * Sets how long the JVM remembers the address of a host name.
+ * Sets how long the JVM caches the address of a host name.
  *
  * <p>By default that is 30 s, and 10 s for a name that was not found. A node of a cluster, or the
  * source of a mirror, that comes back under a new address would be out of reach for that long.

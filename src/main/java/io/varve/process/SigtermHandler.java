@@ -21,8 +21,8 @@ public final class SigtermHandler {
   private SigtermHandler() {}
 
   /**
-   * Handles SIGTERM from the time when all parts of the server exist. That is before it answers the
-   * first request, so a client that gets an answer can stop it cleanly.
+   * Handles SIGTERM from the time when all parts of the server exist. That is before it responds to
+   * the first request, so a client that gets a response can stop it cleanly.
    *
    * @param exit ends the process with a status
    */
@@ -105,7 +105,10 @@ public final class SigtermHandler {
       Object term = signal.getConstructor(String.class).newInstance("TERM");
       signal.getMethod("handle", signal, handler).invoke(null, term, onSignal);
     } catch (ReflectiveOperationException e) {
-      log.warn("SIGTERM cannot be handled here: a clean stop will exit with status 143.", e);
+      log.warn(
+          "Cannot install a handler for SIGTERM in this JVM: a clean stop will exit with status"
+              + " 143.",
+          e);
     }
   }
 

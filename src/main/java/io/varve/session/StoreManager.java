@@ -48,7 +48,7 @@ public final class StoreManager implements AutoCloseable {
    * the log.
    *
    * A store that waits for a decision of the operator, such as whether to accept lost commits, is
-   * not reopened: it stays read-only. So does a damaged store. And reads end only for a reopening
+   * not reopened: it stays read-only. So does a corrupt store. And reads end only for a reopening
    * that can succeed, so not while the disk takes no writes.
    */
   private static final int MAX_DOUBLINGS = 20;
@@ -268,12 +268,12 @@ public final class StoreManager implements AutoCloseable {
     openNext(StoreState.REOPENING, true);
   }
 
-  /** Looks for damage that would make the reopening fail, or the store after it. */
+  /** Checks for corruption that would make the reopening fail, or the store after it. */
   private boolean isCorrupt(MvccStore store) {
     try {
       store.verifyManifest();
     } catch (StoreException e) {
-      listener.reopening("The files of the store that failed could not be verified.", e);
+      listener.reopening("Cannot verify the files of the failed store before it is reopened.", e);
     }
     try {
       return store.stopIfDamaged();
@@ -299,8 +299,7 @@ public final class StoreManager implements AutoCloseable {
 
   /**
    * Ends the session without writing anything, and reopens the store: it may hold commits that its
-   * cluster never agreed on. Does nothing if a reopening is under way already or the store is
-   * closed.
+   * cluster never agreed on. Does nothing if a reopening is in progress or the store is closed.
    */
   public synchronized void forceReopen(String reason) {
     if (!closed && current.outage() == null) {
@@ -340,7 +339,7 @@ public final class StoreManager implements AutoCloseable {
     try {
       ending.accept(now.session(), reason);
     } catch (RuntimeException | Error e) {
-      listener.reopening("The store that failed did not close cleanly.", e);
+      listener.reopening("The failed store did not close cleanly; it is reopened nevertheless.", e);
     }
   }
 
@@ -375,7 +374,7 @@ public final class StoreManager implements AutoCloseable {
       changedNanos = System.nanoTime();
       String reason = REOPENING + " The last attempt failed: " + describe(e);
       current = new Current(before, new Outage(StoreState.REOPENING, reason));
-      listener.reopening("Opening the store again failed; it will be tried again.", e);
+      listener.reopening("Cannot reopen the store; retrying after a pause.", e);
       schedule(pause());
       return false;
     }

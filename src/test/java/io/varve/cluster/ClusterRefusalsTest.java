@@ -27,7 +27,7 @@ final class ClusterRefusalsTest {
   @TempDir Path temp;
 
   @AfterEach
-  void listenNoMore() {
+  void closeLog() {
     log.close();
   }
 
@@ -37,14 +37,14 @@ final class ClusterRefusalsTest {
       Node taken = cluster.duplicateOf(cluster.nodes().getLast());
       assertThatThrownBy(taken::start)
           .isInstanceOf(StoreException.class)
-          .hasMessageContaining("Another process runs as this node, and answers in its place: n3=")
+          .hasMessageContaining("Another process already runs as node n3 at localhost:")
           .hasMessageContaining("varve.cluster.node-id");
       assertThat(cluster.leader().member().status().members()).hasSize(3);
     }
   }
 
   @Test
-  void idThatIsTakenLater_isGivenUpByTheOneThatNobodyReaches() {
+  void idThatIsTakenLater_isGivenUpByTheUnreachableProcess() {
     try (TestCluster cluster = TestCluster.start(temp, 3)) {
       Node real = cluster.nodes().getLast();
       real.stop();
@@ -54,7 +54,8 @@ final class ClusterRefusalsTest {
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> other.member().state() == MemberState.DUPLICATE);
-      assertThat(log.count("This one is in no cluster until it is started again")).isEqualTo(1);
+      assertThat(log.count("This process stays out of the cluster until it is restarted"))
+          .isEqualTo(1);
       real.awaitMembers(3);
       assertThat(real.member().state().isOutOfService()).isFalse();
     }
@@ -74,7 +75,7 @@ final class ClusterRefusalsTest {
   }
 
   @Test
-  void damagedRaftLog_isFoundByACheck_isRefused_andItsRemedyWorks() throws IOException {
+  void corruptRaftLog_isFoundByACheck_isRefused_andItsRemedyWorks() throws IOException {
     try (TestCluster cluster = TestCluster.start(temp, 3)) {
       Node damaged = cluster.nodes().getLast();
       cluster.leader().put("x", "before");
@@ -115,10 +116,10 @@ final class ClusterRefusalsTest {
   }
 
   @Test
-  void listsOfMembersThatDisagree_beginNoCluster() {
+  void listsOfMembersThatDisagree_bootstrapNoCluster() {
     try (TestCluster cluster = TestCluster.startInDisagreement(temp)) {
-      log.await("Node n1 has another list of members");
-      log.await("Node n2 has another list of members");
+      log.await("lists the members [n1, n2], and this node lists [n2, n1]");
+      log.await("lists the members [n2, n1], and this node lists [n1, n2]");
       for (Node node : cluster.nodes()) {
         assertThat(node.member().status().members()).isEmpty();
       }
@@ -133,8 +134,8 @@ final class ClusterRefusalsTest {
       added.setClockAhead(Duration.ofHours(-1));
       assertThatThrownBy(() -> leader.member().add(added.asMember()))
           .isInstanceOf(StoreException.class)
-          .hasMessageContaining("clock is 3")
-          .hasMessageContaining("behind the one here");
+          .hasMessageContaining("has a clock that is 3")
+          .hasMessageContaining("behind the clock of this node");
       leader.setClockAhead(Duration.ofHours(1));
       await().atMost(TestCluster.TIMEOUT).until(() -> !leader.member().isLeader());
       assertThat(cluster.leader()).isNotSameAs(leader);
@@ -152,7 +153,7 @@ final class ClusterRefusalsTest {
       cluster.leader().member().add(next.asMember());
       next.awaitMembers(3);
       old.start();
-      log.await("This node is no member of its cluster any more");
+      log.await("Node n3 is no longer a member of its cluster");
       assertThat(old.member().isLeader()).isFalse();
       assertThat(cluster.leader().member().status().members())
           .extracting(each -> each.member().address())

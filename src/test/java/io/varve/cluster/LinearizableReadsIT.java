@@ -26,7 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Every answer that implies that it is current, on a follower and on a leader that is replaced. */
+/**
+ * Every response that implies that it is current, on a follower and on a leader that is replaced.
+ */
 @Tag("system")
 final class LinearizableReadsIT {
   private static final String FAILED_COMPARE =
@@ -90,7 +92,7 @@ final class LinearizableReadsIT {
     }
   }
 
-  /** A request that says it was forwarded is not forwarded again, so the follower has answered. */
+  /** A request that says it was forwarded is not forwarded again, so the follower has responded. */
   private void followersRead_andShareTheirPageTokens() {
     await()
         .atMost(ServerProcess.PATIENCE)

@@ -101,7 +101,8 @@ final class MemberReconcilerTest {
   }
 
   @Test
-  void firstNode_thatHasLostItsDisk_beginsNoClusterWhenTheOthersAreUnlisted() throws IOException {
+  void firstNode_thatHasLostItsDisk_bootstrapsNoClusterWhenTheOthersAreUnlisted()
+      throws IOException {
     try (TestCluster cluster = TestCluster.startListed(temp, 3, 3)) {
       Node first = cluster.nodes().getFirst();
       first.stop();
@@ -109,12 +110,12 @@ final class MemberReconcilerTest {
       first.wipe();
       try (LogLines log = new LogLines()) {
         first.start();
-        log.await("node n3 does not");
+        log.await("Cannot reach node n3 at localhost:");
         first.stop();
         assertThat(new ForceStandalone(first.raftDirectory(), true).needsOtherNodes()).isTrue();
         cluster.list(1);
         first.start();
-        log.await("This node has no cluster, and node n2 has");
+        log.await("does not bootstrap a cluster, because node n2 already belongs to one");
       }
       assertThat(first.member().state()).isEqualTo(MemberState.JOINING);
     }
@@ -146,7 +147,7 @@ final class MemberReconcilerTest {
       first.leave(true);
       old.start();
       assertThat(BootstrapPreflight.obstacle(first.settings(), InstantSource.system()))
-          .startsWith("Node n2 has the data of another cluster");
+          .startsWith("Node " + old.asMember().describe() + " has the data of another cluster");
 
       // With a majority the old cluster serves, and the single store must not serve beside it.
       cluster.nodes().getLast().start();
@@ -160,7 +161,8 @@ final class MemberReconcilerTest {
       cluster.list(1);
       first.start();
       assertThatThrownBy(() -> cluster.leader().member().add(old.asMember()))
-          .hasMessageContaining("Node n2 has the data of another cluster");
+          .hasMessageContaining(
+              "Node " + old.asMember().describe() + " has the data of another cluster");
       assertThat(first.member().status().members()).hasSize(1);
     }
   }

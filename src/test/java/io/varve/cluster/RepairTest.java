@@ -169,7 +169,7 @@ final class RepairTest {
   }
 
   @Test
-  void damagedFile_isFoundByTheDigest_andRepaired() throws IOException {
+  void corruptFile_isFoundByTheDigest_andRepaired() throws IOException {
     try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node bad = follower(cluster, 0);
       write(cluster, RepairTest::putNoise);
@@ -192,7 +192,7 @@ final class RepairTest {
   }
 
   @Test
-  void damageThatTheScrubFinds_isRepaired() throws IOException {
+  void corruptionThatTheScrubFinds_isRepaired() throws IOException {
     try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node bad = follower(cluster, 0);
       write(cluster, RepairTest::putNoise);
@@ -217,7 +217,7 @@ final class RepairTest {
   }
 
   @Test
-  void damageWithoutAnIntactSource_leavesAllNodesServing() throws IOException {
+  void corruptionWithoutAnIntactSource_leavesAllNodesServing() throws IOException {
     try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       write(cluster, RepairTest::putNoise);
       put(cluster, "right");
@@ -247,7 +247,7 @@ final class RepairTest {
 
   /** The damage of the sources is in the middle of old versions, which a digest skips. */
   @Test
-  void copyThatIsDamaged_replacesNothing() throws IOException {
+  void corruptCopy_replacesNothing() throws IOException {
     try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Random random = new Random(1);
       for (int i = 0; i < 60; i++) {
@@ -301,7 +301,7 @@ final class RepairTest {
 
   /** The third node is down, so there is no leader without the vote of the one in repair. */
   @Test
-  void storeThatDoesNotOpen_waitsForRoom_andForASecondOpinion() throws IOException {
+  void storeThatDoesNotOpen_waitsForDiskSpace_andForASecondOpinion() throws IOException {
     try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       put(cluster, "right");
       Node bad = follower(cluster, 0);

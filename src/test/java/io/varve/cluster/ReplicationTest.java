@@ -171,7 +171,7 @@ final class ReplicationTest {
 
   /** The copy waits for commits, which are applied by the thread that asks whether there is one. */
   @Test
-  void copyIsMade_whileWritesGoOn() throws Exception {
+  void snapshotIsCreated_whileWritesGoOn() throws Exception {
     try (TestCluster cluster = TestCluster.start(directory, 1)) {
       TestCluster.Node only = cluster.leader();
       ReplicatedStore store = only.replicated();
@@ -218,7 +218,8 @@ final class ReplicationTest {
       ClusterNode member = leader.member();
       String healthy = others.getLast().asMember().id();
       await().atMost(TestCluster.TIMEOUT).until(() -> silentMs(member, others.getFirst()) > 1_000);
-      assertThatThrownBy(() -> member.remove(healthy)).hasMessageContaining("do not answer");
+      assertThatThrownBy(() -> member.remove(healthy))
+          .hasMessageContaining("most of the remaining members do not respond");
       member.add(others.getLast().asMember()); // is one already, so nothing happens
       put(leader, "a", "1");
       assertThat(member.status().members()).hasSize(3);
@@ -249,7 +250,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void mirroredRange_staysWithItsFollower_whoeverLeads() {
+  void mirroredRange_staysWithItsMirror_onAnyLeader() {
     try (TestCluster cluster = TestCluster.start(directory, 3)) {
       TestCluster.Node first = cluster.leader();
       MirroredRange range = new MirroredRange("bank", Key.of("bank/"), Key.of("there/"));
@@ -272,7 +273,7 @@ final class ReplicationTest {
 
   /** Only the node that began the cluster knows who is missing. */
   @Test
-  void clusterThatIsNotWholeYet_isLedByTheNodeThatBeganIt() {
+  void incompleteCluster_isLedByTheNodeThatBootstrappedIt() {
     try (TestCluster cluster = TestCluster.begin(directory, 3)) {
       TestCluster.Node first = cluster.nodes().getFirst();
       TestCluster.Node second = cluster.nodes().get(1);
@@ -344,7 +345,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void clusterThatWasHardlyBegun_isBegunAgain() throws IOException {
+  void interruptedBootstrap_isRepeated() throws IOException {
     try (TestCluster cluster = TestCluster.start(directory, 1)) {
       TestCluster.Node only = cluster.leader();
       only.stop();

@@ -20,7 +20,7 @@ final class StaleReadTest {
   @TempDir private Path directory;
 
   @Test
-  void replacedLeader_answersNoRead_andItsFollowersSeeTheNewValue() throws InterruptedException {
+  void replacedLeader_servesNoRead_andItsFollowersSeeTheNewValue() throws InterruptedException {
     try (TestCluster cluster = TestCluster.start(directory, 3, ELECTION_TIMEOUT)) {
       Node old = cluster.leader();
       List<Node> others = cluster.nodes().stream().filter(node -> node != old).toList();

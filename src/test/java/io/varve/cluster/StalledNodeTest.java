@@ -45,7 +45,7 @@ final class StalledNodeTest {
   }
 
   @Test
-  void follower_answersNoReadOfAWriteThatItLacks() throws InterruptedException {
+  void follower_servesNoReadOfAWriteThatItLacks() throws InterruptedException {
     try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node leader = cluster.leader();
       Node ill = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
@@ -148,7 +148,7 @@ final class StalledNodeTest {
   }
 
   @Test
-  void leaderWithAFullDisk_handsOverToANodeThatHasRoom() {
+  void leaderWithAFullDisk_transfersLeadershipToANodeWithDiskSpace() {
     try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(1))) {
       Node leader = cluster.leader();
       List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();

@@ -62,7 +62,7 @@ final class TestCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   static {
-    // It tells of each member that does not answer, several times a second.
+    // It tells of each member that does not respond, several times a second.
     ((Logger) LoggerFactory.getLogger("org.apache.ratis")).setLevel(Level.ERROR);
   }
 

@@ -75,7 +75,7 @@ final class JobRunnerTest {
           throw StoreErrors.shuttingDown();
         };
     runner.runNext();
-    assertThat(output.getAll()).contains("The fake job does not run any more");
+    assertThat(output.getAll()).contains("The fake job no longer runs");
     assertThat(output.getAll()).doesNotContain(" ERROR ");
   }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the stores of a cluster, on a schedule and on demand, and repairs the store of this node
- * if it differs or is damaged. Thread-safe.
+ * if it differs or is corrupt. Thread-safe.
  */
 public final class ConsistencyChecker implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConsistencyChecker.class);
@@ -93,7 +93,7 @@ public final class ConsistencyChecker implements AutoCloseable {
           } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
           } catch (RuntimeException e) {
-            log.warn("A consistency check has failed; it runs again", e);
+            log.warn("The task that compares and repairs stores has failed, and is retried", e);
           }
         };
     var _ = threads.scheduleWithFixedDelay(guarded, 0, POLL_MS, TimeUnit.MILLISECONDS);

@@ -31,7 +31,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 
 /**
- * Carries the calls with which nodes compare and copy their stores, on the port of the cluster.
+ * Carries the calls with which nodes compare and copy their stores, on the cluster port.
  * Thread-safe.
  */
 final class ConsistencyRpc {
@@ -42,7 +42,7 @@ final class ConsistencyRpc {
    *
    *   request: | Raft id of the called node, ASCII | 00 | argument |
    *
-   * The id keeps a process that has taken over a member's address from answering for that member.
+   * The id keeps a process that has taken over a member's address from responding for that member.
    */
   private static final String SERVICE = "io.varve.Store";
 
@@ -108,7 +108,8 @@ final class ConsistencyRpc {
    */
   void call(RaftPeer peer, Method method, ByteString argument, Responses responses)
       throws IOException {
-    ManagedChannel channel = channels.apply(Member.of(peer));
+    Member member = Member.of(peer);
+    ManagedChannel channel = channels.apply(member);
     try {
       BytesValue request = BytesValue.of(addressee(peer.getId()).concat(argument));
       var call =
@@ -123,9 +124,12 @@ final class ConsistencyRpc {
     } catch (StatusException e) {
       throw e.getStatus().getCode() == Status.Code.DATA_LOSS
           ? new NeedsRepairException(String.valueOf(e.getStatus().getDescription()), e)
-          : new IOException(describe(e.getStatus()), e);
+          : new IOException(describe(member, e.getStatus()), e);
     } catch (TimeoutException e) {
-      throw new IOException("The node was silent for " + method.idleTimeout.toSeconds() + " s.", e);
+      throw new IOException(
+          "Node %s has sent nothing for %s s."
+              .formatted(member.describe(), method.idleTimeout.toSeconds()),
+          e);
     } catch (InterruptedException _) {
       throw interrupted();
     } finally {
@@ -133,13 +137,13 @@ final class ConsistencyRpc {
     }
   }
 
-  private static String describe(Status status) {
+  private static String describe(Member member, Status status) {
     if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-      return "The node runs an older version of Varve.";
+      return "The node runs an older version of Varve. Upgrade it.";
     }
     return status.getCode() == Status.Code.FAILED_PRECONDITION
         ? String.valueOf(status.getDescription())
-        : "The node cannot be reached (" + status.getCode() + ").";
+        : "The node cannot be reached (%s, %s).".formatted(member.describe(), status.getCode());
   }
 
   private static ByteString addressee(RaftPeerId id) {
@@ -186,7 +190,9 @@ final class ConsistencyRpc {
     void serve(ByteString request, ByteString addressee, Handler handler) {
       try {
         if (!request.startsWith(addressee)) {
-          throw new IOException("Another node answers at the address of this member.");
+          throw new IOException(
+              "Another node, or this node with a new disk, responds at the address of this"
+                  + " member.");
         }
         handler.serve(request.substring(addressee.size()), this);
         caller.onCompleted();

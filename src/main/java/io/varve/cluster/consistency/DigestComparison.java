@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record DigestComparison(Revision revision, List<Node> nodes) {
   /**
-   * The part of one member.
+   * The digest of one member.
    *
    * @param digest null if the node has not computed one
    * @param problem why it has not; null if it has
-   * @param needsRepair whether it has none because, by its own response, its store is damaged or in
+   * @param needsRepair whether it has none because, by its own response, its store is corrupt or in
    *     quarantine
    */
   public record Node(
@@ -69,7 +69,7 @@ public record DigestComparison(Revision revision, List<Node> nodes) {
 
   /**
    * Returns the ids of the nodes from which a repair may take a copy: the majority, or else a
-   * minority that agrees, if all other members need a repair. Two damaged nodes of three could
+   * minority that agrees, if all other members need a repair. Two corrupt nodes of three could
    * otherwise never recover. A member that is only absent may have the store that contradicts it.
    */
   List<String> sources() {

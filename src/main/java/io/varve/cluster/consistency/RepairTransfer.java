@@ -27,7 +27,7 @@ final class RepairTransfer {
    *   first response:   | highest Raft index that the copy may have (8) | bytes of its files (8) |
    *   other responses:  | length of a file name (1) | name | the next bytes of that file |
    *
-   * The copy holds its exact position, which may have moved while the checkpoint was made.
+   * The copy holds its exact position, which may have moved while the checkpoint was created.
    */
   private static final int CHUNK_BYTES = 1 << 20;
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
@@ -61,7 +61,7 @@ final class RepairTransfer {
       long index = store.copyTo(database).entry().getIndex();
       if (index < lowestIndex) {
         throw new IOException(
-            "The node has applied entry %s, and the copy must include entry %s."
+            "The source node is behind: it has applied Raft entry %s, but the copy must include entry %s."
                 .formatted(index, lowestIndex));
       }
       long highestIndex = store.position().applied().entry().getIndex();
@@ -89,13 +89,13 @@ final class RepairTransfer {
 
   private void requireIntact() throws IOException {
     if (store.quarantine().needsRepair()) {
-      throw new IOException("The store of the source needs a repair itself.");
+      throw new IOException("The store of the source node needs a repair itself.");
     }
   }
 
   /**
-   * Throws unless the disk has room for a copy, without a call to another node. The size is that of
-   * the last offer, or else that of the store here.
+   * Throws unless the disk has space for a copy, without a call to another node. The size is that
+   * of the last offer, or else that of the store here.
    */
   void requireDiskSpace() throws IOException {
     Path database = store.replacer().database();
@@ -107,7 +107,7 @@ final class RepairTransfer {
     long freeBytes = Files.getFileStore(directory).getUsableSpace();
     if (freeBytes - SPARE_BYTES < bytes) {
       throw new IOException(
-          "A copy of the store needs %s MiB in %s, and %s MiB are free. Free disk space."
+          "A copy of the store needs %s MiB in %s, but %s MiB are free. Free disk space."
               .formatted((bytes + SPARE_BYTES) >> 20, directory, freeBytes >> 20));
     }
   }
@@ -144,7 +144,7 @@ final class RepairTransfer {
         throw e;
       }
       throw new IOException(
-          "The copy from node %s is damaged: %s"
+          "The copy from node %s is corrupt: %s"
               .formatted(Member.idOf(source.getId()), StoreErrors.damage(e)),
           e);
     }
@@ -153,7 +153,7 @@ final class RepairTransfer {
   /** Writes the responses of one call to files. */
   static final class Download implements ConsistencyRpc.Responses {
     private final Path database;
-    private boolean isBegun;
+    private boolean hasHeader;
     private long highestIndex;
     private long totalBytes;
     private long missingBytes;
@@ -164,10 +164,10 @@ final class RepairTransfer {
 
     @Override
     public void accept(ByteString response) throws IOException {
-      if (isBegun) {
+      if (hasHeader) {
         append(response);
       } else {
-        isBegun = true;
+        hasHeader = true;
         ByteBuffer head = response.asReadOnlyByteBuffer();
         highestIndex = head.getLong();
         totalBytes = head.getLong();
@@ -180,7 +180,8 @@ final class RepairTransfer {
       int nameEnd = 1 + Byte.toUnsignedInt(response.byteAt(0));
       String name = response.substring(1, nameEnd).toStringUtf8();
       if (!FILE_NAME.matcher(name).matches()) {
-        throw new IOException("The copy has a file with an invalid name.");
+        throw new IOException(
+            "The source node has sent a file with an invalid name; the copy is discarded.");
       }
       try (OutputStream file =
           Files.newOutputStream(

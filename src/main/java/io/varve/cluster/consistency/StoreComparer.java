@@ -129,7 +129,7 @@ final class StoreComparer {
             .toList());
   }
 
-  /** Tells each of {@code members} that has a digest the verdict on it, and logs the outcome. */
+  /** Tells each of {@code members} that has a digest the verdict on it, and logs the result. */
   void announce(DigestComparison comparison, Collection<RaftPeer> members)
       throws InterruptedException {
     comparedNanos = System.nanoTime();
@@ -137,9 +137,25 @@ final class StoreComparer {
     for (DigestComparison.Node node : comparison.nodes()) {
       DigestComparison.Verdict verdict = comparison.verdict(node);
       log.atLevel(verdict == DigestComparison.Verdict.AGREES ? Level.INFO : Level.WARN)
-          .log("Comparison at revision {}: {} Verdict: {}", comparison.revision(), node, verdict);
+          .log(
+              "Comparison of the stores at revision {}: {} Verdict: {}{}",
+              comparison.revision(),
+              node,
+              verdict,
+              consequence(verdict));
     }
     var _ = callAll(List.copyOf(members), peer -> sendVerdict(peer, comparison));
+  }
+
+  private static String consequence(DigestComparison.Verdict verdict) {
+    return switch (verdict) {
+      case AGREES -> "";
+      case DIFFERS -> ". The node repairs itself with a copy from the majority";
+      case UNDECIDED ->
+          ". No digest has a majority, so no store is replaced. Start all members and compare"
+              + " again";
+      case UNAVAILABLE -> ". The node was not checked. Compare again when it is available";
+    };
   }
 
   /** Runs {@code call} for all peers at once, and waits until each has returned or failed. */
@@ -197,7 +213,10 @@ final class StoreComparer {
       return true;
     } catch (RuntimeException e) {
       log.warn(
-          "Cannot send the verdict to node {}: {} Compare again", id, ConsistencyRpc.reason(e));
+          "Cannot send the verdict {} to node {}: {} Compare the stores again",
+          verdict,
+          id,
+          ConsistencyRpc.reason(e));
       return false;
     }
   }

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a store that differs or is damaged with a copy from another node. Used by one thread,
+ * Replaces a store that differs or is corrupt with a copy from another node. Used by one thread,
  * except for {@link #closeIfJustQuarantined}.
  */
 final class StoreRepair {
@@ -34,7 +34,7 @@ final class StoreRepair {
    * miss a change of members. Ratis accepts a new position only at its start, so the server is
    * restarted around the replacement.
    *
-   * A store that differs is closed at once. One that is damaged returns no wrong data, so it is
+   * A store that differs is closed at once. One that is corrupt returns no wrong data, so it is
    * closed only when a verified copy has arrived.
    */
   private static final Logger log = LoggerFactory.getLogger(StoreRepair.class);
@@ -66,7 +66,7 @@ final class StoreRepair {
     this.host = host;
   }
 
-  /** Looks for damage, and repairs the store if it needs that. Returns once it does not. */
+  /** Checks for corruption, and repairs the store if it needs that. Returns once it does not. */
   void runOnce() throws InterruptedException {
     checkForCorruption();
     Duration pause = FIRST_PAUSE;
@@ -78,7 +78,10 @@ final class StoreRepair {
         Duration longest = quarantine.isActive() ? LONGEST_PAUSE : LONGEST_PAUSE_WHILE_SERVING;
         pause = Collections.min(List.of(pause, longest));
         String reason = ConsistencyRpc.reason(e);
-        log.warn("Cannot repair the store; retrying in {} s. {}", pause.toSeconds(), reason);
+        log.warn(
+            "Cannot repair the store of this node; retrying in {} s. {}",
+            pause.toSeconds(),
+            reason);
         log.debug("The repair has failed", e);
         sleep(pause, quarantines);
         pause = pause.multipliedBy(2);
@@ -88,9 +91,9 @@ final class StoreRepair {
 
   private void checkForCorruption() {
     try {
-      StoreException damage = store.sessions().store().damage();
-      if (damage != null) {
-        quarantine.recordCorruption(damage);
+      StoreException corruption = store.sessions().store().damage();
+      if (corruption != null) {
+        quarantine.recordCorruption(corruption);
       }
     } catch (StoreException e) {
       log.debug("The store is not open at the moment", e);
@@ -102,7 +105,7 @@ final class StoreRepair {
     return quarantine.isActive() || (quarantine.needsRepair() && host.node().members().size() > 1);
   }
 
-  /** Sleeps for {@code pause}, or until a new quarantine has begun. */
+  /** Sleeps for {@code pause}, or until a new quarantine has started. */
   private void sleep(Duration pause, long quarantines) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (System.nanoTime() - startNanos < pause.toNanos() && quarantine.count() == quarantines) {
@@ -117,14 +120,15 @@ final class StoreRepair {
     Path copy = quarantine.workDirectory().resolve("received");
     quarantine.setAwaitingCopy(true);
     try {
-      log.info("Fetching a copy of the store from node {}", Member.idOf(source.getId()));
+      log.info("Repairing the store: fetching a copy from node {}", Member.of(source).describe());
       long lowestIndex = flushedIndex();
       long index = transfer.receive(source, lowestIndex, copy);
       quarantine.startIfCorrupt();
       closeIfQuarantined();
       long repair = quarantine.count();
       if (isInProgress(repair) && flushedIndex() > lowestIndex) {
-        throw new IOException("The Raft log may have dropped entries that the copy lacks.");
+        throw new IOException(
+            "The Raft log may have been trimmed beyond the copy, so a newer copy is needed.");
       }
       while (isInProgress(repair) && committedIndex() < index) {
         Thread.sleep(POLL);
@@ -165,7 +169,11 @@ final class StoreRepair {
         .filter(peer -> sources.contains(Member.idOf(peer.getId())))
         .findFirst()
         .orElseThrow(
-            () -> new IOException("No node has a store to trust. " + describe(comparison)));
+            () ->
+                new IOException(
+                    "No node has a store to trust: a majority must have the same digest. Start all"
+                        + " members; if none is intact, restore a checkpoint. "
+                        + describe(comparison)));
   }
 
   private static String describe(DigestComparison comparison) {

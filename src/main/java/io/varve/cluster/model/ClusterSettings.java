@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterName the name of the cluster, the same on all members
  * @param nodeId the id of this node, one of {@code members}
- * @param members the nodes that the cluster begins with; the same on all of them
+ * @param members the initial members of the cluster; the same on all of them
  * @param membersFile lists the nodes that the leader makes the members; null if they are changed by
  *     calls of the API alone
  * @param port the port on which this node listens for the others, which reach it at its address in
  *     {@code members}
- * @param directory the directory for the log of the cluster, which is in a subdirectory of its own
+ * @param directory the directory for the Raft log, which is in a subdirectory of its own
  * @param electionTimeout how long a follower hears nothing from its leader before it starts an
  *     election; up to twice as long, so that two followers seldom start one at once
  * @param maxLag how far a follower may be behind its leader, and still be ready
@@ -72,6 +72,7 @@ public record ClusterSettings(
     return membersFile == null ? members : membersFile.members();
   }
 
+  /** Returns this node as a member. */
   public Member self() {
     return members.stream().filter(each -> each.id().equals(nodeId)).findFirst().orElseThrow();
   }

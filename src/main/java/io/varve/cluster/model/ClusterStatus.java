@@ -25,12 +25,13 @@ public record ClusterStatus(
    * One node of the cluster.
    *
    * @param member its id and addresses
-   * @param missingEntries the entries of the log that it has not confirmed; null if this node does
-   *     not know, since it does not lead
-   * @param silentMs how long ago it answered, in milliseconds; null if this node has no contact
+   * @param missingEntries the Raft entries that it has not acknowledged; null if this node does not
+   *     know, since it does not lead
+   * @param silentMs how long ago it responded, in milliseconds; null if this node has no contact
    *     with it
-   * @param state the state that it has last reported; null if it is unreachable or does not tell
-   * @param isReachable false if it has not answered the last probe, which fills a packet
+   * @param state the state that it has last reported; null if it is unreachable or does not report
+   *     one
+   * @param isReachable false if it has not responded to the last probe, which fills a packet
    */
   public record MemberStatus(
       Member member,

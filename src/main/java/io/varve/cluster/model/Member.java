@@ -14,10 +14,12 @@ public record Member(String id, InetSocketAddress address, String http) {
   /** Separates the id of a node from its incarnation, which names its disk; no id contains it. */
   private static final char INCARNATION_SEPARATOR = '~';
 
+  /** Returns the id by which Ratis knows the node {@code id} with this incarnation. */
   public static RaftPeerId peerId(String id, String incarnation) {
     return RaftPeerId.valueOf(id + INCARNATION_SEPARATOR + incarnation);
   }
 
+  /** Returns the id of the node with this Ratis id. */
   public static String idOf(RaftPeerId peer) {
     return idOf(peer.toString());
   }
@@ -29,7 +31,7 @@ public record Member(String id, InetSocketAddress address, String http) {
   }
 
   /**
-   * Returns this member as a Ratis peer. Ratis keeps the addresses of all members on each of them.
+   * Returns this member as a Ratis peer. Ratis stores the addresses of all members on each of them.
    */
   public RaftPeer toPeer(String incarnation) {
     return RaftPeer.newBuilder()
@@ -39,7 +41,10 @@ public record Member(String id, InetSocketAddress address, String http) {
         .build();
   }
 
-  /** Leaves the address unresolved: it may change, and a name server may not answer. */
+  /**
+   * Returns the member of a Ratis peer. Leaves the address unresolved: it may change, and a name
+   * server may not respond.
+   */
   public static Member of(RaftPeer peer) {
     String address = peer.getAddress();
     int colon = address.lastIndexOf(':');
@@ -48,6 +53,11 @@ public record Member(String id, InetSocketAddress address, String http) {
         InetSocketAddress.createUnresolved(
             address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),
         peer.getDataStreamAddress());
+  }
+
+  /** Returns the id and the cluster address for a message, as in {@code n2 at 10.0.0.2:9600}. */
+  public String describe() {
+    return id + " at " + address.getHostString() + ":" + address.getPort();
   }
 
   /** Returns the member as it is written in the settings. */

@@ -42,7 +42,7 @@ public final class MemberLifecycle {
       return false;
     }
     current = new Entered(next, System.nanoTime());
-    log.debug("This node was {} and is {}", before, next);
+    log.debug("The state of this node has changed from {} to {}", before, next);
     return true;
   }
 }

@@ -24,7 +24,7 @@ public enum MemberState {
   STALLED,
   /** It could not write its Raft log or apply an entry. Its Raft server is restarted. */
   FAILED,
-  /** Its store is damaged or differs from the others, and is being replaced by a copy. */
+  /** Its store is corrupt or differs from the others, and is being replaced by a copy. */
   REPAIRING,
   /** Another process runs as this node. This one takes no part until it is started again. */
   DUPLICATE,

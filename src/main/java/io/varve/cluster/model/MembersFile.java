@@ -43,12 +43,17 @@ public final class MembersFile {
     try {
       List<Member> now = read();
       if (!now.equals(members)) {
-        log.info("{} now lists the nodes {}", path, now.stream().map(Member::id).toList());
+        log.info(
+            "The members file {} now lists the nodes {}",
+            path,
+            now.stream().map(Member::id).toList());
         members = now;
       }
       warning.clear();
     } catch (IOException | RuntimeException e) {
-      warning.log("Cannot read %s (%s); its last list of members stays".formatted(path, e));
+      warning.log(
+          "Cannot read the members file %s (%s). Its last valid list stays in use; correct the file"
+              .formatted(path, e));
     }
   }
 }

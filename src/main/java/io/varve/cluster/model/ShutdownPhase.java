@@ -1,6 +1,6 @@
 package io.varve.cluster.model;
 
-/** How far a node is on its way to a stop. The names are part of the handshake between nodes. */
+/** The phase of a node's graceful shutdown. The names are part of the handshake between nodes. */
 public enum ShutdownPhase {
   /** It was not told to stop. */
   RUNNING,

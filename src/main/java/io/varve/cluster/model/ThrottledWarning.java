@@ -27,7 +27,7 @@ public final class ThrottledWarning {
     }
   }
 
-  /** Notes that the task has succeeded, so that the next failure is logged. */
+  /** Records that the task has succeeded, so that the next failure is logged. */
   public void clear() {
     last = "";
   }

@@ -17,9 +17,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The information that a node gives to others about itself.
+ * The description of itself that a node sends to others: identity, cluster, state and clock.
  *
- * @param format the format of its entries in the cluster's log: {@link #FORMAT}
+ * @param format the format of its entries in the Raft log: {@link #FORMAT}
  * @param clusterName the name of its cluster, as in its settings
  * @param nodeId its id there
  * @param incarnation distinguishes it from a node that had the same id and another disk
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *     may reach each other in different ways
  * @param aheadMs how far its clock is ahead of that of the asking node, beyond what the delay of
  *     the request explains; negative if it is behind
- * @param state its state; null if its version does not tell, or tells one that is unknown here
- * @param oldestRead the oldest revision that it reads, or may begin to read
+ * @param state its state; null if its version reports none, or one that is unknown here
+ * @param oldestRead the oldest revision that it reads, or may start to read
  * @param storeFormat the newest version of the on-disk format that it reads
  * @param shutdownPhase whether it was told to stop
  */
@@ -61,7 +61,10 @@ public record Handshake(
     return of(settings, "", "", null);
   }
 
-  /** {@code members} has the Ratis ids of the members; null if the node is in no cluster. */
+  /**
+   * Returns the handshake of this node. {@code members} has the Ratis ids of the members; null if
+   * the node is in no cluster.
+   */
   public static Handshake of(
       ClusterSettings settings,
       String incarnation,
@@ -82,6 +85,7 @@ public record Handshake(
         ShutdownPhase.RUNNING);
   }
 
+  /** Returns this handshake with the current state of its node. */
   public Handshake with(MemberState now, ShutdownPhase shutdownPhaseNow, long oldestReadNow) {
     return new Handshake(
         format,
@@ -98,6 +102,7 @@ public record Handshake(
         shutdownPhaseNow);
   }
 
+  /** Returns the id by which Ratis knows the node. */
   public RaftPeerId peerId() {
     return Member.peerId(nodeId, incarnation);
   }
@@ -120,20 +125,21 @@ public record Handshake(
       target.writeUTF(shutdownPhase.name());
       // Later versions may add fields here: this one ignores them.
     } catch (IOException e) {
-      throw new IllegalStateException("a handshake is too long", e);
+      throw new IllegalStateException(
+          "Cannot encode the handshake: a field exceeds 65535 bytes.", e);
     }
     return bytes.toByteArray();
   }
 
   /**
-   * Decodes a handshake. By the clock here, it was requested at {@code askedMs} and arrived at
-   * {@code cameMs}.
+   * Decodes a handshake. By the clock here, it was requested at {@code sentMs} and arrived at
+   * {@code receivedMs}.
    */
-  static Handshake decode(byte[] bytes, long askedMs, long cameMs) throws IOException {
+  static Handshake decode(byte[] bytes, long sentMs, long receivedMs) throws IOException {
     try (DataInputStream source = new DataInputStream(new ByteArrayInputStream(bytes))) {
       int format = source.readInt();
       long timeMs = source.readLong();
-      long aheadMs = timeMs < askedMs ? timeMs - askedMs : Math.max(0, timeMs - cameMs);
+      long aheadMs = timeMs < sentMs ? timeMs - sentMs : Math.max(0, timeMs - receivedMs);
       return new Handshake(
           format,
           source.readUTF(),
@@ -164,34 +170,40 @@ public record Handshake(
   }
 
   /**
-   * Returns why the node that answered for {@code asked} cannot be in a cluster with {@code here},
+   * Returns why the node that responded for {@code asked} cannot be in a cluster with {@code here},
    * or null.
    */
   public @Nullable String incompatibility(Member asked, Handshake here) {
-    String who = "Node " + asked.id();
+    String who = "Node " + asked.describe();
     if (!nodeId.equals(asked.id())) {
-      return ("Node %s answers in the place of node %s: varve.cluster.members and"
-              + " varve.cluster.node-id must agree on all nodes")
-          .formatted(nodeId, asked.id());
+      return "Node %s responds in place of node %s. Make varve.cluster.members and varve.cluster.node-id agree on all nodes"
+          .formatted(nodeId, asked.describe());
     }
     if (!clusterName.equals(here.clusterName)) {
-      return who + " is of another cluster: set varve.cluster.name the same on all nodes";
+      return "%s belongs to the cluster \"%s\", not \"%s\". Set varve.cluster.name to the same value on all nodes"
+          .formatted(who, clusterName, here.clusterName);
     }
     if (format != here.format) {
-      return who + " runs a version of Varve that cannot work with this one: install the same";
+      return "%s writes Raft entries in format %s, and this node in format %s. Install the same version of Varve on both"
+          .formatted(who, format, here.format);
     }
     if (isClockSkewed()) {
-      return "%s's clock is %s s %s the one here: set them, as with NTP"
-          .formatted(who, Math.abs(aheadMs) / 1000, aheadMs < 0 ? "behind" : "ahead of");
+      return "%s has a clock that is %s s %s the clock of this node; the limit is %s s. Synchronize the system clocks with NTP"
+          .formatted(
+              who,
+              Math.abs(aheadMs) / 1000,
+              aheadMs < 0 ? "behind" : "ahead of",
+              MAX_CLOCK_SKEW_MS / 1000);
     }
     if (shutdownPhase != ShutdownPhase.RUNNING) {
-      return who + " is stopping";
+      return who + " is shutting down. It can join after its next start";
     }
     if (isInCluster && here.isInCluster && !mayShareLogWith(here)) {
-      return who + " has the data of another cluster: start it with an empty data directory";
+      return who + " has the data of another cluster. Start it with an empty data directory";
     }
     if (!isInCluster && !here.isInCluster && !members.equals(here.members)) {
-      return who + " has another list of members: set varve.cluster.members the same on all nodes";
+      return "%s lists the members %s, and this node lists %s. Set varve.cluster.members to the same value on all nodes"
+          .formatted(who, members, here.members);
     }
     return null;
   }

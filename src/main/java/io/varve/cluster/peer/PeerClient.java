@@ -3,13 +3,17 @@ package io.varve.cluster.peer;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Member;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
@@ -34,8 +38,8 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Communicates with other nodes on the port of the cluster, including those that are not in it yet.
- * Thread-safe.
+ * Sends handshakes and probes to other nodes on the cluster port, and responds to theirs. The nodes
+ * need not be members. Thread-safe.
  */
 public final class PeerClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -49,7 +53,7 @@ public final class PeerClient {
   private static final MethodDescriptor<BytesValue, BytesValue> PREPARE_TO_JOIN =
       method("AwaitGroup");
 
-  /** The id of the node that greets. */
+  /** The id of the node that sends a handshake. */
   private static final Metadata.Key<String> CALLER =
       Metadata.Key.of("varve-node-id", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -73,16 +77,16 @@ public final class PeerClient {
   }
 
   /**
-   * Returns the service with which this node answers others.
+   * Returns the service with which this node responds to others.
    *
-   * @param awaitCluster makes this node wait to become a member
-   * @param onCall receives the id that a handshake node claims, and the address of its connection
+   * @param prepareToJoin makes this node wait to become a member
+   * @param onCall receives the id that a calling node claims, and the address of its connection
    */
   public ServerServiceDefinition service(
       Supplier<Handshake> handshake,
-      Runnable awaitCluster,
+      Runnable prepareToJoin,
       BiConsumer<String, InetAddress> onCall) {
-    var greet = unaryHandler(() -> handshake.get().encode(clock.millis()));
+    var handler = unaryHandler(() -> handshake.get().encode(clock.millis()));
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
             HANDSHAKE,
@@ -93,13 +97,13 @@ public final class PeerClient {
                       instanceof InetSocketAddress from) {
                 onCall.accept(caller, from.getAddress());
               }
-              return greet.startCall(call, headers);
+              return handler.startCall(call, headers);
             })
         .addMethod(
             PREPARE_TO_JOIN,
             unaryHandler(
                 () -> {
-                  awaitCluster.run();
+                  prepareToJoin.run();
                   return new byte[0];
                 }))
         .build();
@@ -117,7 +121,7 @@ public final class PeerClient {
         });
   }
 
-  /** Returns the handshake from the address of a node. Throws if there is no answer. */
+  /** Returns the handshake from the address of a node. Throws if there is no response. */
   public Handshake handshake(Member node) throws IOException {
     ManagedChannel channel = channelTo(node);
     try {
@@ -144,7 +148,7 @@ public final class PeerClient {
     }
   }
 
-  /** Greets a node with a request that fills a packet. Throws if there is no answer. */
+  /** Requests a handshake with a request that fills a packet. Throws if there is no response. */
   Handshake probe(Channel channel) throws IOException {
     return handshake(channel, PADDING, PROBE_TIMEOUT);
   }
@@ -160,7 +164,7 @@ public final class PeerClient {
     return Handshake.decode(response, askedMs, clock.millis());
   }
 
-  /** Makes a node wait to become a member. Throws if it does not answer, or refuses. */
+  /** Makes a node wait to become a member. Throws if it does not respond, or refuses. */
   public void prepareToJoin(Member node) throws IOException {
     ManagedChannel channel = channelTo(node);
     try {
@@ -183,8 +187,29 @@ public final class PeerClient {
           .getValue()
           .toByteArray();
     } catch (StatusRuntimeException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new IOException(reason(e, timeout), e);
     }
+  }
+
+  /** Returns why a call has failed, in words that do not change from one attempt to the next. */
+  private static String reason(StatusRuntimeException failure, Duration timeout) {
+    Status status = failure.getStatus();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnknownHostException) {
+        return "unknown host";
+      } else if (cause instanceof NoRouteToHostException) {
+        return "no route to host";
+      } else if (cause instanceof ConnectException) {
+        return "connection refused";
+      } else if (cause instanceof SSLException) {
+        return "TLS handshake failed: " + cause.getMessage();
+      }
+    }
+    return switch (status.getCode()) {
+      case DEADLINE_EXCEEDED -> "no response within " + timeout.toSeconds() + " s";
+      case INTERNAL -> String.valueOf(status.getDescription());
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 
   /** Returns a new channel, which the caller shuts down. Its callbacks must not block. */

@@ -67,7 +67,7 @@ public final class PeerConnection implements AutoCloseable {
   /** The address of the last call in the member's name, until the member is looked for there. */
   private final AtomicReference<@Nullable InetAddress> calledFrom = new AtomicReference<>();
 
-  /** Begins to probe; {@code onReturn} runs when the member answers after it did not. */
+  /** Starts to probe; {@code onReturn} runs when the member is reachable again. */
   PeerConnection(RaftPeer peer, PeerClient peerClient, Runnable onReturn) {
     this.id = peer.getId();
     this.member = Member.of(peer);
@@ -148,7 +148,7 @@ public final class PeerConnection implements AutoCloseable {
         try {
           probeUntilFailure();
         } catch (IOException | RuntimeException e) {
-          log.debug("Node {} does not answer", member.id(), e);
+          logFailure(e);
         }
         handshake = null;
         isReachable = false;
@@ -160,6 +160,18 @@ public final class PeerConnection implements AutoCloseable {
     } catch (InterruptedException _) {
       // It is closed.
     }
+  }
+
+  private void logFailure(Exception failure) {
+    if (isReachable && !Thread.currentThread().isInterrupted()) {
+      log.info(
+          "Cannot reach node {} ({}); retrying every {} ms. Unless it was stopped on purpose, check"
+              + " its process and the network",
+          member.describe(),
+          failure.getMessage(),
+          PROBE_PAUSE.toMillis());
+    }
+    log.debug("The probe of node {} has failed", member.describe(), failure);
   }
 
   /** Resolves the member's name to the address of its last call, if it responds there. */
@@ -199,12 +211,12 @@ public final class PeerConnection implements AutoCloseable {
       while (true) {
         Handshake response = peerClient.probe(channel);
         if (!response.nodeId().equals(member.id())) {
-          throw new IOException("Node " + response.nodeId() + " has its address.");
+          throw new IOException("node " + response.nodeId() + " responds at that address");
         }
         handshake = response;
         calledFrom.set(null);
         if (!isReachable) {
-          log.info("Node {} answers again", member.id());
+          log.info("Node {} is reachable again", member.describe());
           isReachable = true;
           disconnect();
           onReturn.run();

@@ -59,6 +59,7 @@ public final class PeerRegistry implements AutoCloseable {
     return new Connected(member.getAddress(), peer);
   }
 
+  /** Returns the connection to a member; null for this node and for an unknown one. */
   public @Nullable PeerConnection get(RaftPeerId id) {
     Connected known = connected.get(id);
     return known == null ? null : known.peer;
@@ -76,7 +77,7 @@ public final class PeerRegistry implements AutoCloseable {
     return 1 + all.stream().filter(each -> each.peer.isReachable()).count() > (1 + all.size()) / 2;
   }
 
-  /** Whether all other members answer, and read this version of the on-disk format. */
+  /** Whether all other {@code members} respond, and read this version of the on-disk format. */
   public boolean allRead(Collection<RaftPeer> members, int storeFormat) {
     return members.stream()
         .map(RaftPeer::getId)
@@ -100,7 +101,7 @@ public final class PeerRegistry implements AutoCloseable {
     return named(id).anyMatch(PeerConnection::isStopping);
   }
 
-  /** Notes that a call has come from {@code address}, in the name of the node {@code id}. */
+  /** Records that a call has come from {@code address}, in the name of the node {@code id}. */
   public void recordCaller(String id, InetAddress address) {
     named(id).forEach(peer -> peer.recordCaller(address));
   }
@@ -111,7 +112,7 @@ public final class PeerRegistry implements AutoCloseable {
         .filter(peer -> peer.member().id().equals(id));
   }
 
-  /** The latest handshakes of the members that answer. */
+  /** The latest handshakes of the members that respond. */
   public List<Handshake> handshakes() {
     return connected.values().stream()
         .map(each -> each.peer.handshake())

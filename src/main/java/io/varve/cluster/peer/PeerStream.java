@@ -117,7 +117,7 @@ public final class PeerStream {
 
     @Override
     public void onCompleted() {
-      onError(Status.UNAVAILABLE.withDescription("The node has ended the stream.").asException());
+      onError(Status.UNAVAILABLE.withDescription("The node has closed the stream.").asException());
     }
   }
 

@@ -9,8 +9,9 @@ import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Distinguishes a node from one that had the same id and another disk. To the cluster they are two
- * nodes, so neither can vote as the other.
+ * Stores the incarnation of a node: a random id of its disk. It distinguishes the node from one
+ * that had the same id and another disk. To the cluster they are two nodes, so neither can vote as
+ * the other.
  */
 final class IncarnationFile {
   private static final String FILE = "INCARNATION";
@@ -18,18 +19,19 @@ final class IncarnationFile {
   private IncarnationFile() {}
 
   /**
-   * Returns that of the node whose log is in {@code directory}; creates one for an empty directory.
+   * Returns the incarnation of the node whose log is in {@code directory}; creates one for an empty
+   * directory.
    */
   static String of(Path directory) {
     Path file = directory.resolve(FILE);
     try {
       if (!Files.exists(file)) {
-        String made = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-        DurableFiles.write(file, made.getBytes(StandardCharsets.US_ASCII));
+        String created = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        DurableFiles.write(file, created.getBytes(StandardCharsets.US_ASCII));
       }
       return Files.readString(file, StandardCharsets.US_ASCII);
     } catch (IOException e) {
-      throw StoreErrors.io("find out which node this is", String.valueOf(e.getMessage()), e);
+      throw StoreErrors.io("read or create " + file, String.valueOf(e.getMessage()), e);
     }
   }
 }

@@ -5,7 +5,10 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
-/** Lets a node vote that has restarted while it was being added or removed. */
+/**
+ * Works around a Ratis bug in joint consensus: lets a node vote that has restarted while it was
+ * being added or removed.
+ */
 final class JointConsensusWorkaround {
   /*
    * While the members change, an election needs a majority of the old and of the new ones. Ratis
@@ -28,7 +31,10 @@ final class JointConsensusWorkaround {
         start.setAccessible(true);
         start.invoke(division, RaftPeerRole.FOLLOWER);
       } catch (ReflectiveOperationException e) {
-        throw new LinkageError("This version of Ratis cannot be started as a follower.", e);
+        throw new LinkageError(
+            "Cannot start the Raft server as a follower: this version of Ratis lacks startAsPeer."
+                + " Use the version of Ratis that Varve was built with.",
+            e);
       }
     }
   }

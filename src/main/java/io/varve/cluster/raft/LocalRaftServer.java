@@ -50,9 +50,9 @@ import org.apache.ratis.thirdparty.io.grpc.util.MutableHandlerRegistry;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/** The Ratis server of this node, with at most one cluster. Thread-safe. */
+/** The Ratis server of this node, with at most one Raft group. Thread-safe. */
 public final class LocalRaftServer implements AutoCloseable {
-  /** How long a transfer of the lead may take. No node accepts writes meanwhile. */
+  /** How long a leadership transfer may take. No node accepts writes meanwhile. */
   private static final long TRANSFER_TIMEOUT_MS = 3_000;
 
   private static final long KEEP_ALIVE_SECONDS = 30;
@@ -69,7 +69,7 @@ public final class LocalRaftServer implements AutoCloseable {
   private volatile RaftServer server;
   private volatile boolean areElectionsPaused;
 
-  /** Starts the node; {@code stateMachines} makes one each time. Throws {@code STORAGE_IO}. */
+  /** Starts the node; {@code stateMachines} creates one each time. Throws {@code STORAGE_IO}. */
   public LocalRaftServer(ClusterSettings settings, Supplier<StateMachine> stateMachines) {
     this.settings = settings;
     this.groupId =
@@ -115,10 +115,10 @@ public final class LocalRaftServer implements AutoCloseable {
         .anyMatch(other -> other.state() == MemberState.LEADER && isRemovedFor(other));
   }
 
-  /** Starts a server, with the cluster in its directory if there is one. */
+  /** Starts a server, with the Raft group in its directory if there is one. */
   private RaftServer start() {
     return call(
-        "start the node",
+        "start the Raft server",
         () -> {
           RaftServer started =
               RaftServer.newBuilder()
@@ -190,7 +190,7 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /**
    * Restarts the server after {@link #isStopped}. Entries come again from the position that the
-   * store noted.
+   * store has persisted.
    *
    * @param whileStopped runs when the old server has ended, before the new one starts
    */
@@ -226,11 +226,11 @@ public final class LocalRaftServer implements AutoCloseable {
     try {
       var _ = server.leaderElectionManagement(request);
     } catch (IOException | CompletionException _) {
-      // The server has ended. The next one begins without a pause, or gets it in restart.
+      // The server has ended. The next one starts without a pause, or gets it in restart.
     }
   }
 
-  /** The cluster here; null if this node has none. */
+  /** Returns the Ratis division of this node; null if it is in no cluster. */
   public RaftServer.@Nullable Division division() {
     try {
       for (RaftGroupId each : server.getGroupIds()) {
@@ -329,7 +329,10 @@ public final class LocalRaftServer implements AutoCloseable {
             () -> {
               // Otherwise Ratis waits 3 s for each old connection, and uses it meanwhile.
               Thread.currentThread().interrupt();
-              connections.handleException(member, new IOException("It was unreachable."), true);
+              connections.handleException(
+                  member,
+                  new IOException("The node was unreachable, so its connections are replaced."),
+                  true);
             });
   }
 
@@ -358,14 +361,15 @@ public final class LocalRaftServer implements AutoCloseable {
       // Not through the server: it hands requests to threads, which may change their order.
       return division() instanceof RaftClientAsynchronousProtocol asked
           ? asked.submitClientRequestAsync(request)
-          : CompletableFuture.failedFuture(new IOException("This node is in no cluster."));
+          : CompletableFuture.failedFuture(
+              new IOException("This node is not a member of a cluster."));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
   /**
-   * Begins a cluster with this node alone. It takes the lead back from any other member until
+   * Bootstraps a cluster with this node alone. It takes leadership back from any other member until
    * {@link #resetPriorities}, since only this node completes the cluster.
    */
   public void bootstrap() {
@@ -381,10 +385,10 @@ public final class LocalRaftServer implements AutoCloseable {
             .toList());
   }
 
-  /** Forgets the cluster that this node is in, with its log. */
+  /** Removes the Raft group of this node, with its log. */
   public void removeRaftGroup() {
     requireSuccess(
-        "forget its log",
+        "remove the Raft group of this node",
         () ->
             server.groupManagement(
                 GroupManagementRequest.newRemove(
@@ -400,7 +404,7 @@ public final class LocalRaftServer implements AutoCloseable {
 
   private void addRaftGroup(RaftGroup members) {
     requireSuccess(
-        "begin here",
+        "create the Raft group on this node",
         () ->
             server.groupManagement(
                 GroupManagementRequest.newAdd(clientId, server.getId(), nextCallId(), members)));
@@ -418,7 +422,9 @@ public final class LocalRaftServer implements AutoCloseable {
                     clientId, server.getId(), groupId, nextCallId(), changed)));
   }
 
-  /** Transfers the lead to another member, or to any if {@code to} is null; this node must lead. */
+  /**
+   * Transfers leadership to another member, or to any if {@code to} is null; this node must lead.
+   */
   public void transferLeadership(@Nullable String to) {
     RaftPeerId next =
         members().stream()
@@ -427,7 +433,7 @@ public final class LocalRaftServer implements AutoCloseable {
             .findFirst()
             .orElse(null);
     reconfigure(
-        "hand the lead over",
+        to == null ? "transfer leadership" : "transfer leadership to node " + to,
         () ->
             server.transferLeadership(
                 new TransferLeadershipRequest(
@@ -452,10 +458,8 @@ public final class LocalRaftServer implements AutoCloseable {
     if (!reply.isSuccess()) {
       Exception why = reply.getException();
       throw StoreErrors.unavailable(
-          "The cluster did not "
-              + operation
-              + ": "
-              + (why == null ? "no reason" : why.getMessage()));
+          "Cannot %s: %s. Check the state of the nodes with GET /v1/cluster, and try again."
+              .formatted(operation, why == null ? "Ratis gave no reason" : why.getMessage()));
     }
   }
 
@@ -466,7 +470,7 @@ public final class LocalRaftServer implements AutoCloseable {
   @Override
   public void close() {
     call(
-        "stop the node",
+        "stop the Raft server",
         () -> {
           RaftServer.Division ended = division();
           server.close();

@@ -42,6 +42,7 @@ public final class QuorumCounter {
     return result;
   }
 
+  /** Counts the response of one member. */
   public void count(RaftPeerId voter, boolean agrees) {
     boolean isReached;
     boolean isPossible;

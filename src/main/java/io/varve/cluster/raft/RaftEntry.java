@@ -28,10 +28,12 @@ public record RaftEntry(long term, List<LogRecord> records) {
   /** An empty entry. If the cluster accepts it, this node has led until then. */
   public static final Message BARRIER = Message.valueOf(ByteString.copyFrom(new byte[] {0}));
 
+  /** Whether the bytes are those of {@link #BARRIER}. */
   public static boolean isBarrier(ByteString entry) {
     return entry.equals(BARRIER.getContent());
   }
 
+  /** Returns the bytes of this entry. */
   public ByteBuffer encode() {
     ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + RecordListCodec.size(records));
     bytes.put(KIND_RECORDS).putLong(term);
@@ -44,8 +46,7 @@ public record RaftEntry(long term, List<LogRecord> records) {
     ByteBuffer entry = bytes.duplicate();
     if (entry.remaining() < HEAD_BYTES || entry.get() != KIND_RECORDS) {
       throw StoreErrors.corrupted(
-          "an entry of the cluster's log is of a kind that this version of Varve does not know.",
-          null);
+          "an entry of the Raft log has a kind that this version of Varve does not know.", null);
     }
     long term = entry.getLong();
     return new RaftEntry(term, RecordListCodec.read(entry));

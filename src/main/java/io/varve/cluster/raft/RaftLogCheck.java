@@ -11,7 +11,7 @@ import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 
 /** Verifies the Raft log of a stopped node as a start does, and changes nothing. */
 public final class RaftLogCheck {
-  /** What an operator does about a damaged segment. */
+  /** What an operator does about a corrupt segment. */
   public static final String REMEDY =
       "Remove the node from the cluster, and add it again with an empty disk.";
 
@@ -22,17 +22,17 @@ public final class RaftLogCheck {
    * {@code STORAGE_IO}.
    */
   public static List<Path> corruptSegments(Path directory) {
-    List<Path> damaged = new ArrayList<>();
+    List<Path> corrupt = new ArrayList<>();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted().toList()) {
         LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
         if (segment != null && TornWriteRepair.isCorrupt(segment)) {
-          damaged.add(file);
+          corrupt.add(file);
         }
       }
     } catch (IOException e) {
       throw StoreErrors.io("read the Raft log", String.valueOf(e.getMessage()), e);
     }
-    return damaged;
+    return corrupt;
   }
 }

@@ -20,13 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of the cluster's log, with an entry that was being written when the power or the disk
- * failed. Such an entry was never confirmed, but Ratis refuses the whole log because of it.
+ * Truncates a torn write at the end of the Raft log: an entry that was being written when the power
+ * or the disk failed. Such an entry was never acknowledged, but Ratis refuses the whole log because
+ * of it.
  *
  * <p>After a power failure, some sectors of a write are on disk and others are zeros. This
- * distinguishes it from damage, as in the log of etcd. After a write that ended in the middle, for
- * instance because the disk was full, Ratis writes its beginning a second time when it closes the
- * file.
+ * distinguishes it from corruption, as in the log of etcd. After a write that ended in the middle,
+ * for instance because the disk was full, Ratis writes its beginning a second time when it closes
+ * the file.
  */
 public final class TornWriteRepair {
   private static final Logger log = LoggerFactory.getLogger(TornWriteRepair.class);
@@ -51,10 +52,10 @@ public final class TornWriteRepair {
   }
 
   /**
-   * Cuts off what cannot be read at the end of a log that is closed, if it was never confirmed.
+   * Truncates what cannot be read at the end of a log that is closed, if it was never acknowledged.
    *
    * @param flushedIndex the last entry that had reached the disk, or {@link #UNKNOWN}
-   * @throws StartRefusedException if an entry is damaged that may have been confirmed
+   * @throws StartRefusedException if an entry is corrupt that may have been acknowledged
    */
   public static void repair(LogSegmentPath segment, long flushedIndex) throws IOException {
     TornWriteRepair tail = new TornWriteRepair(segment.getPath());
@@ -63,10 +64,15 @@ public final class TornWriteRepair {
     } catch (IOException | IllegalStateException e) {
       if (!tail.isUnacknowledged(flushedIndex)) {
         throw new StartRefusedException(
-            "Segment %s of the Raft log is damaged on this node after entry %s. %s"
+            "Segment %s of the Raft log is corrupt on this node after entry %s. %s"
                 .formatted(tail.file.getFileName(), tail.lastIndex, RaftLogCheck.REMEDY));
       }
-      log.warn("The last write to the log of the cluster was cut short, and is left out", e);
+      log.warn(
+          "Segment {} of the Raft log ends with a torn write after entry {}, and is truncated"
+              + " there. That write was never acknowledged, so no data is lost",
+          tail.file,
+          tail.lastIndex,
+          e);
       tail.truncate();
     }
   }
@@ -82,9 +88,9 @@ public final class TornWriteRepair {
     }
   }
 
-  /** Whether the first entry that cannot be read was never confirmed. */
+  /** Whether the first entry that cannot be read was never acknowledged. */
   private boolean isUnacknowledged(long flushedIndex) throws IOException {
-    // Zeros tell a torn write from damage only where nothing better is known.
+    // Zeros tell a torn write from corruption only where nothing better is known.
     return isOpen() && (flushedIndex == UNKNOWN ? isTorn() : lastIndex >= flushedIndex);
   }
 

@@ -35,7 +35,7 @@ final class CommitIndexAdvancer {
 
   private final PeerRegistry peers;
 
-  /** Follows one index at a time; of those that wait, only the newest is kept. */
+  /** Follows one index at a time; of those that wait, only the newest is retained. */
   private final Executor executor =
       new ThreadPoolExecutor(
           0,
@@ -50,7 +50,7 @@ final class CommitIndexAdvancer {
     this.peers = peers;
   }
 
-  /** Takes note of a read index that {@code leader} has given. Returns at once. */
+  /** Advances the commit index to a read index that {@code leader} has given. Returns at once. */
   void raiseLater(RaftLog raftLog, RaftPeerId leader, long index) {
     if (raftLog.getLastCommittedIndex() < index) {
       executor.execute(() -> raise(raftLog, leader, index));

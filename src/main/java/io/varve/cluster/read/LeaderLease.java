@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms that no later leader has changed any store. The answer of a majority is reused for
+ * Confirms that no later leader has changed any store. The response of a majority is reused for
  * {@link #DURATION}, counted from when it was asked for; {@link LeaseExpiryWait} keeps all nodes
  * from applying the entries of a later leader for that long. See docs/adr/0019. Thread-safe.
  */

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Holds back the entries that a new leader has committed until the {@link LeaderLease} of every
- * earlier one has run out. Thread-safe.
+ * earlier one has expired. Thread-safe.
  */
 public final class LeaseExpiryWait {
   /** Enough while no clock runs more than half again as fast as another. */

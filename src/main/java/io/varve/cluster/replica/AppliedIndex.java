@@ -6,8 +6,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A position in the log of a cluster, and the revision of a store that has applied everything up to
- * it.
+ * A position in the Raft log, and the revision of a store that has applied everything up to it.
  *
  * @param revision the newest revision of such a store
  */

@@ -9,9 +9,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** How far a store has applied the log of its cluster, and how far it has flushed. Thread-safe. */
+/** Tracks how far a store has applied the Raft log, and how far it has flushed. Thread-safe. */
 public final class AppliedIndexTracker {
-  /** The lock of the {@link ReplicatedStore}, so that nothing is noted while it is opened again. */
+  /**
+   * The lock of the {@link ReplicatedStore}, so that nothing is persisted while it is opened again.
+   */
   private final ReentrantLock applying;
 
   private final Supplier<StoreManager> sessions;
@@ -24,7 +26,7 @@ public final class AppliedIndexTracker {
   @GuardedBy("applying")
   private AppliedIndex next = AppliedIndex.START;
 
-  /** The last position that is known to be flushed, and was noted. */
+  /** The last position that is known to be flushed, and was persisted. */
   private volatile AppliedIndex persisted = AppliedIndex.START;
 
   /** Not {@link #applying}, which is held for as long as a disk hangs. */
@@ -84,7 +86,7 @@ public final class AppliedIndexTracker {
     return replica.position() == null && !replica.applied().equals(Revision.ZERO);
   }
 
-  /** Returns to the position that the store has noted, from which entries will come again. */
+  /** Returns to the position that the store has persisted, from which entries will come again. */
   public void rewind() {
     resetTo(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
   }
@@ -94,7 +96,9 @@ public final class AppliedIndexTracker {
     resetTo(AppliedIndex.of(replica()));
   }
 
-  /** Forgets where the store was in the log of another cluster, to begin a new one with it. */
+  /**
+   * Forgets where the store was in the Raft log of another cluster, to bootstrap a new one with it.
+   */
   public void resetForBootstrap() {
     replica().storePosition(AppliedIndex.START.toRow());
     resetTo(AppliedIndex.START);
@@ -127,7 +131,7 @@ public final class AppliedIndexTracker {
     }
   }
 
-  /** Flushes and notes what is applied by now, so that a new member can get a copy. */
+  /** Flushes the store and persists its position, so that a new member can get a snapshot. */
   public AppliedIndex flushAndPersist() {
     AppliedIndex position = applied;
     var _ = sessions.get().store().flush();
@@ -136,7 +140,7 @@ public final class AppliedIndexTracker {
   }
 
   /**
-   * Notes how far the store has flushed the decisions of the cluster, and returns that position.
+   * Persists how far the store has flushed the committed entries, and returns that position.
    * Entries up to it are no longer needed. Called by the thread that applies them.
    */
   AppliedIndex persistFlushed() {
@@ -152,7 +156,7 @@ public final class AppliedIndexTracker {
     }
   }
 
-  /** Notes a position up to which everything is flushed. */
+  /** Persists a position up to which everything is flushed. */
   private void persist(AppliedIndex position) {
     applying.lock();
     try {

@@ -27,7 +27,7 @@ public final class Proposal implements Message {
     this.content = UnsafeByteOperations.unsafeWrap(entry.encode());
   }
 
-  /** The log that made the proposal. */
+  /** The log that created the proposal. */
   public RaftCommitLog log() {
     return log;
   }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records, across restarts, that the store of this node differs or is damaged, until a copy has
+ * Records, across restarts, that the store of this node differs or is corrupt, until a copy has
  * replaced it. Thread-safe.
  */
 public final class Quarantine {
@@ -29,14 +29,14 @@ public final class Quarantine {
    *   REPAIR     exists during a quarantine; holds the reason, for operators
    *   POSITION   | term (8) | index (8) | revision (8) | CRC-32C of these (4) |
    *
-   * POSITION repeats the position that the store has noted, and is written before the Raft log is
+   * POSITION repeats the position that the store has persisted, and is written before the Raft log is
    * trimmed up to it. So the Raft server can start without a store that opens, and goes on voting
    * and acknowledging entries.
    *
    * REPAIR is deleted only when the copy is open. A crash at any earlier point repeats the repair.
    *
-   * Damage in an open store is only noted, in memory. The store is served until a verified copy has
-   * arrived: all nodes may have the same damage, since their files are copies of each other.
+   * Corruption in an open store is only recorded, in memory. The store is served until a verified copy has
+   * arrived: all nodes may have the same corruption, since their files are copies of each other.
    */
   private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
 
@@ -72,14 +72,18 @@ public final class Quarantine {
   synchronized void prepare() {
     DurableFiles.deleteTree(workDirectory);
     if (Files.exists(marker)) {
-      log.warn("The repair of this node was interrupted ({} exists); starting it again", marker);
+      log.warn(
+          "The repair of node {} was interrupted ({} exists) and starts again. The node does not"
+              + " serve until it has a copy of another node's store",
+          settings.nodeId(),
+          marker);
       count.incrementAndGet();
       isActive = true;
       isClosed = true;
     }
   }
 
-  /** Calls {@code changed} whenever a quarantine has begun or ended. It must not block. */
+  /** Calls {@code changed} whenever a quarantine has started or ended. It must not block. */
   public void onChange(Runnable changed) {
     listener = changed;
   }
@@ -99,7 +103,7 @@ public final class Quarantine {
     return isClosed;
   }
 
-  /** Whether the store is in quarantine, or is damaged and still served. */
+  /** Whether the store is in quarantine, or is corrupt and still served. */
   public boolean needsRepair() {
     return isActive || corruption != null;
   }
@@ -113,7 +117,7 @@ public final class Quarantine {
     isAwaitingCopy = isAwaiting;
   }
 
-  /** Returns how many quarantines this process has begun or resumed. */
+  /** Returns how many quarantines this process has started or resumed. */
   public long count() {
     return count.get();
   }
@@ -131,14 +135,17 @@ public final class Quarantine {
   }
 
   /**
-   * Begins a quarantine, unless one is under way. Throws {@code STORAGE_IO} if the marker cannot be
+   * Starts a quarantine, unless one is active. Throws {@code STORAGE_IO} if the marker cannot be
    * written; the quarantine then lasts until the process ends.
    *
    * @param reason a sentence that says what is wrong with the store
    */
   public synchronized void start(String reason) {
     if (!isActive) {
-      log.error("{} This node stops serving, and takes a copy from another node", reason);
+      log.error(
+          "{} Node {} stops serving, and repairs itself with a copy from another node",
+          reason,
+          settings.nodeId());
       count.incrementAndGet();
       isActive = true;
       listener.run();
@@ -146,26 +153,28 @@ public final class Quarantine {
     }
   }
 
-  /** Notes a {@code STORAGE_CORRUPTED} of the open store, until the store is replaced. */
+  /** Records a {@code STORAGE_CORRUPTED} of the open store, until the store is replaced. */
   public synchronized void recordCorruption(StoreException found) {
     if (!needsRepair()) {
       log.error(
-          "{} This node serves what it can read, until another node has an intact copy",
-          describe(found));
+          "{} Node {} keeps serving what it can read, and repairs itself once another node has an"
+              + " intact copy. Check its disk",
+          describe(found),
+          settings.nodeId());
       corruption = found;
     }
   }
 
-  /** Begins a quarantine for the damage that was noted, if any, as {@link #start} does. */
+  /** Starts a quarantine for the corruption that was recorded, if any, as {@link #start} does. */
   public synchronized void startIfCorrupt() {
-    StoreException noted = corruption;
-    if (noted != null) {
-      start(describe(noted));
+    StoreException found = corruption;
+    if (found != null) {
+      start(describe(found));
     }
   }
 
   private static String describe(StoreException corrupted) {
-    return "The store is damaged: " + StoreErrors.damage(corrupted);
+    return "The store is corrupt: " + StoreErrors.damage(corrupted);
   }
 
   /** Returns the reason of the quarantine that is recorded in {@code raftDirectory}, or null. */
@@ -182,7 +191,7 @@ public final class Quarantine {
     isClosed = true;
   }
 
-  /** Ends the quarantine, if there is one, and forgets the damage: the store was replaced. */
+  /** Ends the quarantine, if there is one, and clears the corruption: the store was replaced. */
   synchronized void end() {
     corruption = null;
     if (isActive) {
@@ -211,7 +220,7 @@ public final class Quarantine {
     return workDirectory.resolve("placeholder");
   }
 
-  /** Returns the position that was noted last; the start if there is none that can be read. */
+  /** Returns the position that was persisted last; the start if there is none that can be read. */
   AppliedIndex position() {
     try {
       byte[] content = Files.readAllBytes(positionFile);
@@ -224,7 +233,7 @@ public final class Quarantine {
     }
   }
 
-  /** Notes the position of the store on stable storage. One thread at a time. */
+  /** Writes the position of the store to stable storage. One thread at a time. */
   void persistPosition(AppliedIndex position) {
     if (!position.equals(position())) {
       DurableFiles.write(positionFile, encode(position));

@@ -39,10 +39,10 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   private final OnLeading onLeading;
 
-  /** Called when the log of the cluster cannot be written here: Ratis itself goes on regardless. */
+  /** Called when the Raft log cannot be written here: Ratis itself goes on regardless. */
   private final Runnable onLogFailure;
 
-  /** Whether the cluster begins on this node, whose store then becomes that of the cluster. */
+  /** Whether this node bootstraps the cluster, whose store then becomes that of the cluster. */
   private final BooleanSupplier isFirst;
 
   /** Called once all entries before a term of this node are applied. The term may be over. */
@@ -72,7 +72,7 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   /**
    * Refuses to replace a store that has data of its own and was never in a cluster. Also refuses a
-   * log of the cluster that is damaged, or whose beginning was in a store that is gone.
+   * Raft log that is corrupt, or whose beginning was in a store that is gone.
    */
   @Override
   public void initialize(RaftServer server, RaftGroupId cluster, RaftStorage storage)
@@ -80,16 +80,17 @@ public final class RaftStateMachine extends BaseStateMachine {
     super.initialize(server, cluster, storage);
     if (store.position().hasStandaloneData() && !isFirst.getAsBoolean()) {
       throw new StartRefusedException(
-          "This node has a store of its own, which a copy of the cluster's would replace. Start it"
-              + " with an empty data directory, or begin a cluster with it.");
+          "This node has a store of its own, which joining the cluster would overwrite. Start it"
+              + " with an empty data directory, or list it as the first member of a new cluster.");
     }
     List<LogSegmentPath> segments = LogSegmentPath.getLogSegmentPaths(storage);
     if (store.position().flushed().equals(AppliedIndex.START)
         && !isFirst.getAsBoolean()
         && !segments.isEmpty()) {
       throw new StartRefusedException(
-          "The store of this node is gone, and its log of the cluster is not enough without it."
-              + " Remove that too (varve.cluster.dir), and add the node to the cluster again.");
+          "The store of this node is gone, but its Raft log still exists and is not enough without"
+              + " it. Delete the Raft log too (varve.cluster.dir), and add the node to the cluster"
+              + " again.");
     }
     for (LogSegmentPath segment : segments) {
       TornWriteRepair.repair(segment, TornWriteRepair.UNKNOWN);
@@ -98,7 +99,7 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   /**
    * Returns the position from which Ratis goes on after a start. The store persists itself, and
-   * skips entries that it has. Copies for other members begin here too.
+   * skips entries that it has. Snapshots for other members start here too.
    */
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
@@ -117,7 +118,8 @@ public final class RaftStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Notes that a copy has arrived; {@link #reinitialize} follows when the last entry is applied.
+   * Records that a snapshot has arrived; {@link #reinitialize} follows when the last entry is
+   * applied.
    */
   @Override
   public void pause() {
@@ -199,7 +201,8 @@ public final class RaftStateMachine extends BaseStateMachine {
   }
 
   /**
-   * The cluster of this state machine. A node forgets its cluster only while that has no entries.
+   * The division of this state machine. A node removes its Raft group only while that has no
+   * entries.
    */
   private RaftServer.Division division() {
     try {
@@ -221,7 +224,10 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
-    log.error("The log of the cluster cannot be written: {}", cause.getMessage());
+    log.error(
+        "Cannot write the Raft log ({}). This node stops serving and restarts its Raft server."
+            + " Check the disk of varve.cluster.dir for free space and errors",
+        cause.getMessage());
     onLogFailure.run();
   }
 

@@ -31,21 +31,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the decisions of the cluster to the store, and lets it lead or follow. Thread-safe. */
+/**
+ * Applies the committed entries of the Raft log to the store, and lets it lead or follow.
+ * Thread-safe.
+ */
 public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /*
    * One thread brings the entries of the cluster, in their order. While the store leads, each is a
    * proposal of its own log, which notifies the waiting callers. While it follows, each is appended
    * to its log and applied.
    *
-   * Commits that a leader has ordered, but the cluster has not decided, are in its memtable and may
+   * Commits that a leader has ordered, but the cluster has not committed, are in its memtable and may
    * never take effect. So when it stops leading, the store is opened again from its own log.
    * Entries wait meanwhile.
    */
   private static final Logger log = LoggerFactory.getLogger(ReplicatedStore.class);
 
-  private static final String NOT_LEADING =
-      "This node does not lead its cluster any more. Try again.";
+  private static final String NOT_LEADING = "This node is no longer the leader. Try again.";
 
   private static final long RETRY_MS = 100;
 
@@ -98,11 +100,12 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     this.snapshots = new SnapshotTransfer(dataDirectory, this::copyTo);
   }
 
-  /** Copies for other members, and from them. */
+  /** Returns the snapshots that are sent to other members, and received from them. */
   SnapshotTransfer snapshots() {
     return snapshots;
   }
 
+  /** Returns how far the store has applied and flushed the Raft log. */
   public AppliedIndexTracker position() {
     return position;
   }
@@ -122,24 +125,30 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Copies the store with everything applied so far; returns the position of the copy. */
   public AppliedIndex copyTo(Path target) {
     quarantine.requireTrusted();
-    AppliedIndex place = position.flushAndPersist();
+    AppliedIndex copied = position.flushAndPersist();
     MvccStore store = sessions().store();
     var _ = store.checkpoint(target);
-    store.verifyManifest(); // the receiver could take damage there for a torn write
-    return place;
+    store.verifyManifest(); // the receiver could take corruption there for a torn write
+    return copied;
   }
 
   /**
-   * Replaces the store with the copy that came from another member, and verifies it. Ratis has
-   * dropped the log of the old store by now, so a damaged copy is kept until it is repaired.
+   * Replaces the store with the snapshot that the leader has sent, and verifies it. Ratis has
+   * dropped the log of the old store by now, so a corrupt snapshot is retained until it is
+   * repaired.
    */
   void installSnapshot() {
-    log.info("This node was too far behind, and goes on with a copy of the store from its leader");
+    log.info(
+        "This node is new or too far behind for the Raft log, and installs a snapshot from the"
+            + " leader");
     replacer.replace(snapshots::install);
     try {
       sessions().store().verifyFiles();
     } catch (StoreException e) {
-      log.warn("The copy from the leader has failed its verification: {}", StoreErrors.damage(e));
+      log.warn(
+          "The snapshot from the leader has failed its verification: {} If it is corrupt, this node"
+              + " repairs itself with a copy from another node",
+          StoreErrors.damage(e));
     }
   }
 
@@ -168,7 +177,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return quarantine.placeholderAfter(failure);
   }
 
-  /** Takes over a copy from another member that had arrived when the process was killed. */
+  /** Installs a snapshot that had arrived when the process was killed. */
   @Override
   public void prepare() {
     snapshots.recover();
@@ -189,6 +198,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     position.rewind();
   }
 
+  /** Returns the store; call only after {@link #start}. */
   public StoreManager sessions() {
     if (sessions == null) {
       throw new IllegalStateException("The store is not open yet.");
@@ -227,7 +237,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
   }
 
-  /** The oldest revision that is read here, or that a read of the newest state may begin at. */
+  /** The oldest revision that is read here, or at which a read of the newest state may start. */
   public long oldestRead() {
     return sessions().latest().store().replica().oldestRead();
   }
@@ -237,16 +247,21 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    *
    * @param local the proposal where it was made by this process, else null
    */
-  void apply(TermIndex place, RaftEntry entry, @Nullable Proposal local) {
+  void apply(TermIndex termIndex, RaftEntry entry, @Nullable Proposal local) {
     applying.lock();
     try {
       awaitRole();
       if (closed || quarantine.isClosed()) {
         return; // it comes again after the next start of the Raft server
       }
-      if (entry.term() != place.getTerm()) {
-        log.info("An entry of a leader of term {} came too late, and is void", entry.term());
-        position.skip(place);
+      if (entry.term() != termIndex.getTerm()) {
+        log.info(
+            "Skipping Raft entry {}: it was proposed in term {}, but logged in term {}. Its writes"
+                + " were not acknowledged, and do not take effect",
+            termIndex.getIndex(),
+            entry.term(),
+            termIndex.getTerm());
+        position.skip(termIndex);
         return;
       }
       RaftCommitLog leader = leading;
@@ -254,7 +269,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
         endLeadership(); // whatever it has ordered since is not what the cluster has
         follow(entry.records());
       }
-      position.advance(place, entry.records().getLast().revision());
+      position.advance(termIndex, entry.records().getLast().revision());
     } finally {
       applying.unlock();
     }
@@ -278,7 +293,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
         return;
       } catch (StoreException e) {
         if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
-          throw e; // the node restarts, and entries come again from the noted position
+          throw e; // the node restarts, and entries come again from the persisted position
         }
         log.debug("The store does not take records at the moment", e);
         pause();
@@ -302,7 +317,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
     if (from < records.size() && records.get(from).previous() != revision) {
       throw StoreErrors.corrupted(
-          "the cluster's log goes on after revision %s, and the store ends at %s."
+          "the Raft log continues after revision %s, but the store ends at revision %s."
               .formatted(records.get(from).previous(), revision),
           null);
     }
@@ -312,7 +327,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private RaftCommitLog log() {
     RaftCommitLog open = current;
     if (open == null) {
-      throw StoreErrors.unavailable("The store is not open.");
+      throw StoreErrors.unavailable("The store is not open. Try again later.");
     }
     return open;
   }
@@ -326,7 +341,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /**
-   * Lets the store lead. Called when it has applied all that was decided before this term. Throws
+   * Lets the store lead. Called when it has applied all that was committed before this term. Throws
    * {@code STORAGE_CORRUPTED} if it lacks some of that, since its own log has failed meanwhile, and
    * {@code STORE_UNAVAILABLE} if it cannot take writes.
    *
@@ -348,7 +363,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
       long decided = position.applied().revision();
       if (replica.applied().value() < decided) {
         throw StoreErrors.corrupted(
-            "the store ends at revision %s, and the cluster has decided on %s."
+            "the store ends at revision %s, but the cluster has committed revision %s."
                 .formatted(replica.applied(), decided),
             null);
       }
@@ -361,29 +376,31 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
       leading = writing;
       leadingReplica = replica;
       log.info(
-          "This node leads its cluster in term {}, from revision {} on",
+          "This node is the leader in term {}, starting at revision {}",
           right.term(),
           replica.applied());
-      Thread.ofVirtual().name("varve-settle").start(() -> settle(replica));
+      Thread.ofVirtual().name("varve-settle").start(() -> initializeLeader(replica));
     } finally {
       applying.unlock();
     }
   }
 
   /**
-   * Settles the state of a new leader. Waits for the cluster, which may have another leader by
+   * Initializes the state of a new leader. Waits for the cluster, which may have another leader by
    * then.
    */
-  private void settle(Replica replica) {
+  private void initializeLeader(Replica replica) {
     try {
       replica.initializeLeader();
       var _ = sessions().current().pageSecret(); // followers sign page tokens with it too
     } catch (StoreException e) {
-      log.debug("The next leader does this", e);
+      log.debug("Cannot initialize the new leader; the next leader does it", e);
     }
   }
 
-  /** Lets the cluster drop versions below {@code atMost} now and then, while this store leads. */
+  /**
+   * Raises the safe point of the cluster up to {@code atMost} at intervals, while this store leads.
+   */
   public void raiseSafePoint(long atMost) {
     long now = System.nanoTime();
     Replica replica = leadingReplica;
@@ -402,7 +419,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   }
 
   /**
-   * Ends the lead if this log has it: the cluster may have missed a proposal, so it cannot go on.
+   * Ends leadership if this log has it: the cluster may have missed a proposal, so it cannot go on.
    */
   public void proposalFailed(RaftCommitLog proposing) {
     if (proposing == leading) {
@@ -437,7 +454,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     leading = null;
     leadingReplica = null;
     if (ended != null) {
-      log.info("This node does not lead its cluster any more");
+      log.info("This node is no longer the leader, and reopens its store as a follower");
       if (ended == current) { // else it was opened again already, after an error
         sessions().forceReopen(NOT_LEADING);
       }

@@ -22,43 +22,43 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of the store: sent to members that lack more than the log of the cluster has, and received
- * from others. Thread-safe.
+ * Stores Raft snapshots: copies of the store that the leader sends to members that are too far
+ * behind for the Raft log. Thread-safe.
  */
 final class SnapshotTransfer implements StateMachineStorage {
   /*
-   * Ratis sends the files of a copy. At the other end it puts them in the same place, all at once
+   * Ratis sends the files of a snapshot. At the other end it puts them in the same place, all at once
    * when they have arrived and their checksums match. They must be on the disk of the store, where
    * hard links and a rename do the rest:
    *
-   *   group-copy/sent/db    a copy that is sent
-   *   group-copy.tmp/       a copy that is arriving
-   *   group-copy/sent/db    a copy that has arrived; it has no file "own" beside it
+   *   group-copy/sent/db    a snapshot that is sent
+   *   group-copy.tmp/       a snapshot that is arriving
+   *   group-copy/sent/db    a snapshot that has arrived; it has no file "own" beside it
    *
-   * A process that is killed in between leaves a copy that has arrived: the next start takes it.
+   * A process that is killed in between leaves a snapshot that has arrived: the next start installs it.
    */
   static final String DIRECTORY = "group-copy";
   private static final String ARRIVING = "group-copy.tmp";
   private static final String SENT = "sent";
   private static final String OWN = "own";
 
-  /** The sums that Ratis leaves beside each file. */
+  /** The checksums that Ratis leaves beside each file. */
   private static final String CHECKSUM_SUFFIX = ".md5";
 
-  /** A copy that was not read for this long is no longer needed. */
+  /** A snapshot that was not read for this long is no longer needed. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   private final Path dataDirectory;
   private final Path directory;
   private final Function<Path, AppliedIndex> creator;
 
-  /** Held while a copy is made or deleted. */
+  /** Held while a snapshot is created or deleted. */
   private final ReentrantLock changing = new ReentrantLock();
 
   @GuardedBy("changing")
   private @Nullable Snapshot outgoing;
 
-  /** A copy with its files; {@code usedNanos} is when they were last asked for. */
+  /** A snapshot with its files; {@code usedNanos} is when they were last asked for. */
   private static final class Snapshot {
     private final AppliedIndex position;
     private final List<FileInfo> files;
@@ -75,10 +75,10 @@ final class SnapshotTransfer implements StateMachineStorage {
   }
 
   /**
-   * Creates the copies of a store.
+   * Creates the snapshot storage of a store.
    *
-   * @param maker copies the engine's files to a directory, and returns their position in the log of
-   *     the cluster
+   * @param maker copies the engine's files to a directory, and returns their position in the Raft
+   *     log
    */
   SnapshotTransfer(Path dataDirectory, Function<Path, AppliedIndex> maker) {
     // Ratis 3.3.0 sends files under a relative path in a way that the receiver refuses.
@@ -88,7 +88,7 @@ final class SnapshotTransfer implements StateMachineStorage {
   }
 
   /**
-   * Takes over a copy that has arrived, if that has not happened yet, and deletes all other
+   * Installs a snapshot that has arrived, if that has not happened yet, and deletes all other
    * remains. Must be called before the store is opened.
    */
   void recover() {
@@ -99,7 +99,7 @@ final class SnapshotTransfer implements StateMachineStorage {
     DurableFiles.deleteTree(dataDirectory.resolve(ARRIVING));
   }
 
-  /** Replaces the store with the copy that has arrived, from the next time it is opened. */
+  /** Replaces the store with the snapshot that has arrived, from the next time it is opened. */
   void install() {
     Path database = directory.resolve(SENT);
     try (Stream<Path> files = Files.list(database)) {
@@ -107,12 +107,13 @@ final class SnapshotTransfer implements StateMachineStorage {
         Files.delete(file);
       }
     } catch (IOException e) {
-      throw StoreErrors.io("take a copy of the store", String.valueOf(e.getMessage()), e);
+      throw StoreErrors.io(
+          "install the snapshot from the leader", String.valueOf(e.getMessage()), e);
     }
     DataDirectoryRestore.replace(dataDirectory, database);
   }
 
-  /** The copy as Ratis sees it: made when its files are first asked for. */
+  /** Returns the snapshot as Ratis sees it: created when its files are first asked for. */
   SnapshotInfo at(AppliedIndex flushed) {
     return new SnapshotInfo() {
       private @Nullable Snapshot copy;
@@ -133,7 +134,7 @@ final class SnapshotTransfer implements StateMachineStorage {
     };
   }
 
-  /** Returns a copy that is already being sent to another member, or makes one. */
+  /** Returns a snapshot that is already being sent to another member, or creates one. */
   private Snapshot getOrCreate() {
     changing.lock();
     try {
@@ -147,7 +148,7 @@ final class SnapshotTransfer implements StateMachineStorage {
       }
       return outgoing;
     } catch (IOException e) {
-      throw StoreErrors.io("copy the store", String.valueOf(e.getMessage()), e);
+      throw StoreErrors.io("create a snapshot for another node", String.valueOf(e.getMessage()), e);
     } finally {
       changing.unlock();
     }
@@ -160,9 +161,9 @@ final class SnapshotTransfer implements StateMachineStorage {
   }
 
   /**
-   * Whether a copy is being sent: the log of the cluster must keep what came after it. Deletes a
-   * copy that is no longer needed. Never waits for a copy that is being made: that one waits for
-   * commits which the caller has to apply.
+   * Whether a snapshot is being sent: the Raft log must retain what came after it. Deletes a
+   * snapshot that is no longer needed. Never waits for a snapshot that is being created: that one
+   * waits for commits which the caller has to apply.
    */
   boolean isSending() {
     if (!changing.tryLock()) {
@@ -180,7 +181,7 @@ final class SnapshotTransfer implements StateMachineStorage {
     }
   }
 
-  /** Deletes the copy that is being sent, if there is one: its store is no longer trusted. */
+  /** Deletes the snapshot that is being sent, if there is one: its store is no longer trusted. */
   void withdraw() {
     changing.lock();
     try {

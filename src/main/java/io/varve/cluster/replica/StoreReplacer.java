@@ -48,7 +48,7 @@ public final class StoreReplacer {
                 return true;
               });
       if (store.quarantine().failedOpenings() != failedOpenings) {
-        throw StoreErrors.corrupted("the copy from another node does not open.", null);
+        throw StoreErrors.corrupted("the copy from another node cannot be opened.", null);
       }
       store.position().rewindToCopy();
       store.quarantine().end();

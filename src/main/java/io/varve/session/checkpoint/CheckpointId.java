@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * revision, and a number if needed to make it unique. Ordered by age. Only valid ids are resolved
  * to paths.
  *
- * @param stamp when the checkpoint was begun, to the second, UTC
+ * @param stamp when the checkpoint was started, to the second, UTC
  * @param revision its revision
  * @param number 1, or higher if the name was taken
  */

@@ -6,10 +6,10 @@ import java.time.Instant;
  * The description of a checkpoint, stored in its file {@code manifest.json}.
  *
  * @param id the id of the checkpoint, which is also the name of its directory
- * @param storeId the id of the store it was made from
+ * @param storeId the id of the store it was created from
  * @param revision the revision whose state it contains
  * @param ceiling the highest revision that the store may have given out
- * @param createdAt when the checkpoint was begun
+ * @param createdAt when the checkpoint was started
  * @param origin who asked for it
  * @param formatVersion version of the on-disk format
  * @param engineVersion version of the storage engine that wrote it

@@ -2,8 +2,8 @@ package io.varve.session.checkpoint;
 
 /** Who asked for a checkpoint. */
 public enum CheckpointOrigin {
-  /** An operator; kept until it is deleted by request. */
+  /** An operator; retained until it is deleted by request. */
   MANUAL,
-  /** The timer; only a limited number of these are kept. */
+  /** The timer; only a limited number of these are retained. */
   SCHEDULED
 }

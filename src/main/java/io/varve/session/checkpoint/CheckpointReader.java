@@ -35,7 +35,7 @@ public final class CheckpointReader {
   }
 
   /**
-   * Reads every block of every file of a copy that the engine has made. Throws {@code
+   * Reads every block of every file of a copy that the engine has created. Throws {@code
    * STORAGE_CORRUPTED} if a checksum does not match or the copy does not open, and {@code
    * SHUTTING_DOWN} once the thread is interrupted.
    */
@@ -76,7 +76,7 @@ public final class CheckpointReader {
     try {
       return Files.createTempDirectory("varve-checkpoint-");
     } catch (IOException e) {
-      throw StoreErrors.io("make a temporary directory", e.toString(), e);
+      throw StoreErrors.io("create a temporary directory", e.toString(), e);
     }
   }
 }

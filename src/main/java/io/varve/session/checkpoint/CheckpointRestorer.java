@@ -86,7 +86,7 @@ final class CheckpointRestorer {
     try {
       free = Files.getFileStore(dataDirectory).getUsableSpace();
     } catch (IOException e) {
-      throw StoreErrors.io("ask for the free disk space", e.toString(), e);
+      throw StoreErrors.io("read the free disk space", e.toString(), e);
     }
     if (free < bytes + SPARE_BYTES) {
       throw LimitErrors.noSpaceToRestore(bytes + SPARE_BYTES, free);
@@ -141,9 +141,9 @@ final class CheckpointRestorer {
       return content.logOf(database);
     } catch (StoreException e) {
       log.warn(
-          "The log of the store that is replaced stays, since its name cannot be read. After this"
-              + " start, delete each directory of the log that is not named after the new store's"
-              + " id, unless other stores share varve.log.dir. {}",
+          "The commit log of the replaced store is not deleted, because its name cannot be read."
+              + " After this start, delete each directory of the commit log that is not named after"
+              + " the new store's id, unless other stores share varve.log.dir. {}",
           StoreErrors.damage(e));
       return null;
     }
@@ -185,7 +185,11 @@ final class CheckpointRestorer {
     try {
       return content.lastAssigned(database);
     } catch (StoreException e) {
-      log.warn("The store that is replaced cannot be read: {}", e.detail());
+      log.warn(
+          "Cannot read the store that is replaced: {} The restore continues, and skips {} revisions"
+              + " so that none is used twice",
+          e.detail(),
+          UNKNOWN_REVISIONS);
       return 0;
     }
   }

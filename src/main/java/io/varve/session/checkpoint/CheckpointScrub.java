@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Compares the files of checkpoints with their sums, one at a time. Reads a file once, however many
- * checkpoints have a hard link to it. Used by one thread, for one pass.
+ * Compares the files of checkpoints with their checksums, one at a time. Reads a file once, however
+ * many checkpoints have a hard link to it. Used by one thread, for one pass.
  */
 final class CheckpointScrub {
 
-  /** The sum that a file has passed, by its identity. */
+  /** The checksum that a file has passed, by its identity. */
   private final Map<Object, String> passed = new HashMap<>();
 
   /** Returns a task for each file of {@code checkpoint}; they report to {@code problems}. */
@@ -66,7 +66,7 @@ final class CheckpointScrub {
     }
   }
 
-  /** Reports a damaged file, and returns that no byte was read. */
+  /** Reports a corrupt file, and returns that no byte was read. */
   private static long report(String name, Consumer<String> problems) {
     problems.accept("File " + name + " was changed, or cannot be read.");
     return 0;

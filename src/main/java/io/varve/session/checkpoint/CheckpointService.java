@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes, lists, verifies, restores and deletes checkpoints.
+ * Creates, lists, verifies, restores and deletes checkpoints.
  *
  * <p>Thread-safe. Only one long call runs at a time; others throw {@code JOB_RUNNING}. An invalid
  * or unknown id throws {@code CHECKPOINT_NOT_FOUND}.
@@ -39,7 +39,7 @@ public final class CheckpointService {
   /*
    * <directory>/<id>/db/...          the database, as the engine copied it
    * <directory>/<id>/manifest.json   CheckpointManifest
-   * <directory>/<id>/SHA256SUMS      Sums, over all of these files
+   * <directory>/<id>/SHA256SUMS      checksums of all of these files
    *
    * A checkpoint is built in a directory that ends in .tmp, synced, and renamed; deleting it begins
    * with the opposite rename. So every directory with the name of a checkpoint is complete, and
@@ -62,7 +62,7 @@ public final class CheckpointService {
   /** The checkpoints whose last verification has failed. */
   private final Set<CheckpointId> corrupt = ConcurrentHashMap.newKeySet();
 
-  /** The last checkpoint that was verified as sound. Written under {@link #running}. */
+  /** The last checkpoint that was verified as valid. Written under {@link #running}. */
   private @Nullable CheckpointId lastValid;
 
   private final AtomicLong verifyFailures = new AtomicLong();
@@ -100,8 +100,8 @@ public final class CheckpointService {
   }
 
   /**
-   * Makes a checkpoint of the newest state. Writers are not blocked. Throws {@code
-   * STORAGE_CORRUPTED}, and leaves no checkpoint, if any block of the copy is damaged.
+   * Creates a checkpoint of the newest state. Writers are not blocked. Throws {@code
+   * STORAGE_CORRUPTED}, and leaves no checkpoint, if any block of the copy is corrupt.
    */
   public CheckpointManifest create(CheckpointOrigin origin) {
     return exclusively(
@@ -165,8 +165,9 @@ public final class CheckpointService {
       if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
         throw e;
       }
-      store.get().verifyFiles(); // the store must learn of damage to its own files
-      throw StoreErrors.io("make a checkpoint", "its copy is damaged: " + StoreErrors.damage(e), e);
+      store.get().verifyFiles(); // the store must learn of corruption in its own files
+      throw StoreErrors.io(
+          "create a checkpoint", "its copy is corrupt: " + StoreErrors.damage(e), e);
     }
   }
 
@@ -178,7 +179,7 @@ public final class CheckpointService {
     return id.text();
   }
 
-  /** Lists all checkpoints, newest first, including damaged ones. */
+  /** Lists all checkpoints, newest first, including corrupt ones. */
   public List<Checkpoint> list() {
     return ids().stream()
         .map(id -> new Checkpoint(id.text(), ManifestFile.read(pathOf(id))))
@@ -215,7 +216,7 @@ public final class CheckpointService {
   }
 
   /**
-   * Verifies every byte of a checkpoint. Damage is reported in the result, not thrown. Throws
+   * Verifies every byte of a checkpoint. Corruption is reported in the result, not thrown. Throws
    * {@code UNKNOWN_FORMAT}.
    */
   public CheckpointVerification verify(String id) {
@@ -236,12 +237,17 @@ public final class CheckpointService {
   private void recordCorruption(CheckpointId id, String problems) {
     corrupt.add(id);
     verifyFailures.incrementAndGet();
-    log.warn("Checkpoint {} is damaged: {}", id.text(), problems);
+    log.warn(
+        "Checkpoint {} is corrupt, and cannot be restored: {} Create a new checkpoint, and check"
+            + " the disk",
+        id.text(),
+        problems);
   }
 
   /**
-   * Returns the tasks that compare the files of all checkpoints with their sums, for one thread.
-   * They delay no other call. They count damage in {@link #verifyFailures}, and do not throw it.
+   * Returns the tasks that compare the files of all checkpoints with their checksums, for one
+   * thread. They delay no other call. They count corruption in {@link #verifyFailures}, and do not
+   * throw it.
    */
   public List<ScrubTask> scrubTasks() {
     CheckpointScrub scrub = new CheckpointScrub();
@@ -250,12 +256,12 @@ public final class CheckpointService {
         .toList();
   }
 
-  /** The number of verifications since the start that found damage. */
+  /** The number of verifications since the start that found corruption. */
   public long verifyFailures() {
     return verifyFailures.get();
   }
 
-  /** Deletes a checkpoint, sound or not. */
+  /** Deletes a checkpoint, valid or not. */
   public void delete(String id) {
     exclusively(
         () -> {
@@ -275,8 +281,8 @@ public final class CheckpointService {
   }
 
   /**
-   * Deletes the oldest scheduled checkpoints beyond {@code keep}. A damaged checkpoint never takes
-   * the place of a sound one, and the newest sound checkpoint always stays. Returns how many it
+   * Deletes the oldest scheduled checkpoints beyond {@code keep}. A corrupt checkpoint never takes
+   * the place of a valid one, and the newest valid checkpoint always stays. Returns how many it
    * deleted.
    */
   public int retain(int keep) {
@@ -287,7 +293,8 @@ public final class CheckpointService {
           if (obsolete.isEmpty()) {
             return 0;
           }
-          // Read now: damage to a file of the store also reaches every checkpoint that links to it.
+          // Read now: corruption of a file of the store also reaches every checkpoint that links to
+          // it.
           Predicate<Path> unchanged = CheckpointVerifier.unchanged();
           Predicate<CheckpointId> isIntact =
               id -> !hasOtherFormat(id) && LowPriorityRunner.call(() -> unchanged.test(pathOf(id)));
@@ -332,7 +339,9 @@ public final class CheckpointService {
         return id;
       }
     }
-    log.warn("No checkpoint is sound, so none is deleted.");
+    log.warn(
+        "No checkpoint is valid, so the old ones are not deleted. Check the disk, and create a new"
+            + " checkpoint.");
     return null;
   }
 
@@ -388,13 +397,13 @@ public final class CheckpointService {
     for (Path entry : FileOperations.list(settings.directory())) {
       String name = FileOperations.name(entry);
       if (isUnfinished(name)) {
-        log.info("Removing {}, which was left unfinished", entry);
+        log.info("Removing the unfinished checkpoint {}", entry);
         disk.deleteTree(entry);
       }
     }
   }
 
-  /** Whether this class made the file: the directory may hold unrelated ones. */
+  /** Whether this class created the file: the directory may hold unrelated ones. */
   private static boolean isUnfinished(String name) {
     if (!name.endsWith(UNFINISHED)) {
       return false;
@@ -431,7 +440,7 @@ public final class CheckpointService {
   }
 
   /**
-   * Whether {@link #restoreAtStart} will replace the store, unless it finds the checkpoint damaged.
+   * Whether {@link #restoreAtStart} will replace the store, unless it finds the checkpoint corrupt.
    * Changes nothing.
    */
   public boolean willRestoreAtStart(String id) {
@@ -447,7 +456,7 @@ public final class CheckpointService {
     if (mark == null || mark.lines().anyMatch(id::equals)) {
       return mark != null;
     }
-    // A setting that was left in place would otherwise replace a sound store.
+    // A setting that was left in place would otherwise replace a valid store.
     if (mark.isEmpty() || mark.lines().anyMatch(line -> mayBeCorrupt(line, id))) {
       throw StoreErrors.restoredUnknown(restorer.markFile().toString(), id);
     }

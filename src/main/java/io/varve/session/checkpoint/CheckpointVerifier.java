@@ -33,7 +33,7 @@ final class CheckpointVerifier {
   }
 
   /**
-   * Verifies a checkpoint. Damage is reported in the result, not thrown. Throws {@code
+   * Verifies a checkpoint. Corruption is reported in the result, not thrown. Throws {@code
    * UNKNOWN_FORMAT} if its files are intact and have another format.
    */
   CheckpointVerification verify(CheckpointId id, Path checkpoint) {
@@ -43,9 +43,9 @@ final class CheckpointVerifier {
     compareSums(checkpoint, files, CheckpointVerifier::sumOf, problems);
     CheckpointManifest manifest = ManifestFile.read(checkpoint);
     if (manifest == null) {
-      problems.add("File " + ManifestFile.NAME + " is no manifest.");
+      problems.add("File " + ManifestFile.NAME + " is missing or not a valid manifest.");
     } else if (!manifest.id().equals(id.text())) {
-      problems.add("The manifest is that of another checkpoint.");
+      problems.add("The manifest belongs to another checkpoint.");
     } else if (problems.isEmpty() && !StoreFormat.isKnown(manifest.formatVersion())) {
       throw StoreErrors.unknownCheckpointFormat(
           id.text(), manifest.formatVersion(), StoreFormat.NEWEST);
@@ -70,7 +70,7 @@ final class CheckpointVerifier {
   }
 
   /**
-   * Returns a test of whether all files of a checkpoint are as they were made. It reads a file
+   * Returns a test of whether all files of a checkpoint are as they were created. It reads a file
    * once, however many checkpoints have a hard link to it. For one thread.
    */
   static Predicate<Path> unchanged() {
@@ -129,7 +129,7 @@ final class CheckpointVerifier {
     return sums == null ? Map.of() : new TreeMap<>(sums);
   }
 
-  /** The checksum of a file, or null if it cannot be read: a failing disk counts as damage. */
+  /** The checksum of a file, or null if it cannot be read: a failing disk counts as corruption. */
   private static @Nullable String sumOf(Path file) {
     try {
       return FileOperations.isFile(file) ? FileOperations.sha256(file) : null;
@@ -148,7 +148,7 @@ final class CheckpointVerifier {
         problems.add(
             "It has " + digest.keys() + " keys; at its creation it had " + manifest.keys() + ".");
       } else if (!digest.sha256().equals(manifest.contentSha256())) {
-        problems.add("Its content is not what it was at its creation.");
+        problems.add("The hash of its content differs from the one in its manifest.");
       }
       return digest;
     } catch (StoreException e) {
@@ -156,7 +156,7 @@ final class CheckpointVerifier {
       problems.add(
           "Its database cannot be read: " + PathRedactor.removeFrom(StoreErrors.damage(e)));
     } catch (IllegalArgumentException _) {
-      problems.add("The manifest names no revision.");
+      problems.add("The revision in the manifest is invalid.");
     }
     return null;
   }

@@ -39,7 +39,7 @@ final class FileOperations {
     void before(String what, Path path);
   }
 
-  /** The file system without a watch. */
+  /** The file system without a listener. */
   static final FileOperations REAL = new FileOperations((_, _) -> {});
 
   private final StepListener listener;
@@ -55,7 +55,7 @@ final class FileOperations {
 
   /** Creates a directory and its parents unless they exist. */
   void createDirectories(Path directory) {
-    run("make", directory, () -> Files.createDirectories(directory));
+    run("create", directory, () -> Files.createDirectories(directory));
   }
 
   /** Writes a new file. */
@@ -157,7 +157,11 @@ final class FileOperations {
     try {
       deleteTree(directory);
     } catch (StoreException e) {
-      log.warn("Could not remove {}; the next start will.", directory, e);
+      log.warn(
+          "Cannot remove {}. The next start removes it if it is an unfinished checkpoint or"
+              + " restore.",
+          directory,
+          e);
     }
   }
 
@@ -244,7 +248,8 @@ final class FileOperations {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256.", e);
+      throw new IllegalStateException(
+          "This Java runtime lacks SHA-256, which every runtime must have.", e);
     }
   }
 

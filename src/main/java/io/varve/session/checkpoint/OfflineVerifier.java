@@ -60,7 +60,7 @@ public final class OfflineVerifier {
     CheckpointId id = manifest == null ? null : CheckpointId.parse(manifest.id());
     List<String> problems =
         id == null
-            ? List.of("File " + ManifestFile.NAME + " is no manifest.")
+            ? List.of("File " + ManifestFile.NAME + " is missing or not a valid manifest.")
             : verifier.verify(id, directory).problems();
     return new Result(directory, manifest, problems);
   }

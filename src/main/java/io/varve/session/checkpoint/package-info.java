@@ -1,5 +1,5 @@
 /**
- * Checkpoints: copies of the store in separate directories. They are made while the store runs,
+ * Checkpoints: copies of the store in separate directories. They are created while the store runs,
  * verified without changes, and replace the store in a restore.
  */
 @NullMarked

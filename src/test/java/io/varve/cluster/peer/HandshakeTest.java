@@ -34,22 +34,23 @@ final class HandshakeTest {
 
   private static final Handshake HERE = handshake(1, "varve", "n1", false);
 
-  private static @Nullable String objection(Handshake other) {
+  private static @Nullable String incompatibility(Handshake other) {
     return other.incompatibility(ASKED, HERE);
   }
 
   @Test
-  void whatFits_hasNoObjection() {
-    assertThat(objection(handshake(1, "varve", "n2", false))).isNull();
-    assertThat(objection(handshake(1, "varve", "n2", true))).isNull();
+  void compatibleNode_isAccepted() {
+    assertThat(incompatibility(handshake(1, "varve", "n2", false))).isNull();
+    assertThat(incompatibility(handshake(1, "varve", "n2", true))).isNull();
   }
 
   @Test
-  void whatDoesNotFit_isToldWithWhatToDo() {
-    assertThat(objection(handshake(1, "varve", "n3", false)))
-        .contains("Node n3 answers in the place of node n2", "varve.cluster.node-id");
-    assertThat(objection(handshake(1, "other", "n2", false))).contains("varve.cluster.name");
-    assertThat(objection(handshake(2, "varve", "n2", false))).contains("install the same");
+  void incompatibleNode_isRefusedWithTheRemedy() {
+    assertThat(incompatibility(handshake(1, "varve", "n3", false)))
+        .contains("Node n3 responds in place of node n2 at 10.0.0.2:9600", "varve.cluster.node-id");
+    assertThat(incompatibility(handshake(1, "other", "n2", false))).contains("varve.cluster.name");
+    assertThat(incompatibility(handshake(2, "varve", "n2", false)))
+        .contains("Install the same version");
   }
 
   @Test
@@ -62,7 +63,7 @@ final class HandshakeTest {
   }
 
   @Test
-  void handshake_ofAVersionThatTellsNoState_holdsNothingBack() throws IOException {
+  void handshake_ofAVersionThatReportsNoState_holdsNothingBack() throws IOException {
     byte[] bytes = HERE.encode(1_000);
     int added =
         Short.BYTES

@@ -61,7 +61,7 @@ final class TornWriteRepairTest {
     offsets.add((int) Files.size(file));
   }
 
-  private void mend(long flushedIndex) throws IOException {
+  private void repair(long flushedIndex) throws IOException {
     TornWriteRepair.repair(LogSegmentPath.matchLogSegment(file), flushedIndex);
   }
 
@@ -88,7 +88,7 @@ final class TornWriteRepairTest {
   void wholeLog_staysAsItIs() throws IOException {
     overwrite(offsets.getLast(), new byte[PREALLOCATED_BYTES]);
     byte[] before = Files.readAllBytes(file);
-    mend(TornWriteRepair.UNKNOWN);
+    repair(TornWriteRepair.UNKNOWN);
     assertThat(Files.readAllBytes(file)).isEqualTo(before);
   }
 
@@ -99,8 +99,10 @@ final class TornWriteRepairTest {
     overwrite(sector, new byte[512]);
     assertThatThrownBy(this::indices).hasMessageContaining("corrupted");
 
-    assertThatThrownBy(() -> mend(3)).as("it was on the disk").hasMessageContaining("damaged");
-    mend(TornWriteRepair.UNKNOWN);
+    assertThatThrownBy(() -> repair(3))
+        .as("it was on the disk")
+        .hasMessageContaining("is corrupt on this node");
+    repair(TornWriteRepair.UNKNOWN);
     assertThat(indices()).containsExactly(0L, 1L, 2L);
     assertThat(file).hasSize(offsets.get(3));
   }
@@ -111,30 +113,31 @@ final class TornWriteRepairTest {
     overwrite(offsets.get(3), new byte[512]);
     assertThatThrownBy(this::indices).hasMessageContaining("extra bytes after the terminator");
 
-    mend(TornWriteRepair.UNKNOWN);
+    repair(TornWriteRepair.UNKNOWN);
     assertThat(indices()).containsExactly(0L, 1L, 2L);
   }
 
   /** What Ratis leaves when the disk was full in the middle of an entry, and then was not. */
   @Test
-  void entryBegunTwice_isLeftOut_ifItIsKnownThatNobodyHasConfirmedIt() throws IOException {
+  void entryBegunTwice_isLeftOut_ifItIsKnownToBeUnacknowledged() throws IOException {
     byte[] all = Files.readAllBytes(file);
     byte[] half = Arrays.copyOfRange(all, offsets.get(3), offsets.get(3) + VALUE_BYTES / 2);
     overwrite(offsets.get(3) + half.length, half);
     overwrite(offsets.get(3) + 2 * half.length, half);
 
-    assertThatThrownBy(() -> mend(TornWriteRepair.UNKNOWN)).hasMessageContaining("damaged");
-    assertThatThrownBy(() -> mend(3)).hasMessageContaining("damaged");
-    mend(2);
+    assertThatThrownBy(() -> repair(TornWriteRepair.UNKNOWN))
+        .hasMessageContaining("is corrupt on this node");
+    assertThatThrownBy(() -> repair(3)).hasMessageContaining("is corrupt on this node");
+    repair(2);
     assertThat(indices()).containsExactly(0L, 1L, 2L);
   }
 
   @Test
-  void changedByte_isDamage() throws IOException {
+  void changedByte_isCorruption() throws IOException {
     byte[] before = Files.readAllBytes(file);
     byte[] changed = {(byte) ~before[offsets.get(2) + 100]};
     overwrite(offsets.get(2) + 100, changed);
-    assertThatThrownBy(() -> mend(TornWriteRepair.UNKNOWN))
+    assertThatThrownBy(() -> repair(TornWriteRepair.UNKNOWN))
         .hasMessageContaining("after entry 1")
         .hasMessageContaining("add it again");
     assertThat(file).hasSize(before.length);
@@ -145,6 +148,7 @@ final class TornWriteRepairTest {
   void segmentThatIsClosed_isNeverCut() throws IOException {
     file = Files.move(file, directory.resolve("log_0-4"));
     overwrite((offsets.get(3) / 512 + 2) * 512, new byte[512]);
-    assertThatThrownBy(() -> mend(TornWriteRepair.UNKNOWN)).hasMessageContaining("damaged");
+    assertThatThrownBy(() -> repair(TornWriteRepair.UNKNOWN))
+        .hasMessageContaining("is corrupt on this node");
   }
 }

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link LeaderLease}, whose questions to the majority are answered by hand. */
+/** Tests for {@link LeaderLease}, whose requests to the majority are completed by hand. */
 final class LeaderLeaseTest {
   private static final long TERM = 3;
 
-  private final List<CompletableFuture<Long>> questions = new ArrayList<>();
+  private final List<CompletableFuture<Long>> requests = new ArrayList<>();
   private long nanos = 5_000_000_000L;
   private Instant now = Instant.ofEpochSecond(1_000);
   private final LeaderLease lease = lease(true);
@@ -24,8 +24,8 @@ final class LeaderLeaseTest {
   private LeaderLease lease(boolean isEnabled) {
     return new LeaderLease(
         () -> {
-          questions.add(new CompletableFuture<>());
-          return questions.getLast();
+          requests.add(new CompletableFuture<>());
+          return requests.getLast();
         },
         isEnabled,
         () -> now,
@@ -39,7 +39,7 @@ final class LeaderLeaseTest {
 
   private void confirmOnce(LeaderLease of) {
     CompletableFuture<Boolean> read = of.confirm(TERM);
-    questions.getLast().complete(TERM);
+    requests.getLast().complete(TERM);
     assertThat(read).isCompletedWithValue(true);
   }
 
@@ -48,12 +48,12 @@ final class LeaderLeaseTest {
     confirmOnce(lease);
     passMs(50);
     assertThat(lease.confirm(TERM)).isCompletedWithValue(true);
-    assertThat(questions).hasSize(1);
+    assertThat(requests).hasSize(1);
 
     passMs(49);
     assertThat(lease.confirm(TERM)).isCompletedWithValue(true);
     assertThat(lease.confirm(TERM)).isCompletedWithValue(true);
-    assertThat(questions).hasSize(2);
+    assertThat(requests).hasSize(2);
   }
 
   /** A hiccup, a long time without a write, and then a cut. */
@@ -61,22 +61,22 @@ final class LeaderLeaseTest {
   void quietLeader_thatWasConfirmedLongAgo_asksAgain() {
     CompletableFuture<Boolean> duringHiccup = lease.confirm(TERM);
     passMs(1_150);
-    questions.getLast().complete(TERM);
+    requests.getLast().complete(TERM);
     assertThat(duringHiccup).isCompletedWithValue(true);
 
     passMs(60_000);
     CompletableFuture<Boolean> afterCut = lease.confirm(TERM);
     assertThat(afterCut).isNotDone();
-    questions.getLast().complete(PeerCall.NONE);
+    requests.getLast().complete(PeerCall.NONE);
     assertThat(afterCut).isCompletedWithValue(false);
     assertThat(lease.confirm(TERM)).as("a refusal is not reused").isNotDone();
   }
 
   @Test
-  void lease_countsFromTheQuestion_notFromTheAnswer() {
+  void lease_countsFromTheRequest_notFromTheResponse() {
     var _ = lease.confirm(TERM);
     passMs(LeaderLease.DURATION.toMillis());
-    questions.getLast().complete(TERM);
+    requests.getLast().complete(TERM);
     assertThat(lease.confirm(TERM)).isNotDone();
   }
 
@@ -84,7 +84,7 @@ final class LeaderLeaseTest {
   void lease_isOfOneTerm() {
     confirmOnce(lease);
     CompletableFuture<Boolean> later = lease.confirm(TERM + 1);
-    questions.getLast().complete(TERM);
+    requests.getLast().complete(TERM);
     assertThat(later).isCompletedWithValue(false);
   }
 
@@ -105,19 +105,19 @@ final class LeaderLeaseTest {
   }
 
   @Test
-  void withoutALease_readsShareOnlyAQuestionThatIsSentAfterThem() {
+  void withoutALease_readsShareOnlyARequestThatIsSentAfterThem() {
     LeaderLease none = lease(false);
     confirmOnce(none);
     CompletableFuture<Boolean> first = none.confirm(TERM);
     List<CompletableFuture<Boolean>> later = List.of(none.confirm(TERM), none.confirm(TERM));
-    assertThat(questions).hasSize(2);
+    assertThat(requests).hasSize(2);
 
-    questions.getLast().complete(TERM);
+    requests.getLast().complete(TERM);
     assertThat(first).isCompletedWithValue(true);
     assertThat(later).noneMatch(CompletableFuture::isDone);
-    assertThat(questions).hasSize(3);
+    assertThat(requests).hasSize(3);
 
-    questions.getLast().completeExceptionally(new IllegalStateException("no answer"));
+    requests.getLast().completeExceptionally(new IllegalStateException("no response"));
     assertThat(later).allMatch(CompletableFuture::isCompletedExceptionally);
     confirmOnce(none);
   }

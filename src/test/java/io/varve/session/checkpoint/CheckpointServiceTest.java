@@ -253,7 +253,7 @@ final class CheckpointServiceTest {
     CheckpointManifest later = create(CheckpointOrigin.MANUAL);
     replaceManifest(later, manifest.contentSha256(), later.keys());
     assertThat(service.verify(later.id()).problems())
-        .containsExactly("Its content is not what it was at its creation.");
+        .containsExactly("The hash of its content differs from the one in its manifest.");
     replaceManifest(later, later.contentSha256(), later.keys() + 1);
     assertThat(service.verify(later.id()).problems().getFirst()).contains("keys");
     replaceManifest(later, later.contentSha256(), later.keys());
@@ -307,7 +307,7 @@ final class CheckpointServiceTest {
     Path renamed = fixture.checkpoints().resolve("20260101T000000Z-r1");
     Files.move(pathOf(manifest), renamed);
     assertThat(service.verify("20260101T000000Z-r1").problems())
-        .containsExactly("The manifest is that of another checkpoint.");
+        .containsExactly("The manifest belongs to another checkpoint.");
   }
 
   @ParameterizedTest

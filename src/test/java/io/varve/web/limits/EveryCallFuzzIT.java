@@ -45,7 +45,7 @@ final class EveryCallFuzzIT {
           "POST /v1/admin/cluster/members",
           "cannot join",
           "DELETE /v1/admin/cluster/members/{id}",
-          "would be left");
+          "remaining members");
 
   /** The API of a single store, the API and the log of a group of one, and a closed port. */
   private final List<Integer> ports = FreePorts.find(4);
