@@ -45,7 +45,7 @@ final class HeldViewsTest extends CrashFixture {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"BY_SETTINGS", "DONE_WITH"})
+  @EnumSource(names = {"BY_SETTINGS", "PRUNED"})
   void hold_keepsEveryView_acrossARestart(LogTrimPolicy trim) {
     open(AMPLE_BYTES);
     holdOverwriteAndPrune(trim);

@@ -106,7 +106,7 @@ final class SimulationTest {
             "complete prune with nobody reading",
             "dry run and the real one",
             "trimmed log",
-            "log trimmed DONE_WITH",
+            "log trimmed PRUNED",
             "log trimmed FLUSHED",
             "clock that goes back",
             "reopen",
