@@ -1,18 +1,18 @@
 package io.varve.admission;
 
 import io.varve.log.WriteSet;
-import io.varve.model.AccessErrors;
 import io.varve.model.ErrorCode;
-import io.varve.model.Key;
+import io.varve.model.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which writes are admitted. Every commit asks it first; the write monitor sets the policy.
@@ -27,8 +27,8 @@ public final class WriteAdmission {
 
   private volatile Period period = new Period(Policy.OPEN, Long.MAX_VALUE);
 
-  /** The prefix of the reserved keys, or null. It outlasts the reopening of the store. */
-  private volatile @Nullable Key reserved;
+  /** The ranges that are owned by configuration. They outlast the reopening of the store. */
+  private volatile List<OwnedRange> reserved = List.of();
 
   /** The kinds of writes that are admitted. */
   public enum Admitted {
@@ -118,20 +118,16 @@ public final class WriteAdmission {
     return period.policy;
   }
 
-  /**
-   * Reserves the keys that begin with {@code prefix} for a chain. Call it once, before any writer
-   * starts.
-   */
-  public void reserve(Key prefix) {
-    reserved = prefix;
+  /** Reserves a range for its owner. Call it before any writer starts. */
+  public synchronized void reserve(OwnedRange range) {
+    List<OwnedRange> all = new ArrayList<>(reserved);
+    all.add(range);
+    reserved = List.copyOf(all);
   }
 
-  /** Throws {@code RANGE_IS_RESERVED} if {@code writes} touch a reserved key. */
-  public void requireUnreserved(WriteSet writes) {
-    Key prefix = reserved;
-    if (prefix != null && writes.touches(prefix)) {
-      throw AccessErrors.reserved(prefix);
-    }
+  /** The ranges that {@link #reserve} has reserved. */
+  public List<OwnedRange> reserved() {
+    return reserved;
   }
 
   /** Admits writes, perhaps after a delay, or throws {@code DISK_FULL} or {@code WRITE_STALL}. */

@@ -184,10 +184,11 @@ public final class CommitPipeline {
    * Throws as {@link #commit} does; then nothing was changed, unless the store has failed.
    */
   public CommitTicket order(MetadataChange change, Duration timeout) throws InterruptedException {
-    lockWithLogCapacity(STATE_RECORD_BYTES, timeout);
+    lockWithLogCapacity(STATE_RECORD_BYTES + change.extraBytes(), timeout);
     try {
       LogRecord logged = revisions.next(change);
       memTables.apply(logged);
+      observer.metadataChanged(logged);
       return append(logged, CommitCallbacks.BLIND);
     } catch (RuntimeException | Error e) {
       becomeReadOnly("Applying a metadata change failed.", e);

@@ -6,4 +6,9 @@ import io.varve.log.LogRecord;
 public interface MetadataChange {
   /** Returns the record of the change at its place. */
   LogRecord at(long revision, long previous, long timeMs);
+
+  /** The bytes of a part of the record whose length has no small bound, such as a list. */
+  default int extraBytes() {
+    return 0;
+  }
 }

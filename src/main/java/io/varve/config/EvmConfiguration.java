@@ -10,6 +10,7 @@ import io.varve.evm.rpc.RpcListener;
 import io.varve.metrics.ChainGauges;
 import io.varve.metrics.EvmMeters;
 import io.varve.metrics.RpcMeters;
+import io.varve.model.OwnedRange;
 import io.varve.process.MemoryBudget;
 import io.varve.session.StoreManager;
 import io.varve.web.evm.EvmPools;
@@ -69,7 +70,7 @@ final class EvmConfiguration {
       InstantSource clock,
       ChainListener listener) {
     if (!evm.directWrites()) {
-      admission.reserve(settings.prefix());
+      admission.reserve(OwnedRange.ofChain(settings.prefix()));
     }
     return new Chain(settings, sessions::transactions, clock, listener);
   }

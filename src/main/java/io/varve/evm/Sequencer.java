@@ -3,6 +3,7 @@ package io.varve.evm;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.WriteSet;
 import io.varve.model.ErrorCode;
+import io.varve.model.OwnedRange;
 import io.varve.model.StoreException;
 import io.varve.txn.OwnedRangeTransaction;
 import io.varve.txn.ReadPoint;
@@ -98,7 +99,8 @@ final class Sequencer implements AutoCloseable {
   @GuardedBy("lock")
   private <T> Supplier<Ordered<T>> attempt(Function<BlockBuilder, T> work) {
     StoreTransactionManager transactions = store.get();
-    try (OwnedRangeTransaction update = transactions.beginUpdate(layout.keys().all())) {
+    try (OwnedRangeTransaction update =
+        transactions.beginOwned(OwnedRange.CHAIN, layout.keys().all())) {
       ChainView chain = new ChainView(settings, layout, clock, transactions, update.view());
       BlockBuilder turn =
           new BlockBuilder(update, chain, mempool, layout, executor, clock.millis());

@@ -2,6 +2,8 @@ package io.varve.log;
 
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
+import io.varve.model.MirrorPosition;
+import io.varve.model.MirroredRange;
 import io.varve.model.Retention;
 import io.varve.model.history.Hold;
 import java.util.Arrays;
@@ -17,6 +19,7 @@ public sealed interface LogRecord
         LogRecord.HoldChange,
         LogRecord.PageTokenSecret,
         LogRecord.RetentionChange,
+        LogRecord.MirrorsChange,
         LogRecord.SafePointChange {
   /** The revision of the record, 1 or more. */
   long revision();
@@ -87,6 +90,28 @@ public sealed interface LogRecord
    */
   record SafePointChange(long revision, long previous, long timeMs, long upTo)
       implements LogRecord {}
+
+  /**
+   * The mirrored ranges from here on.
+   *
+   * @param resetMirror the mirror whose position the same record clears, or null
+   */
+  record MirrorsChange(
+      long revision,
+      long previous,
+      long timeMs,
+      List<MirroredRange> ranges,
+      @Nullable String resetMirror)
+      implements LogRecord {
+    public MirrorsChange {
+      ranges = List.copyOf(ranges);
+    }
+
+    @Override
+    public List<IdempotencyRecord> outcomes() {
+      return resetMirror == null ? List.of() : List.of(MirrorPosition.none(resetMirror));
+    }
+  }
 
   /** The retention that holds from here on. */
   record RetentionChange(long revision, long previous, long timeMs, Retention retention)

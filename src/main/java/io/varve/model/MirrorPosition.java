@@ -31,6 +31,9 @@ public record MirrorPosition(
   /** How long positions are kept. */
   public static final Duration FOR_EVER = Duration.ofMillis(Long.MAX_VALUE);
 
+  /** One array for all, so that two records of {@link #none} for one mirror are equal. */
+  private static final byte[] CLEARED = {};
+
   private static final int HEAD_BYTES = 3 * Long.BYTES + 1;
 
   public MirrorPosition {
@@ -60,7 +63,7 @@ public record MirrorPosition(
 
   /** Returns the record that clears the position of the mirror {@code name}. */
   public static IdempotencyRecord none(String name) {
-    return IdempotencyRecord.of(idOf(name), FOR_EVER, new byte[0]);
+    return IdempotencyRecord.of(idOf(name), FOR_EVER, CLEARED);
   }
 
   /** Decodes the position in an outcome, or returns null if it holds none. */

@@ -25,6 +25,8 @@ record CommitApplier(
       memTables.apply(logged);
       if (logged instanceof Commit commit) {
         observer.ordered(commit);
+      } else {
+        observer.metadataChanged(logged);
       }
     } finally {
       commitLock.unlock();

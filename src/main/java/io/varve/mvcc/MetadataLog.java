@@ -4,20 +4,23 @@ import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.commit.MetadataChange;
 import io.varve.log.LogRecord;
+import io.varve.log.codec.MirroredRangeCodec;
 import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTables;
+import io.varve.model.MirroredRange;
 import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageBatch;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the state that readers see besides keys: holds, the secret of page tokens, and the
- * retention in force. Thread-safe.
+ * Changes the state that readers see besides keys: holds, the secret of page tokens, the mirrored
+ * ranges, and the retention in force. Thread-safe.
  */
 final class MetadataLog {
   /*
@@ -84,6 +87,23 @@ final class MetadataLog {
     } else {
       awaitDurable(order(change));
     }
+  }
+
+  /** Replaces the mirrored ranges, always with a record; durable when this returns. */
+  void writeMirroredRanges(List<MirroredRange> ranges, @Nullable String resetMirror) {
+    MetadataChange change =
+        new MetadataChange() {
+          @Override
+          public LogRecord at(long revision, long previous, long timeMs) {
+            return new LogRecord.MirrorsChange(revision, previous, timeMs, ranges, resetMirror);
+          }
+
+          @Override
+          public int extraBytes() {
+            return MirroredRangeCodec.encode(ranges).length;
+          }
+        };
+    awaitDurable(order(change));
   }
 
   /** The secret of page tokens, or null if there is none yet. */

@@ -17,6 +17,7 @@ import io.varve.model.Durability;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
 import io.varve.model.KeyRanges;
+import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -50,6 +51,7 @@ import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.MirroredRangeTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
@@ -96,6 +98,7 @@ public final class MvccStore implements AutoCloseable {
   private final StoreMeta meta;
   private final StoreFormat format;
   private final IdempotencyTable idempotency;
+  private final MirroredRangeTable mirroredRanges;
   private final ExpiryTable expiries;
   private final LostRevisionTable lost;
 
@@ -143,6 +146,7 @@ public final class MvccStore implements AutoCloseable {
     idempotency =
         new IdempotencyTable(
             storage, settings.isReplica() ? commitClock : clock, settings.idempotencyLimits());
+    mirroredRanges = new MirroredRangeTable(meta, idempotency);
     expiries = new ExpiryTable(storage, clock);
     lost = new LostRevisionTable(storage, clock);
 
@@ -174,7 +178,8 @@ public final class MvccStore implements AutoCloseable {
         new CommitReader(memTables, commitLog, events::damagedUpTo, watermarks, snapshots, pins);
 
     CommitObserver observer =
-        new StoreCommitObserver(format, snapshots, idempotency, expiries, commitClock, listener);
+        new StoreCommitObserver(
+            format, snapshots, idempotency, mirroredRanges, expiries, commitClock, listener);
     commits =
         new CommitPipeline(
             commitLock,
@@ -480,6 +485,25 @@ public final class MvccStore implements AutoCloseable {
               new LogRecord.PageTokenSecret(revision, previous, timeMs, ifNone));
     }
     return secret == null ? ifNone : secret;
+  }
+
+  /** The mirrored ranges as of the last ordered or applied record, visible or not. */
+  public List<MirroredRange> mirroredRanges() {
+    return mirroredRanges.ranges();
+  }
+
+  /** Whether every store that applies the log can read what {@link #writeMirroredRanges} writes. */
+  public boolean allowsMirrorRecords() {
+    return format.allowsMirrorRecords();
+  }
+
+  /**
+   * Replaces the mirrored ranges; durable when this returns. Requires {@link #allowsMirrorRecords}.
+   *
+   * @param resetMirror the mirror whose position is cleared in the same record, or null
+   */
+  public void writeMirroredRanges(List<MirroredRange> ranges, @Nullable String resetMirror) {
+    metadataLog.writeMirroredRanges(ranges, resetMirror);
   }
 
   /**

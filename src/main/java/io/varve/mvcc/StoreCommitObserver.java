@@ -2,9 +2,11 @@ package io.varve.mvcc;
 
 import io.varve.commit.CommitObserver;
 import io.varve.log.Commit;
+import io.varve.log.LogRecord;
 import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.schema.MirroredRangeTable;
 import io.varve.mvcc.schema.StoreFormat;
 
 /** Updates the tables and caches that each ordered commit affects, and notifies the listener. */
@@ -12,6 +14,7 @@ record StoreCommitObserver(
     StoreFormat format,
     SnapshotManager snapshots,
     IdempotencyTable idempotency,
+    MirroredRangeTable mirroredRanges,
     ExpiryTable expiries,
     CommitClock commitClock,
     MvccListener listener)
@@ -21,8 +24,16 @@ record StoreCommitObserver(
     format.raiseFor(commit);
     snapshots.ordered(commit);
     idempotency.add(commit);
+    mirroredRanges.apply(commit);
     expiries.add(commit);
     commitClock.reached(commit.timeMs());
+  }
+
+  @Override
+  public void metadataChanged(LogRecord change) {
+    format.raiseForMetadata(change);
+    idempotency.add(change);
+    mirroredRanges.apply(change);
   }
 
   @Override

@@ -7,9 +7,7 @@ import io.varve.commit.CommitTicket;
 import io.varve.log.WriteSet;
 import io.varve.memtable.PreparedWrites;
 import io.varve.model.Durability;
-import io.varve.model.IdempotencyRecord;
-import io.varve.model.KeyRange;
-import io.varve.model.MirrorErrors;
+import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -21,15 +19,13 @@ import io.varve.txn.Reservations.Reservation;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.HotKeys;
 import io.varve.txn.event.CommitPhase;
-import io.varve.txn.event.PhaseTimes;
 import io.varve.txn.event.TransactionListener;
-import io.varve.txn.options.TransactionOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +33,14 @@ import org.jspecify.annotations.Nullable;
 /** Decides which transactions may commit, and commits them. Thread-safe. */
 final class Committer implements AutoCloseable {
   /*
-   *   wait until writes are admitted, and for the turn of a large commit (see LargeCommitLimiter)
-   *   check against everything ordered so far          (no lock)
-   *   CommitPipeline: lock; check against what came since; order; hand to the log; unlock
-   *     if its keys are reserved: unlock, wait, and lock again (see Reservations)
-   *   wait until it is visible
+   * Every commit takes these steps, in commit():
+   *
+   *   admit     check the owners of ranges; wait until writes are admitted, and for the turn of a
+   *             large commit (see LargeCommitLimiter)
+   *   prepare   check against everything ordered so far, and prepare the writes; no lock
+   *   order     CommitPipeline: lock; check against what came since; order; hand to the log; unlock
+   *             if its keys are reserved: unlock, wait, and lock again (see Reservations)
+   *   wait      until it is visible, when the caller asks for it
    */
   private static final long NOTE_SYNCED_MS = 1000;
 
@@ -53,7 +52,7 @@ final class Committer implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final TransactionListener listener;
   private final LargeCommitLimiter large;
-  private final MirroredRanges mirrored;
+  private final RangeOwners owners;
   private final ReadClock readClock;
   private final Reservations reservations;
   private final HotKeys frequentConflicts;
@@ -78,7 +77,7 @@ final class Committer implements AutoCloseable {
     this.nanoTime = nanoTime;
     this.listener = new FailSafeListener(listener);
     this.large = new LargeCommitLimiter(settings.stallTimeout());
-    this.mirrored = new MirroredRanges(store);
+    this.owners = new RangeOwners(store, admission);
     this.readClock = new ReadClock(store.clock(), settings.commitTimeout());
     this.reservations = new Reservations(readClock, settings.stallTimeout());
     this.frequentConflicts = new HotKeys(nanoTime);
@@ -94,10 +93,6 @@ final class Committer implements AutoCloseable {
 
   HotKeys frequentConflicts() {
     return frequentConflicts;
-  }
-
-  Mirrors mirrors() {
-    return new Mirrors(store, this, mirrored, settings.limits());
   }
 
   private static ScheduledExecutorService timer(String name) {
@@ -122,73 +117,50 @@ final class Committer implements AutoCloseable {
     var _ = timer.scheduleWithFixedDelay(work, periodMs, periodMs, TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Commits {@code changes}: the writes of {@code buffer} that change something, at least one.
-   * {@code snapshot} is the state that the transaction read. The outcomes are kept if and only if
-   * it commits. Fills in {@code phases}, and releases {@code reservation} once the commit is
-   * ordered.
-   */
-  CommitResult commit(
-      TransactionBuffer buffer,
-      WriteSet changes,
-      Snapshot snapshot,
-      TransactionOptions options,
-      List<IdempotencyRecord> outcomes,
-      PhaseTimes phases,
-      @Nullable Reservation reservation) {
-    admission.requireUnreserved(changes);
-    awaitRoom(changes);
-    GeneratedKeys generated =
-        changes.appended().isEmpty()
-            ? null
-            : new GeneratedKeys(
-                buffer.pendingKeys(), changes, snapshot, highestKeys, options.id() != null);
-    long read = snapshot.revision().value();
-    Attempt attempt = new Attempt(buffer, changes, read, phases, enterIfLarge(changes));
-    attempt.generated = generated;
-    attempt.reservation = reservation;
-    phases.end(CommitPhase.ADMIT);
-    CommitTicket ticket = null;
+  /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
+  PendingCommit commit(CommitRequest request) {
+    Attempt attempt = new Attempt(request);
     try {
+      attempt.checkOwners();
+      admit(request.writes());
+      attempt.lookUpGeneratedKeys();
+      // Writes that will hardly conflict are prepared while the previous large commit is logged.
+      PreparedWrites prepared = request.isContended() ? null : prepare(request);
+      attempt.takeTurnIfLarge();
+      request.phases().end(CommitPhase.ADMIT);
       attempt.check();
       if (attempt.conflicts.isEmpty()) {
-        PreparedWrites writes = commits.prepare(changes, outcomes);
-        phases.end(CommitPhase.VALIDATE);
-        ticket = order(options.id(), options.label(), writes, attempt);
+        prepared = prepared == null ? prepare(request) : prepared;
+        request.phases().end(CommitPhase.VALIDATE);
+        attempt.order(prepared);
       }
+      return attempt;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
     } finally {
-      attempt.leaveUnlessOrdered(ticket);
+      attempt.leaveUnlessOrdered();
     }
-    if (ticket == null) {
-      return new CommitResult.Conflicted(attempt.conflicts);
-    }
-    if (reservation != null) {
-      reservation.close();
-    }
-    phases.end(CommitPhase.APPLY);
-    Revision revision = finish(ticket);
-    attempt.noteTimes();
-    return new CommitResult.Committed(
-        revision, true, generated == null ? List.of() : generated.keys());
+  }
+
+  private PreparedWrites prepare(CommitRequest request) {
+    return commits.prepare(request.writes(), request.idempotencyRecords());
   }
 
   /**
    * One commit attempt: its conflicts, its times, and whether it holds the turn of a large commit.
    */
-  private final class Attempt implements CommitCallbacks {
-    private final @Nullable TransactionBuffer buffer;
-    private final WriteSet writes;
+  private final class Attempt implements CommitCallbacks, PendingCommit {
+    private final CommitRequest request;
+
+    /** The revision that was read; 0 if the writes depend on no read. */
     private final long snapshot;
-    private final PhaseTimes phases;
 
     /**
      * Whether it holds the turn of large commits. Once it is ordered, only {@link #settled} uses
      * this.
      */
     private boolean hasTurn;
-
-    /** The priority of its transaction, or null. */
-    private @Nullable Reservation reservation;
 
     /** The reservation for which the last check refused it, or null. */
     private @Nullable Reservation blocker;
@@ -199,14 +171,8 @@ final class Committer implements AutoCloseable {
     /** All commits up to this revision were checked for conflicts. */
     private long checked;
 
+    private List<OwnedRange> checkedOwners = List.of();
     private List<Conflict> conflicts = List.of();
-
-    /**
-     * The mirror that commits, or null; {@link #isCurrent} checks that its position is unchanged.
-     */
-    private @Nullable String owner;
-
-    private BooleanSupplier isCurrent = () -> true;
 
     /** Null unless the commit generates keys. */
     private @Nullable GeneratedKeys generated;
@@ -214,22 +180,55 @@ final class Committer implements AutoCloseable {
     /** Set under the commit lock if the commit depends on a key that expires. */
     private volatile ReadClock.@Nullable Limit readTimeLimit;
 
+    /** Null unless it is ordered. */
+    private @Nullable CommitTicket ticket;
+
     /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
     private long loggedNanos;
 
-    /** {@code buffer} is null for writes that do not depend on reads. */
-    Attempt(
-        @Nullable TransactionBuffer buffer,
-        WriteSet writes,
-        long snapshot,
-        PhaseTimes phases,
-        boolean hasTurn) {
-      this.buffer = buffer;
-      this.writes = writes;
-      this.snapshot = snapshot;
-      this.phases = phases;
-      this.hasTurn = hasTurn;
+    Attempt(CommitRequest request) {
+      Snapshot read = request.snapshot();
+      this.request = request;
+      this.snapshot = read == null ? 0 : read.revision().value();
       this.checked = snapshot;
+    }
+
+    void checkOwners() {
+      checkedOwners = owners.check(request.writes(), request.owner(), checkedOwners);
+    }
+
+    void lookUpGeneratedKeys() {
+      if (!request.writes().appended().isEmpty()) {
+        generated =
+            new GeneratedKeys(
+                Objects.requireNonNull(request.buffer()).pendingKeys(),
+                request.writes(),
+                Objects.requireNonNull(request.snapshot()),
+                highestKeys,
+                request.transactionId() != null);
+      }
+    }
+
+    void takeTurnIfLarge() throws InterruptedException {
+      if (LargeCommitLimiter.isLarge(request.writes())) {
+        large.enter();
+        hasTurn = true;
+      }
+    }
+
+    void order(PreparedWrites prepared) throws InterruptedException {
+      do {
+        ticket =
+            commits.commit(
+                request.transactionId(), request.label(), prepared, this, settings.commitTimeout());
+      } while (ticket == null && awaitBlocker());
+      if (ticket != null) {
+        Reservation reservation = request.reservation();
+        if (reservation != null) {
+          reservation.close();
+        }
+        request.phases().end(CommitPhase.APPLY);
+      }
     }
 
     void check() {
@@ -245,6 +244,7 @@ final class Committer implements AutoCloseable {
                   return true;
                 });
       }
+      TransactionBuffer buffer = request.buffer();
       if (buffer != null) {
         conflicts = detector.find(buffer, snapshot, checked);
       }
@@ -253,15 +253,23 @@ final class Committer implements AutoCloseable {
 
     @Override
     public boolean mayBeOrdered() {
-      phases.end(CommitPhase.QUEUE);
+      request.phases().end(CommitPhase.QUEUE);
       requireNotClosing();
-      mirrored.requireFree(writes, owner);
+      checkOwners();
       check();
       if (!conflicts.isEmpty()) {
         return false;
       }
-      blocker = nanosToWait() > 0 ? reservations.blocking(writes, reservation) : null;
-      return blocker == null && precedesExpiries() && isCurrent.getAsBoolean();
+      blocker =
+          nanosToWait() > 0 ? reservations.blocking(request.writes(), request.reservation()) : null;
+      if (blocker != null || !precedesExpiries()) {
+        return false;
+      }
+      Runnable precondition = request.precondition();
+      if (precondition != null) {
+        precondition.run();
+      }
+      return true;
     }
 
     private long nanosToWait() {
@@ -269,7 +277,7 @@ final class Committer implements AutoCloseable {
     }
 
     /** Waits for the reservation that kept it from being ordered; returns false if none did. */
-    boolean awaitBlocker() throws InterruptedException {
+    private boolean awaitBlocker() throws InterruptedException {
       Reservation other = blocker;
       if (other == null) {
         return false;
@@ -279,11 +287,12 @@ final class Committer implements AutoCloseable {
       long startNanos = System.nanoTime();
       other.await(nanosToWait());
       waitedNanos += System.nanoTime() - startNanos;
-      hasTurn = enterIfLarge(writes);
+      takeTurnIfLarge();
       return true;
     }
 
     private boolean precedesExpiries() {
+      TransactionBuffer buffer = request.buffer();
       Expiry first = buffer == null ? null : buffer.firstExpiry();
       if (first == null) {
         return true;
@@ -305,13 +314,13 @@ final class Committer implements AutoCloseable {
 
     @Override
     public void settled() {
-      if (phases.isTimed()) {
+      if (request.phases().isTimed()) {
         loggedNanos = nanoTime.getAsLong();
       }
       leave();
     }
 
-    void leaveUnlessOrdered(@Nullable CommitTicket ticket) {
+    void leaveUnlessOrdered() {
       if (ticket == null) {
         leave();
       }
@@ -328,127 +337,41 @@ final class Committer implements AutoCloseable {
       }
     }
 
-    /** Records the times of the phases after the commit was ordered. */
-    void noteTimes() {
-      phases.endAt(CommitPhase.WAL, loggedNanos);
-      phases.end(CommitPhase.PUBLISH);
+    @Override
+    public CommitResult await() {
+      CommitTicket ordered = ticket;
+      if (ordered == null) {
+        return new CommitResult.Conflicted(conflicts);
+      }
+      Revision revision = awaitVisible(ordered);
+      return new CommitResult.Committed(
+          revision, true, generated == null ? List.of() : generated.keys());
     }
-  }
 
-  /** Waits for a turn if the commit is large; returns whether it is. */
-  private boolean enterIfLarge(WriteSet writes) {
-    if (!LargeCommitLimiter.isLarge(writes)) {
-      return false;
+    @Override
+    public Supplier<Revision> requireOrdered() {
+      CommitTicket ordered = ticket;
+      if (ordered == null) {
+        throw TransactionErrors.conflict(
+            conflicts.getFirst().describe(), Map.of("conflicts", conflicts));
+      }
+      return () -> awaitVisible(ordered);
     }
-    return interruptibly(
-        () -> {
-          large.enter();
-          return true;
-        });
+
+    private Revision awaitVisible(CommitTicket ordered) {
+      if (!ordered.await()) {
+        throw TransactionErrors.unknownOutcome(ordered.cause());
+      }
+      store.afterVisible();
+      request.phases().endAt(CommitPhase.WAL, loggedNanos);
+      request.phases().end(CommitPhase.PUBLISH);
+      return new Revision(ordered.logged().revision());
+    }
   }
 
   /** The conflicts of a transaction that changes nothing; its writes and reads are checked. */
   List<Conflict> conflicts(TransactionBuffer buffer, long snapshot) {
     return detector.find(buffer, snapshot, snapshot);
-  }
-
-  /**
-   * Keeps the outcomes of a transaction that wrote nothing, in a commit of their own. When this
-   * returns, everything that the transaction read is visible, since it was ordered earlier.
-   */
-  void keep(TransactionOptions options, List<IdempotencyRecord> outcomes) {
-    var _ = begin(options.id(), options.label(), WriteSet.NONE, outcomes, null, () -> true).get();
-  }
-
-  /**
-   * Orders writes that do not depend on reads and overwrite existing values. The supplier returned
-   * waits until they are committed.
-   */
-  Supplier<Revision> beginBlind(WriteSet writes, @Nullable String label) {
-    return begin(null, label, writes, List.of(), null, () -> true);
-  }
-
-  /**
-   * Orders the commit of a mirror; the supplier returned waits until it is visible. Throws
-   * TRANSACTION_CONFLICT unless {@code isCurrent} holds, which is checked under the commit lock.
-   *
-   * @param owner the name of the mirror; null to write outcomes only
-   */
-  Supplier<Revision> beginOwned(
-      @Nullable String owner,
-      BooleanSupplier isCurrent,
-      WriteSet writes,
-      List<IdempotencyRecord> outcomes,
-      @Nullable String label) {
-    return begin(null, label, writes, outcomes, owner, isCurrent);
-  }
-
-  /**
-   * Orders the writes of a {@link OwnedRangeTransaction}, the only ones that may touch reserved
-   * keys. The supplier returned waits until they are visible. Throws TRANSACTION_CONFLICT if {@code
-   * range} has changed since {@code snapshot}.
-   */
-  Supplier<Revision> beginUpdate(KeyRange range, long snapshot, WriteSet writes, String label) {
-    awaitRoom(writes);
-    TransactionBuffer reads = new TransactionBuffer(settings.limits(), true);
-    reads.read(range);
-    PreparedWrites prepared = commits.prepare(writes, List.of());
-    Attempt attempt = new Attempt(reads, writes, snapshot, PhaseTimes.NONE, enterIfLarge(writes));
-    CommitTicket ticket = null;
-    try {
-      attempt.check();
-      if (attempt.conflicts.isEmpty()) {
-        ticket = order(null, label, prepared, attempt);
-      }
-    } finally {
-      attempt.leaveUnlessOrdered(ticket);
-    }
-    if (ticket == null) {
-      throw TransactionErrors.conflict(
-          attempt.conflicts.getFirst().describe(), Map.of("conflicts", attempt.conflicts));
-    }
-    CommitTicket ordered = ticket;
-    return () -> finish(ordered);
-  }
-
-  private Supplier<Revision> begin(
-      @Nullable String id,
-      @Nullable String label,
-      WriteSet writes,
-      List<IdempotencyRecord> outcomes,
-      @Nullable String owner,
-      BooleanSupplier isCurrent) {
-    admission.requireUnreserved(writes);
-    awaitRoom(writes);
-    PreparedWrites prepared = commits.prepare(writes, outcomes);
-    Attempt attempt = new Attempt(null, writes, 0, PhaseTimes.NONE, enterIfLarge(writes));
-    attempt.owner = owner;
-    attempt.isCurrent = isCurrent;
-    CommitTicket ticket = null;
-    try {
-      ticket = order(id, label, prepared, attempt);
-    } finally {
-      attempt.leaveUnlessOrdered(ticket);
-    }
-    if (ticket == null) {
-      throw owner == null
-          ? StoreErrors.internal("commit writes that conflict with nothing", null)
-          : MirrorErrors.superseded(owner);
-    }
-    CommitTicket ordered = ticket;
-    return () -> finish(ordered);
-  }
-
-  private @Nullable CommitTicket order(
-      @Nullable String id, @Nullable String label, PreparedWrites writes, Attempt attempt) {
-    return interruptibly(
-        () -> {
-          CommitTicket ticket;
-          do {
-            ticket = commits.commit(id, label, writes, attempt, settings.commitTimeout());
-          } while (ticket == null && attempt.awaitBlocker());
-          return ticket;
-        });
   }
 
   interface Interruptible<T extends @Nullable Object> {
@@ -465,27 +388,15 @@ final class Committer implements AutoCloseable {
     }
   }
 
-  private Revision finish(CommitTicket ticket) {
-    if (!ticket.await()) {
-      throw TransactionErrors.unknownOutcome(ticket.cause());
-    }
-    store.afterVisible();
-    return new Revision(ticket.logged().revision());
-  }
-
   /**
-   * Waits for admission and for room in a memtable. Comes first: in a read-only store there will
-   * never be room, and conflicts mean nothing.
+   * Waits for admission and for capacity in the memtables. Comes first: in a read-only store there
+   * will never be capacity, and conflicts mean nothing.
    */
-  private void awaitRoom(WriteSet writes) {
+  private void admit(WriteSet writes) throws InterruptedException {
     requireNotClosing();
     admission.admit(writes); // first: a full disk explains a failed store better
     requireOpen();
-    interruptibly(
-        () -> {
-          commits.awaitCapacity(settings.stallTimeout());
-          return true;
-        });
+    commits.awaitCapacity(settings.stallTimeout());
   }
 
   /** Throws if no write could be committed now. */

@@ -10,12 +10,14 @@ import io.varve.model.KeyRange;
 import io.varve.model.MirrorErrors;
 import io.varve.model.MirrorPosition;
 import io.varve.model.MirroredRange;
+import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.schema.MirroredRangeTable;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -26,31 +28,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges that are mirrored from another store, and the commits of their mirrors. Thread-safe.
+ * Attaches and detaches the ranges of mirrors, and commits their writes and positions. Thread-safe.
  */
 public final class Mirrors {
   private final MvccStore store;
   private final Committer committer;
-  private final MirroredRanges ranges;
+
   private final TransactionLimits limits;
 
-  Mirrors(MvccStore store, Committer committer, MirroredRanges ranges, TransactionLimits limits) {
+  Mirrors(MvccStore store, Committer committer, TransactionLimits limits) {
     this.store = store;
     this.committer = committer;
-    this.ranges = ranges;
+
     this.limits = limits;
   }
 
   /** The ranges of all mirrors, running or not. */
   public List<MirroredRange> ranges() {
-    return ranges.all();
-  }
-
-  /**
-   * Reads the ranges again. A store that has followed a leader must do so before it takes writes.
-   */
-  public void reload() {
-    ranges.reload();
+    return store.mirroredRanges();
   }
 
   /**
@@ -61,7 +56,7 @@ public final class Mirrors {
    * mirror to delete them.
    */
   public synchronized void attach(MirroredRange range, boolean overwrite) {
-    List<MirroredRange> before = ranges.all();
+    List<MirroredRange> before = ranges();
     if (before.contains(range)) {
       return;
     }
@@ -79,10 +74,10 @@ public final class Mirrors {
       throw MirrorErrors.notEmpty(range);
     }
     after.add(range);
-    set(after, isKnown ? List.of(MirrorPosition.none(range.mirror())) : List.of());
+    write(after, isKnown ? range.mirror() : null);
     // Checked again, now that no other writer can add keys to the range.
     if (!overwrite && !isEmpty(range)) {
-      set(before, List.of());
+      write(before, null);
       throw MirrorErrors.notEmpty(range);
     }
   }
@@ -92,9 +87,9 @@ public final class Mirrors {
    * written since, so a setting from before is no consent to overwrite them.
    */
   public void requireNotDetached(MirroredRange range) {
-    boolean isAttached = ranges.all().stream().anyMatch(own -> isOf(range.mirror(), own));
+
     boolean wasAttached = store.idempotency().find(MirrorPosition.idOf(range.mirror())) != null;
-    if (wasAttached && !isAttached && !isEmpty(range)) {
+    if (wasAttached && !isAttached(range.mirror()) && !isEmpty(range)) {
       throw MirrorErrors.detached(range);
     }
   }
@@ -112,27 +107,26 @@ public final class Mirrors {
 
   /** Takes the range from a mirror and forgets its position. The keys stay. */
   public synchronized void detach(String mirror) {
-    List<MirroredRange> after = new ArrayList<>(ranges.all());
+    List<MirroredRange> after = new ArrayList<>(ranges());
     if (after.removeIf(range -> isOf(mirror, range))) {
-      set(after, List.of(MirrorPosition.none(mirror)));
+      write(after, mirror);
     }
   }
 
-  private void set(List<MirroredRange> after, List<IdempotencyRecord> more) {
-    List<IdempotencyRecord> outcomes = new ArrayList<>(more);
-    outcomes.add(MirroredRanges.record(after));
-    var _ =
-        committer
-            .beginOwned(
-                null,
-                () -> {
-                  ranges.set(after);
-                  return true;
-                },
-                WriteSet.NONE,
-                outcomes,
-                null)
-            .get();
+  /** Stores the ranges, and atomically clears the position of {@code resetMirror} unless null. */
+  private void write(List<MirroredRange> ranges, @Nullable String resetMirror) {
+    if (store.allowsMirrorRecords()) {
+      committer.requireAdmitted();
+      store.writeMirroredRanges(ranges, resetMirror);
+      return;
+    }
+    // A member of the cluster runs an older version, or cannot be asked.
+    List<IdempotencyRecord> records = new ArrayList<>(2);
+    if (resetMirror != null) {
+      records.add(MirrorPosition.none(resetMirror));
+    }
+    records.add(MirroredRangeTable.legacyRecord(ranges));
+    var _ = committer.commit(CommitRequest.blind(WriteSet.NONE, records, null, null)).await();
   }
 
   /** The id under which {@link #origins} lists this store. */
@@ -167,7 +161,7 @@ public final class Mirrors {
   }
 
   private List<MirroredRange> overlapping(KeyRange range) {
-    return ranges.all().stream()
+    return ranges().stream()
         .filter(mirrored -> range.overlaps(KeyRange.prefix(mirrored.prefix())))
         .toList();
   }
@@ -229,11 +223,19 @@ public final class Mirrors {
     if (after.whole() && (before == null || !before.whole())) {
       outcomes.add(IdempotencyRecord.of(wholeId(mirror), MirrorPosition.FOR_EVER, new byte[0]));
     }
-    return committer.beginOwned(mirror, () -> isAt(mirror, before), changes, outcomes, label);
+    CommitRequest request =
+        CommitRequest.blind(changes, outcomes, null, label)
+            .byOwner(OwnedRange.mirrorOwner(mirror), () -> requireAt(mirror, before));
+    return committer.commit(request).requireOrdered();
   }
 
-  private boolean isAt(String mirror, @Nullable MirrorPosition position) {
-    return ranges.all().stream().anyMatch(range -> isOf(mirror, range))
-        && Objects.equals(position(mirror), position);
+  private void requireAt(String mirror, @Nullable MirrorPosition position) {
+    if (!isAttached(mirror) || !Objects.equals(position(mirror), position)) {
+      throw MirrorErrors.superseded(mirror);
+    }
+  }
+
+  private boolean isAttached(String mirror) {
+    return ranges().stream().anyMatch(range -> isOf(mirror, range));
   }
 }

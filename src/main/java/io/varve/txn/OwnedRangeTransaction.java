@@ -6,32 +6,37 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.history.ChangePage;
 import io.varve.mvcc.read.Snapshot;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
  * A serializable transaction of the part of Varve that owns a range, such as a block of a chain.
  *
  * <p>It counts as having read the whole range. So its reads need no tracking, and several threads
- * may read at once. It may write reserved keys, and its owner bounds its size. It must be closed.
+ * may read at once. It may write the keys of its owner, and its owner bounds its size. It must be
+ * closed.
  */
 public final class OwnedRangeTransaction implements AutoCloseable {
   private final StoreTransactionManager transactions;
   private final Committer committer;
   private final Snapshot snapshot;
+  private final String owner;
   private final KeyRange range;
 
   OwnedRangeTransaction(
       StoreTransactionManager transactions,
       Committer committer,
       Snapshot snapshot,
+      String owner,
       KeyRange range) {
     this.transactions = transactions;
     this.committer = committer;
     this.snapshot = snapshot;
+    this.owner = owner;
     this.range = range;
   }
 
-  /** Returns the state that the update begins with, which may not be visible yet. Thread-safe. */
+  /** Returns the state that the transaction reads, which may not be visible yet. Thread-safe. */
   public ReadView view() {
     return new SnapshotReadView(snapshot, transactions.limits());
   }
@@ -45,9 +50,9 @@ public final class OwnedRangeTransaction implements AutoCloseable {
   }
 
   /**
-   * Orders {@code writes}, which lie in the range. The next update sees them at once, so both can
-   * share a sync. Throws TRANSACTION_CONFLICT if the range has changed meanwhile, and what {@link
-   * Transaction#commit} throws.
+   * Orders {@code writes}, which lie in the range. The next transaction sees them at once, so both
+   * can share a sync. Throws TRANSACTION_CONFLICT if the range has changed meanwhile, and what
+   * {@link Transaction#commit} throws.
    *
    * @return a wait that ends when the writes, and all that was read, are visible; it throws
    *     STORE_UNAVAILABLE if their outcome is unknown
@@ -57,7 +62,13 @@ public final class OwnedRangeTransaction implements AutoCloseable {
     if (writes.isEmpty()) {
       return () -> transactions.awaitVisible(read);
     }
-    Supplier<Revision> visible = committer.beginUpdate(range, read.value(), writes, label);
+    TransactionBuffer reads = new TransactionBuffer(transactions.limits(), true);
+    reads.read(range);
+    CommitRequest request =
+        CommitRequest.blind(writes, List.of(), null, label)
+            .dependingOn(reads, snapshot)
+            .byOwner(owner, null);
+    Supplier<Revision> visible = committer.commit(request).requireOrdered();
     return () -> {
       var _ = visible.get();
     };

@@ -4,6 +4,7 @@ import io.varve.admission.WriteAdmission;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
@@ -71,7 +72,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     this.settings = settings;
     this.nanoTime = nanoTime;
     this.committer = new Committer(store, settings, admission, nanoTime, listener);
-    this.mirrors = committer.mirrors();
+    this.mirrors = new Mirrors(store, committer, settings.limits());
   }
 
   /** Starts transactions over {@code store}, which is closed with the manager. */
@@ -312,7 +313,8 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener) {
     return AdaptiveBatchWriter.create(
         store,
-        writes -> committer.beginBlind(writes, label),
+        writes ->
+            committer.commit(CommitRequest.blind(writes, List.of(), null, label)).requireOrdered(),
         settings.batch(),
         expected,
         settings.limits(),
@@ -371,9 +373,12 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     return store.commits().pending();
   }
 
-  /** Begins an update of {@code range} on all ordered commits, visible or not. */
-  public OwnedRangeTransaction beginUpdate(KeyRange range) {
-    return new OwnedRangeTransaction(this, committer, store.snapshotOfOrdered(), range);
+  /**
+   * Begins a transaction of the {@linkplain OwnedRange#owner owner} of {@code range}, on all
+   * ordered commits, visible or not.
+   */
+  public OwnedRangeTransaction beginOwned(String owner, KeyRange range) {
+    return new OwnedRangeTransaction(this, committer, store.snapshotOfOrdered(), owner, range);
   }
 
   /** The ranges that are mirrored from another store. */

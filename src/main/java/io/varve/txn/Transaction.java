@@ -314,7 +314,11 @@ public final class Transaction implements WriteView, AutoCloseable {
         dependOnWrittenKeysOnly();
       }
       phases = isTimed ? PhaseTimes.start(nanoTime) : PhaseTimes.NONE;
-      return committer.commit(buffer, writes, snapshot, options, outcomes, phases, reservation);
+      return committer
+          .commit(
+              CommitRequest.ofTransaction(
+                  writes, outcomes, options, buffer, snapshot, phases, reservation))
+          .await();
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
       List<Conflict> found = committer.conflicts(buffer, read);
@@ -323,7 +327,9 @@ public final class Transaction implements WriteView, AutoCloseable {
       }
     }
     if (!outcomes.isEmpty()) {
-      committer.keep(options, outcomes);
+      // In a commit of their own. After it, all that was read is visible: it was ordered earlier.
+      var request = CommitRequest.blind(WriteSet.NONE, outcomes, options.id(), options.label());
+      var _ = committer.commit(request).await();
     }
     return new CommitResult.Committed(snapshot.revision(), false);
   }

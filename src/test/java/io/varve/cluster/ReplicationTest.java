@@ -155,11 +155,17 @@ final class ReplicationTest {
         TestSessions.open(
             () -> RocksDbStorageService.open(RocksDbSettings.defaults(home.resolve("db"))),
             MvccSettings.defaults(home))) {
+      alone
+          .transactions()
+          .mirrors()
+          .attach(new MirroredRange("m", Key.of("m/"), Key.of("s")), false);
       put(alone, "old", "1");
     }
 
     try (TestCluster cluster = TestCluster.start(directory, 3)) {
       cluster.nodes().forEach(node -> awaitValue(node, "old", "1"));
+      assertThat(cluster.nodes())
+          .allMatch(node -> node.sessions().store().mirroredRanges().size() == 1);
       put(cluster.leader(), "new", "2");
       cluster.nodes().forEach(node -> awaitValue(node, "new", "2"));
     }

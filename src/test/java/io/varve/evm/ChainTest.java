@@ -23,6 +23,7 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreFailure;
@@ -399,7 +400,7 @@ final class ChainTest {
 
   @Test
   void reservedKeys_areWrittenByTheChainAlone() {
-    test.admission.reserve(DEV.prefix());
+    test.admission.reserve(OwnedRange.ofChain(DEV.prefix()));
     test.send(payment(0));
 
     StoreFailure.expect(

@@ -104,4 +104,10 @@ public final class StoreCommits {
       // It cannot close what it does not have any more.
     }
   }
+
+  /** Logs and applies records of a leader, as a follower does. */
+  public static void replicate(MvccStore follower, List<LogRecord> records) {
+    var _ = follower.commitLog().write(records);
+    follower.replica().apply(records);
+  }
 }

@@ -8,6 +8,7 @@ import io.varve.log.Write;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.OwnedRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
@@ -135,7 +136,7 @@ final class KeyExpiryTest {
   void keysThatCannotBeDeleted_countAsAFailure_andKeepNoOthers() {
     putExpired("chain/", 3, 1, 1);
     putExpired("k", 5, 1, 2);
-    admission.reserve(Key.of("chain/"));
+    admission.reserve(OwnedRange.ofChain(Key.of("chain/")));
 
     assertThat(expireAll()).isEqualTo(5);
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
+import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -180,7 +182,7 @@ final class StarvationTest {
     Key counter = Key.of("counter");
     Consumer<WriteView> increment =
         view -> {
-          long before = TestManager.number(view.get(counter));
+          long before = countOf(view.get(counter));
           LockSupport.parkNanos(1); // lets the others in
           view.put(counter, Value.of(Long.toString(before + 1)));
         };
@@ -190,7 +192,11 @@ final class StarvationTest {
     }
 
     assertThat(keysAfterRivals()).isZero();
-    long total = manager.read(ReadPoint.LATEST, view -> TestManager.number(view.get(counter)));
+    long total = manager.read(ReadPoint.LATEST, view -> countOf(view.get(counter)));
     assertThat(total).isEqualTo(32 * 50);
+  }
+
+  private static long countOf(@Nullable Entry entry) {
+    return entry == null ? 0 : TestManager.number(entry);
   }
 }

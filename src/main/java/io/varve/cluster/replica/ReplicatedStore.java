@@ -368,7 +368,6 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
             null);
       }
       RaftCommitLog writing = log();
-      sessions().transactions().mirrors().reload();
       writing.lead(right);
       if (!replica.lead()) {
         throw StoreErrors.unavailable(sessions().stateReason());

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * kind 05, a commit that deletes ranges: as 01, and before the number of operations:
  *        | number of ranges, varint; 1 or more |
  *        | each range: start length (varint), start, end length (varint), end; length 0 for no bound |
- * kinds 02 to 04 and 06: see {@link StateRecordCodec}
+ * kinds 02 to 04, 06 and 07: see {@link StateRecordCodec}
  * </pre>
  *
  * <p>The distance to the previous record makes a missing one visible at replay.
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogRecordCodec {
   private static final int KIND_COMMIT = 1;
   private static final int KIND_RANGE_COMMIT = 5;
-  private static final int LAST_KIND = 6;
+  private static final int LAST_KIND = 7;
   private static final int HEAD_BYTES = 1 + Long.BYTES;
   private static final byte[] EMPTY = {};
 

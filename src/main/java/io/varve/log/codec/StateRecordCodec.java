@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * kind 03, a token secret: | bytes of the secret, to the end; at least one |
  * kind 04, a retention:    | keep-versions, varint | keep-age in ms, varint |
  * kind 06, a safe point:   | revision, varint |
+ * kind 07, the mirrors:    | length, varint | name of the mirror whose position is cleared, UTF-8;
+ *                          |   empty for none | ranges of MirroredRangeCodec, to the end |
  * </pre>
  */
 final class StateRecordCodec {
@@ -31,6 +33,7 @@ final class StateRecordCodec {
   private static final int KIND_SECRET = 3;
   private static final int KIND_RETENTION = 4;
   private static final int KIND_SAFE_POINT = 6;
+  private static final int KIND_MIRRORS = 7;
 
   private static final int RELEASED = 0;
   private static final int HELD = 1;
@@ -47,6 +50,7 @@ final class StateRecordCodec {
       case LogRecord.PageTokenSecret _ -> KIND_SECRET;
       case LogRecord.RetentionChange _ -> KIND_RETENTION;
       case LogRecord.SafePointChange _ -> KIND_SAFE_POINT;
+      case LogRecord.MirrorsChange _ -> KIND_MIRRORS;
       case Commit _ -> throw noStateRecord();
     };
   }
@@ -54,12 +58,18 @@ final class StateRecordCodec {
   static int size(LogRecord logged) {
     return switch (logged) {
       case LogRecord.HoldChange change ->
-          change.hold() == null ? RELEASED_BYTES : HELD_BYTES + label(change.hold().label()).length;
+          change.hold() == null ? RELEASED_BYTES : HELD_BYTES + utf8(change.hold().label()).length;
       case LogRecord.PageTokenSecret change -> change.secret().length;
       case LogRecord.RetentionChange change ->
           Varints.size(change.retention().keepVersions())
               + Varints.size(change.retention().keepAge().toMillis());
       case LogRecord.SafePointChange change -> Varints.size(change.upTo());
+      case LogRecord.MirrorsChange change -> {
+        int nameBytes = utf8(change.resetMirror()).length;
+        yield Varints.size(nameBytes)
+            + nameBytes
+            + MirroredRangeCodec.encode(change.ranges()).length;
+      }
       case Commit _ -> throw noStateRecord();
     };
   }
@@ -73,6 +83,11 @@ final class StateRecordCodec {
         Varints.put(target, change.retention().keepAge().toMillis());
       }
       case LogRecord.SafePointChange change -> Varints.put(target, change.upTo());
+      case LogRecord.MirrorsChange change -> {
+        byte[] name = utf8(change.resetMirror());
+        Varints.put(target, name.length);
+        target.put(name).put(MirroredRangeCodec.encode(change.ranges()));
+      }
       case Commit _ -> throw noStateRecord();
     }
   }
@@ -89,7 +104,7 @@ final class StateRecordCodec {
         .putLong(hold.revision().value())
         .putLong(hold.createdAt().toEpochMilli())
         .putLong(hold.expiresAt().toEpochMilli())
-        .put(label(hold.label()));
+        .put(utf8(hold.label()));
   }
 
   /**
@@ -113,6 +128,15 @@ final class StateRecordCodec {
         }
         case KIND_SAFE_POINT ->
             new LogRecord.SafePointChange(revision, previous, timeMs, Varints.get(rest));
+        case KIND_MIRRORS -> {
+          String name = new String(Varints.getBytes(rest), StandardCharsets.UTF_8);
+          yield new LogRecord.MirrorsChange(
+              revision,
+              previous,
+              timeMs,
+              MirroredRangeCodec.decode(rest),
+              name.isEmpty() ? null : name);
+        }
         default -> throw LogRecordCodec.damaged(revision, "has unknown kind " + head.kind(), null);
       };
     } catch (IllegalArgumentException | ArithmeticException e) {
@@ -156,8 +180,8 @@ final class StateRecordCodec {
     return bytes;
   }
 
-  private static byte[] label(@Nullable String label) {
-    return label == null ? new byte[0] : label.getBytes(StandardCharsets.UTF_8);
+  private static byte[] utf8(@Nullable String text) {
+    return text == null ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static IllegalStateException noStateRecord() {

@@ -1,6 +1,7 @@
 package io.varve.mvcc.schema;
 
 import io.varve.log.Commit;
+import io.varve.log.LogRecord;
 import io.varve.log.LogReplication;
 import io.varve.log.Write;
 import io.varve.model.StoreErrors;
@@ -9,15 +10,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The version of a store's on-disk format, and the row of {@code meta} that records it. A store has
- * version {@link #INITIAL} until its first renewal, so that older programs can open it as long as
- * they can read it. Thread-safe.
+ * version {@link #INITIAL} until the first record that needs a later one, so that older programs
+ * can open it as long as they can read it. Thread-safe.
  */
 public final class StoreFormat {
   /** The version of a new store, and the oldest one that this program reads. */
   public static final int INITIAL = 3;
 
-  /** The newest version that this program reads. It adds renewals. */
-  public static final int NEWEST = 4;
+  /** The version that adds renewals. */
+  private static final int RENEWALS = 4;
+
+  /** The version that adds the log record and the row of mirrored ranges. */
+  private static final int MIRROR_RECORDS = 5;
+
+  /** The newest version that this program reads. */
+  public static final int NEWEST = MIRROR_RECORDS;
 
   private final StoreMeta meta;
   private final @Nullable LogReplication cluster;
@@ -36,18 +43,38 @@ public final class StoreFormat {
 
   /** Whether every store that applies the log can read a renewal. */
   public boolean allowsRenewals() {
-    return version == NEWEST || cluster == null || cluster.allRead(NEWEST);
+    return allows(RENEWALS);
+  }
+
+  /** Whether every store that applies the log can read a {@link LogRecord.MirrorsChange}. */
+  public boolean allowsMirrorRecords() {
+    return allows(MIRROR_RECORDS);
+  }
+
+  private boolean allows(int needed) {
+    return version >= needed || cluster == null || cluster.allRead(needed);
   }
 
   /** Raises the version, on stable storage, if {@code commit} needs it. Holds the commit lock. */
   public void raiseFor(Commit commit) {
-    for (int i = 0; version < NEWEST && i < commit.writes().size(); i++) {
+    for (int i = 0; version < RENEWALS && i < commit.writes().size(); i++) {
       Write write = commit.writes().get(i);
       if (write.value() != null && write.value().isRenewal()) {
-        meta.writeFormat(NEWEST);
-        version = NEWEST;
+        raiseTo(RENEWALS);
       }
     }
+  }
+
+  /** Raises the version, on stable storage, if {@code change} needs it. Holds the commit lock. */
+  public void raiseForMetadata(LogRecord change) {
+    if (change instanceof LogRecord.MirrorsChange && version < MIRROR_RECORDS) {
+      raiseTo(MIRROR_RECORDS);
+    }
+  }
+
+  private void raiseTo(int needed) {
+    meta.writeFormat(needed);
+    version = needed;
   }
 
   /** Whether this program reads stores of this version. */

@@ -3,6 +3,8 @@ package io.varve.mvcc.schema;
 import io.varve.log.Commit;
 import io.varve.log.LogIdentity;
 import io.varve.log.LogRecord;
+import io.varve.log.codec.MirroredRangeCodec;
+import io.varve.model.MirroredRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -16,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * pruned-to                           | revision, 8 bytes |
  * secret                              | bytes that only this store knows |
  * retention                           | keep-versions, 4 bytes | keep-age in ms, 8 bytes |
+ * mirrored-ranges                     | ranges of MirroredRangeCodec |
  * full-prune                          | the same two | 1 if a snapshot held something back in
  *                                       this pass, else 0; 1 byte | versions row to resume at |
  * requested-prune                     | cutoff, 8 bytes | last revision that it evaluates, 8 bytes |
@@ -58,6 +62,7 @@ public record StoreMeta(StorageService storage) {
   private static final byte[] FULL_PRUNE_KEY = ascii("full-prune");
 
   private static final byte[] REQUESTED_PRUNE_KEY = ascii("requested-prune");
+  private static final byte[] MIRRORED_RANGES_KEY = ascii("mirrored-ranges");
   private static final byte[] LOG_KEY = ascii("log");
   private static final byte[] REPLACED_LOG_KEY = ascii("replaced-log");
 
@@ -232,6 +237,12 @@ public record StoreMeta(StorageService storage) {
     return get(SECRET_KEY);
   }
 
+  /** The flushed list of mirrored ranges, or null if the store has no such row. */
+  @Nullable List<MirroredRange> mirroredRanges() {
+    byte[] row = get(MIRRORED_RANGES_KEY);
+    return row == null ? null : MirroredRangeCodec.decode(ByteBuffer.wrap(row));
+  }
+
   /** Adds the row that a record of something other than keys leaves; a commit leaves none here. */
   public static StorageBatch putState(StorageBatch rows, LogRecord logged) {
     return switch (logged) {
@@ -240,6 +251,8 @@ public record StoreMeta(StorageService storage) {
           change.hold() == null
               ? rows.delete(ColumnFamily.META, HoldCodec.key(change.id()))
               : HoldCodec.put(rows, change.hold());
+      case LogRecord.MirrorsChange change ->
+          put(rows, MIRRORED_RANGES_KEY, MirroredRangeCodec.encode(change.ranges()));
       case LogRecord.PageTokenSecret change -> put(rows, SECRET_KEY, change.secret());
       case LogRecord.SafePointChange change ->
           put(rows, CLUSTER_SAFE_POINT_KEY, longs(change.upTo()));

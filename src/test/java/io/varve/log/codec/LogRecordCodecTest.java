@@ -206,7 +206,7 @@ final class LogRecordCodecTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "07000000000000000501000000" + "00", // unknown kind
+        "08000000000000000501000000" + "00", // unknown kind
         "0100000000000000050100000000" + "00", // bytes past the end
         "010000000000000005000000000" + "0", // distance 0: it would follow itself
         "01000000000000000583020000" + "0000", // it would follow revision -1

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.MirroredRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
@@ -39,7 +41,12 @@ final class StateRecordCodecTest {
           "030000000000000005" + "01" + "0102ff",
           new LogRecord.PageTokenSecret(REVISION, 257, 5, new byte[] {1, 2, -1}),
           "040000000000000005" + "01" + "03" + "80dd db01".replace(" ", ""),
-          new LogRecord.RetentionChange(REVISION, 257, 5, new Retention(3, Duration.ofHours(1))));
+          new LogRecord.RetentionChange(REVISION, 257, 5, new Retention(3, Duration.ofHours(1))),
+          "070000000000000005" + "01" + "00" + "000000016d" + "00000002612f" + "0000000173",
+          new LogRecord.MirrorsChange(
+              REVISION, 257, 5, List.of(new MirroredRange("m", Key.of("a/"), Key.of("s"))), null),
+          "070000000000000005" + "01" + "016d",
+          new LogRecord.MirrorsChange(REVISION, 257, 5, List.of(), "m"));
 
   private static String held() {
     return "0000000000000007" + "00000000000003e8" + "00000000000007d0";
@@ -69,6 +76,9 @@ final class StateRecordCodecTest {
         "02000000000000000501" + "00000000000000ff" + "01" + "ffffffffffffffff", // cut short
         "02000000000000000501"
             + "00000000000000ff01ffffffffffffffff00000000000003e800000000000007d0", // revision -1
+        "07000000000000000501" + "026d", // the name is cut short
+        "07000000000000000501" + "00" + "000000016d", // a range without prefixes
+        "07000000000000000501" + "00" + "ffffffff", // a negative length
         "03000000000000000501", // an empty secret
         "04000000000000000501" + "0000", // no version is kept
         "04000000000000000501" + "ffffffff7f00", // more versions than fit

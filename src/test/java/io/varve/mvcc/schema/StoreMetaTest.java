@@ -53,11 +53,11 @@ final class StoreMetaTest {
   @Test
   void openOrCreate_unknownFormat() {
     meta.openOrCreate(ID);
-    write(text("format"), hex("00000005"));
+    write(text("format"), hex("00000006"));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
-        .containsEntry("found", 5)
-        .containsEntry("known", 4);
+        .containsEntry("found", 6)
+        .containsEntry("known", 5);
   }
 
   @ParameterizedTest

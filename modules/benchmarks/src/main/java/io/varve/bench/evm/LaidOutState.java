@@ -8,6 +8,7 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
+import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
@@ -55,7 +56,9 @@ final class LaidOutState implements AutoCloseable {
   /** Commits the changes that {@code block} makes of the state, and returns them once synced. */
   StateChanges commit(Function<WorldState, StateChanges> block) {
     try (OwnedRangeTransaction update =
-        store.transactions().beginUpdate(KeyRange.prefix(Transfers.CHAIN.prefix()))) {
+        store
+            .transactions()
+            .beginOwned(OwnedRange.CHAIN, KeyRange.prefix(Transfers.CHAIN.prefix()))) {
       ReadView view = new CountingView(update.view());
       WorldState keys = flat.state(view);
       TrieState trie = new TrieState(view, keys);

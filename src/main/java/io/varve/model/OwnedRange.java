@@ -1,0 +1,30 @@
+package io.varve.model;
+
+import java.util.function.Supplier;
+
+/**
+ * A key prefix that only its owner may write, such as a mirror or a chain.
+ *
+ * @param owner identifies the owner among all kinds of owners; its commits carry this name
+ * @param refusal creates the error for all other writers
+ */
+public record OwnedRange(String owner, Key prefix, Supplier<StoreException> refusal) {
+  /** The owner of the keys of the chain. */
+  public static final String CHAIN = "chain";
+
+  /** Returns the range of the chain, which refuses others with {@code RANGE_IS_RESERVED}. */
+  public static OwnedRange ofChain(Key prefix) {
+    return new OwnedRange(CHAIN, prefix, () -> AccessErrors.reserved(prefix));
+  }
+
+  /** Returns the range of a mirror, which refuses others with {@code RANGE_IS_MIRRORED}. */
+  public static OwnedRange ofMirror(MirroredRange range) {
+    return new OwnedRange(
+        mirrorOwner(range.mirror()), range.prefix(), () -> MirrorErrors.mirrored(range));
+  }
+
+  /** Returns the owner name of a mirror. */
+  public static String mirrorOwner(String mirror) {
+    return "mirror " + mirror;
+  }
+}

@@ -1,0 +1,19 @@
+package io.varve.txn;
+
+import io.varve.model.Revision;
+import java.util.function.Supplier;
+
+/** A commit that has been ordered, or refused for its conflicts. One thread at a time may wait. */
+interface PendingCommit {
+  /**
+   * Waits until the commit is visible, or returns its conflicts at once. Throws STORE_UNAVAILABLE
+   * if its outcome is unknown.
+   */
+  CommitResult await();
+
+  /**
+   * Throws TRANSACTION_CONFLICT unless the commit was ordered. The supplier returned waits as
+   * {@link #await} does.
+   */
+  Supplier<Revision> requireOrdered();
+}
