@@ -110,7 +110,7 @@ final class ArchitectureTest {
                   "web.auth",
                   "web.openapi")),
           Map.entry("web.tomcat", Set.of("model", "web.http", "web.problem")),
-          Map.entry("web.compression", Set.of("model", "web.limits", "web.http", "web.tomcat")),
+          Map.entry("web.compression", Set.of("model", "web.http")),
           Map.entry(
               "web.input",
               Set.of(
@@ -197,7 +197,6 @@ final class ArchitectureTest {
                   "web.auth",
                   "web.problem",
                   "web.tomcat",
-                  "web.compression",
                   "web.data",
                   "web.openapi")),
           Map.entry(

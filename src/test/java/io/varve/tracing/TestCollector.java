@@ -40,7 +40,7 @@ final class TestCollector implements AutoCloseable {
     return new TestCollector(new CountDownLatch(0));
   }
 
-  /** One that answers nothing until it is closed. */
+  /** One that does not respond until it is closed. */
   static TestCollector silent() {
     return new TestCollector(new CountDownLatch(1));
   }

@@ -37,7 +37,7 @@ public final class Api {
     this.port = port;
   }
 
-  /** What the server answered. */
+  /** A response of the server. */
   public static final class Response {
     private final int status;
     private final HttpHeaders headers;
@@ -161,7 +161,7 @@ public final class Api {
     }
   }
 
-  /** Asserts a plain JSON answer. */
+  /** Asserts a plain JSON response. */
   public static void assertJson(Response response, int status, String body) {
     assertThat(response.body()).isEqualTo(body);
     assertThat(response.status()).isEqualTo(status);

@@ -104,7 +104,7 @@ final class Contract {
             .map(ValidationReport.Message::toString)
             .toList();
     assertThat(faults)
-        .as("%s %s answered %d: %s", method, target, response.status(), response.body())
+        .as("%s %s returned %d: %s", method, target, response.status(), response.body())
         .isEmpty();
   }
 
@@ -156,7 +156,7 @@ final class Contract {
             (name, values) ->
                 response.withHeader(
                     name,
-                    // A value has whatever type it was stored with, sound or not, even where it is
+                    // A value has whatever type it was stored with, valid or not, even where it is
                     // that of JSON.
                     isRawValue && name.equalsIgnoreCase("Content-Type")
                         ? List.of("application/octet-stream")

@@ -90,7 +90,7 @@ public final class FuzzRequests {
     return new FuzzRequest(method, out.toByteArray(), isWhole, hasRequestLine);
   }
 
-  /** Where Tomcat reads other characters, it answers before it knows which HTTP it is. */
+  /** Where Tomcat reads other characters, it responds before it knows which HTTP it is. */
   private static boolean isOfUris(String target) {
     return target.chars().allMatch(c -> c > ' ' && c < 0x7f && "\"#<>\\^`{|}".indexOf(c) < 0);
   }

@@ -28,7 +28,7 @@ import tools.jackson.core.util.DefaultPrettyPrinter;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The description of the interface: complete, sound, and the one that is checked in. */
+/** The description of the interface: complete, valid, and the one that is checked in. */
 @VarveServer
 final class OpenApiIT {
   /** Rewrites docs/openapi.json in place of comparing with it. */

@@ -48,15 +48,15 @@ public final class OpenConnection implements AutoCloseable {
             + "\r\n\r\n");
   }
 
-  /** The next answer; null where the server has closed the connection. */
-  public @Nullable RawMessage answer(String method) throws IOException {
+  /** The next response; null where the server has closed the connection. */
+  public @Nullable RawMessage readResponse(String method) throws IOException {
     return RawMessage.readAnswer(in, method);
   }
 
   /** Sends a whole request; its response. */
   public RawMessage exchange(String method, String target, String body) throws IOException {
     request(method, target, body);
-    RawMessage response = answer(method);
+    RawMessage response = readResponse(method);
     if (response == null) {
       throw new IOException("the server has closed the connection");
     }

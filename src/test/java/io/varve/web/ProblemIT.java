@@ -21,7 +21,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
-/** Every error is a problem, whoever finds it. */
+/** Every error is a problem, whichever layer finds it. */
 @VarveServer
 @ExtendWith(OutputCaptureExtension.class)
 final class ProblemIT {
@@ -203,7 +203,7 @@ final class ProblemIT {
                 "Internal error",
                 "The store failed to handle the request. This is a bug; please report it.",
                 "/test/bug")
-            .with("\"operation\":\"answer\",\"traceId\":\"" + traceId + "\""));
+            .with("\"operation\":\"handle the request\",\"traceId\":\"" + traceId + "\""));
     assertThat(output.getAll()).contains(traceId).contains("TestFaults.bug(");
   }
 

@@ -75,8 +75,8 @@ final class ProblemExamples implements ProblemCatalog {
       case REVISION_IN_FUTURE -> StoreErrors.revisionInFuture(1000, NEWEST);
       case INVALID_PAGE_TOKEN ->
           StoreErrors.invalidPageToken(
-              "This page token belongs to another store or another caller. Begin again without"
-                  + " one.");
+              "This page token belongs to another store or another caller. Restart the scan without"
+                  + " it.");
       case NOT_A_NUMBER -> StoreErrors.notANumber(KEY, "does not hold a decimal integer.");
       case NUMBER_OUT_OF_RANGE -> StoreErrors.numberOutOfRange(KEY, "below the min of", 0);
       case KEY_NOT_FOUND -> StoreErrors.keyNotFound(KEY, NEWEST);

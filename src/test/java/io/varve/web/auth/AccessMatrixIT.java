@@ -159,7 +159,7 @@ final class AccessMatrixIT {
             service(),
             mirrors("/v1/admin/mirrors"),
             mirrors("/v1/admin/sync"),
-            group(),
+            cluster(),
             actuator(),
             documents())
         .flatMap(List::stream);
@@ -210,7 +210,7 @@ final class AccessMatrixIT {
     String pattern = "/v1/transactions/{id}";
     return List.of(
         Endpoint.of("POST", "/v1/transactions", "{\"readOnly\":true}", DATA),
-        // One's own or none: whoever is known may ask.
+        // One's own or none: any authenticated caller may ask.
         new Endpoint("GET", pattern, TXN, "", ALL),
         new Endpoint("POST", pattern + "/commit", TXN + "/commit", "", ALL),
         new Endpoint("POST", pattern + "/rollback", TXN + "/rollback", "", ALL),
@@ -272,7 +272,7 @@ final class AccessMatrixIT {
     return all;
   }
 
-  private static List<Endpoint> group() {
+  private static List<Endpoint> cluster() {
     String path = "/v1/admin/cluster";
     String node = "{\"id\":\"n2\",\"address\":\"localhost:1\",\"http\":\"localhost:2\"}";
     return List.of(

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Makes sound requests of every shape, and says what each takes. For one thread. */
+/** Generates valid requests of every shape, and says what each takes. For one thread. */
 final class AccessRequests {
   private static final String JSON = "application/json";
   private static final List<String> LETTERS = List.of("a", "b/", "c");

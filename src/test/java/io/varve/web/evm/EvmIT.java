@@ -40,7 +40,8 @@ import org.springframework.test.context.TestPropertySource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A chain behind the gate of the service: rights, reserved keys, holds, pools, and its own port.
+ * A chain behind the authentication of the service: rights, reserved keys, holds, pools, and its
+ * own port.
  */
 @VarveServer
 @ActiveProfiles("evm-dev")

@@ -126,7 +126,7 @@ final class RequestForwarderTest {
   void silentNode_thatDoesNotLeadAnyMore_isGivenUp() throws IOException {
     try (ServerSocket node = listen()) {
       CompletableFuture<Socket> connection =
-          CompletableFuture.supplyAsync(() -> answerInPart(node));
+          CompletableFuture.supplyAsync(() -> respondInPart(node));
       var forwarded =
           forwarder.accept(new MockHttpServletRequest("GET", "/v1/entries"), System.nanoTime());
       assertThatThrownBy(
@@ -158,7 +158,7 @@ final class RequestForwarderTest {
         new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
     try (ServerSocket node = listen()) {
       CompletableFuture<Socket> connection =
-          CompletableFuture.supplyAsync(() -> answerInPart(node));
+          CompletableFuture.supplyAsync(() -> respondInPart(node));
       long arrivesLater = System.nanoTime() + Duration.ofHours(1).toNanos(); // the head is in time
       var read = hasty.accept(new MockHttpServletRequest("GET", "/v1/entries"), arrivesLater);
       assertThatThrownBy(() -> read.sendTo(member(node), response, () -> true))
@@ -168,7 +168,7 @@ final class RequestForwarderTest {
   }
 
   /** Sends a part of a response, and leaves the connection open. */
-  private static Socket answerInPart(ServerSocket node) {
+  private static Socket respondInPart(ServerSocket node) {
     try {
       Socket connection = node.accept();
       assertThat(RawMessage.readRequest(connection.getInputStream())).isNotNull();

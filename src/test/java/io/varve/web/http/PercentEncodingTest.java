@@ -20,7 +20,7 @@ final class PercentEncodingTest {
         "/v1/kv/a\"<>^`{} | /v1/kv/a%22%3C%3E%5E%60%7B%7D",
         "/v1/kv/ä | /v1/kv/%C3%A4"
       })
-  void toValidPath_encodesInvalidCharacters(String path, String sound) {
-    assertThat(PercentEncoding.toValidPath(path)).isEqualTo(sound);
+  void toValidPath_encodesInvalidCharacters(String path, String valid) {
+    assertThat(PercentEncoding.toValidPath(path)).isEqualTo(valid);
   }
 }

@@ -208,7 +208,7 @@ final class SecurityHeadersIT {
     }
   }
 
-  /** It is a handler of ours, or of the Actuator, that answers then. */
+  /** It is a handler of ours, or of the Actuator, that responds then. */
   @Test
   void trace_isRefusedSafely() throws IOException {
     for (int each : new int[] {port, managementPort}) {

@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
-/** A write with an idempotency key happens once, and is answered alike however often it is sent. */
+/**
+ * A write with an idempotency key happens once, and gets the same response however often it is
+ * sent.
+ */
 @VarveServer
 final class IdempotencyIT {
   private static final String ADD = "{\"success\":[{\"add\":{\"key\":\"idem/KEY\",\"delta\":1}}]}";

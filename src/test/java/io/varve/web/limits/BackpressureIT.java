@@ -145,10 +145,11 @@ final class BackpressureIT {
     try (OpenConnection silent = new OpenConnection(port)) {
       silent.begin("PUT", "/v1/kv/press/silent", MEBIBYTE);
       silent.send("v");
-      RawMessage response = silent.answer("PUT"); // once the server has waited for long enough
+      RawMessage response =
+          silent.readResponse("PUT"); // once the server has waited for long enough
       if (response != null) {
         assertThat(response.status()).isBetween(400, 499);
-        assertThat(silent.answer("PUT")).as("the connection is closed").isNull();
+        assertThat(silent.readResponse("PUT")).as("the connection is closed").isNull();
       }
     }
     awaitNothingHeld();
@@ -192,7 +193,7 @@ final class BackpressureIT {
   }
 
   /**
-   * The body of a put may be held for a moment after its response, and with it there is no room.
+   * The body of a put may be held for a moment after its response, and with it the budget is full.
    */
   private void putAndLetGo(String path) {
     assertThat(api.put(path, "v".repeat(3 * MEBIBYTE)).status()).isEqualTo(201);

@@ -39,7 +39,7 @@ final class EveryCallFuzzIT {
   private static final int MAX_UNTIL_REACHED = 1_000;
   private static final long SEED = Long.getLong("varve.fuzz.seed", 42L);
 
-  /** Calls that cannot succeed in a group of one, with the refusal that follows their checks. */
+  /** Calls that cannot succeed in a cluster of one, with the refusal that follows their checks. */
   private static final Map<String, String> LAST_REFUSALS =
       Map.of(
           "POST /v1/admin/cluster/members",
@@ -47,7 +47,7 @@ final class EveryCallFuzzIT {
           "DELETE /v1/admin/cluster/members/{id}",
           "remaining members");
 
-  /** The API of a single store, the API and the log of a group of one, and a closed port. */
+  /** The API of a single store, the API and the log of a cluster of one, and a closed port. */
   private final List<Integer> ports = FreePorts.find(4);
 
   private final List<ConfigurableApplicationContext> servers = new ArrayList<>();
@@ -65,7 +65,7 @@ final class EveryCallFuzzIT {
     servers.add(
         SpringApplication.run(
             VarveApplication.class,
-            "--varve.data-dir=" + temp.resolve("group"),
+            "--varve.data-dir=" + temp.resolve("cluster"),
             "--server.port=" + ports.get(1),
             "--varve.cluster.enabled=true",
             "--varve.cluster.node-id=n1",

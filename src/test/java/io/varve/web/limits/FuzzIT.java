@@ -174,7 +174,7 @@ final class FuzzIT {
     assertThat(status)
         .as("%s", response)
         .isIn(200, 201, 202, 204, 304, 400, 403, 404, 405, 406, 409, 410, 412, 413, 415, 422, 429);
-    if (status == FORBIDDEN) { // nobody is refused but for where it seems to come from
+    if (status == FORBIDDEN) { // a request is refused only for its origin
       String sent = new String(request.bytes(), StandardCharsets.ISO_8859_1);
       boolean seemsForeign = hasOrigin(sent) || !sent.contains("Host: localhost");
       assertThat(seemsForeign).as("%s", response).isTrue();
@@ -190,7 +190,7 @@ final class FuzzIT {
     assertThat(response.header("Varve-Durable-Revision")).as("%s", response).matches("[0-9]+");
     String contentType = response.header("Content-Type");
     if (request.isToActuator()) {
-      return; // it has answers of its own
+      return; // it has responses of its own
     }
     if (status >= 400) {
       assertThat(contentType).as("%s", response).isEqualTo("application/problem+json");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 
-/** A client that sends slowly is waited for so long and no longer, and stands in nobody's way. */
+/** A client that sends slowly is waited for so long and no longer, and blocks no other client. */
 @VarveServer
 @TestPropertySource(
     properties = {
@@ -83,7 +83,7 @@ final class SlowClientIT {
   private static void assertClosed(OpenConnection client) {
     RawMessage more;
     try {
-      more = client.answer("GET");
+      more = client.readResponse("GET");
     } catch (IOException _) {
       return; // reset, since there was more to read
     }
@@ -96,7 +96,7 @@ final class SlowClientIT {
     try (OpenConnection client = new OpenConnection(port)) {
       client.begin(method, path, MANY);
       drip(client, " ");
-      assertTimeout(client.answer(method));
+      assertTimeout(client.readResponse(method));
       assertClosed(client);
     }
     assertThat(api.get("/v1/kv/slow").status()).isEqualTo(404);
@@ -108,7 +108,7 @@ final class SlowClientIT {
       client.send(
           "PUT /v1/kv/slow HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n");
       drip(client, "1\r\nx\r\n");
-      assertTimeout(client.answer("PUT"));
+      assertTimeout(client.readResponse("PUT"));
       assertClosed(client);
     }
     assertThat(api.get("/v1/kv/slow").status()).isEqualTo(404);
@@ -126,7 +126,7 @@ final class SlowClientIT {
               + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\nContent-Type: "
               + (path.equals("/v1/bulk") ? "application/x-ndjson" : "application/json")
               + "\r\n\r\n");
-      assertTimeout(client.answer(method));
+      assertTimeout(client.readResponse(method));
       assertClosed(client);
     }
   }
@@ -136,7 +136,7 @@ final class SlowClientIT {
     try (OpenConnection client = new OpenConnection(port)) {
       client.begin("PUT", "/nothing", MANY);
       drip(client, "x");
-      RawMessage response = client.answer("PUT");
+      RawMessage response = client.readResponse("PUT");
       assertThat(response).isNotNull();
       assertThat(response.status()).isEqualTo(404);
       assertClosed(client);
@@ -167,7 +167,7 @@ final class SlowClientIT {
       client.send(line.formatted(3) + "{\"put\":{\"key\":\"half");
       await().until(() -> api.get("/v1/kv/paused/3").status() == 200);
 
-      RawMessage response = client.answer("POST");
+      RawMessage response = client.readResponse("POST");
       assertThat(response).isNotNull();
       assertThat(response.status()).isEqualTo(200);
       assertThat(response.text())
@@ -201,7 +201,7 @@ final class SlowClientIT {
               DRIP_MS,
               TimeUnit.MILLISECONDS);
       assertThat(sent.await(60, TimeUnit.SECONDS)).isTrue();
-      RawMessage response = client.answer("POST");
+      RawMessage response = client.readResponse("POST");
       assertThat(response).isNotNull();
       assertThat(response.status()).isEqualTo(200);
       assertThat(response.text()).contains("\"done\"").doesNotContain("problem");

@@ -50,7 +50,7 @@ final class SocketUseMonitor implements Filter {
         new HttpServletResponseWrapper((HttpServletResponse) response) {
           @Override
           public ServletOutputStream getOutputStream() throws IOException {
-            return new Answer(super.getOutputStream());
+            return new MonitoredOutput(super.getOutputStream());
           }
 
           @Override
@@ -96,10 +96,10 @@ final class SocketUseMonitor implements Filter {
     }
   }
 
-  private final class Answer extends ServletOutputStream {
+  private final class MonitoredOutput extends ServletOutputStream {
     private final ServletOutputStream out;
 
-    Answer(ServletOutputStream response) {
+    MonitoredOutput(ServletOutputStream response) {
       this.out = response;
     }
 

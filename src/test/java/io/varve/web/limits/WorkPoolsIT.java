@@ -94,10 +94,10 @@ final class WorkPoolsIT {
 
   @Test
   void responseInATransaction_waitsForAThreadOnlyIfItIsLarge() throws Exception {
-    api.put("/v1/kv/answers/small", "v");
-    api.put("/v1/kv/answers/large", "v".repeat(LARGE));
+    api.put("/v1/kv/responses/small", "v");
+    api.put("/v1/kv/responses/large", "v".repeat(LARGE));
     String path = api.post("/v1/transactions", "{}").header("Location") + "/operations";
-    String get = "{\"operations\":[{\"get\":{\"key\":\"answers/%s\"}}]}";
+    String get = "{\"operations\":[{\"get\":{\"key\":\"responses/%s\"}}]}";
     holdAll();
     Future<Response> small = callers.submit(() -> api.post(path, get.formatted("small")));
     WorkPool work = Objects.requireNonNull(pools.pools().get("work"));

@@ -24,7 +24,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 import tools.jackson.databind.JsonNode;
 
-/** Transactions that nobody comes back to are bounded while they last, and end by themselves. */
+/** Abandoned transactions are bounded while they last, and end by themselves. */
 @VarveServer
 @TestPropertySource(
     properties = {

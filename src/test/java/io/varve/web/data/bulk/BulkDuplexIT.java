@@ -61,11 +61,11 @@ final class BulkDuplexIT {
       }
       out.flush();
 
-      checkAnswer(new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)));
+      checkResponse(new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)));
     }
   }
 
-  private static void checkAnswer(BufferedReader in) throws IOException {
+  private static void checkResponse(BufferedReader in) throws IOException {
     long operations = 0;
     long chunkLines = 0;
     boolean done = false;
