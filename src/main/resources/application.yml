@@ -44,7 +44,7 @@ server:
     accept-count: 100
     # Tomcat's default. The longest response headers are an ETag and a location.
     max-http-response-header-size: 8KB
-    # How much of a refused body is read and discarded, so that the client can read the answer.
+    # How much of a refused body is read and discarded, so that the client can read the response.
     max-swallow-size: 32MB
     # No limit on requests per connection: opening a connection costs more than a request.
     max-keep-alive-requests: -1
@@ -67,7 +67,7 @@ logging:
     org.apache.catalina.core: warn
     org.springframework.boot.web.context.servlet: warn
     org.springframework.web.servlet.DispatcherServlet: warn
-    # Ratis warns several times a second about each node that does not answer.
+    # Ratis warns several times a second about each node that does not respond.
     org.apache.ratis: error
 
 # --- OpenAPI document and Swagger UI ---
@@ -139,7 +139,7 @@ management:
           # The process works; the store does not matter here.
           include: livenessState
         readiness:
-          # The service accepts requests, and the store answers reads.
+          # The service accepts requests, and the store serves reads.
           include: readinessState, storage
         startup:
           # The store is open and its log replayed; nothing listens before that. A node that
@@ -163,7 +163,7 @@ varve:
     sync: commit
 
 ---
-# --- Profile "wal-off": a crash loses what is not flushed, for data that can be made again ---
+# --- Profile "wal-off": a crash loses what is not flushed, for data that can be recreated ---
 spring:
   config:
     activate:

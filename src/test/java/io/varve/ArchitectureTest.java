@@ -62,6 +62,7 @@ final class ArchitectureTest {
               "metrics",
               Set.of(
                   "model",
+                  "security",
                   "clock",
                   "evm",
                   "evm.model",

@@ -185,7 +185,7 @@ final class DiskFullIT {
     assertReadable(List.of("before"));
     assertThat(api.get("/readyz").status()).isEqualTo(200);
     assertThat(api.get("/v1/status").body()).contains("READ_ONLY");
-    assertThat(server.log()).contains("The disk has no room to open the store");
+    assertThat(server.log()).contains("too little free space to open the store");
     assertThat(put("refused").status()).isIn(503, 507);
 
     Files.delete(ballast);

@@ -54,7 +54,7 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
       if (!isDiskFull(e) || settings.logs().replication() != null) {
         throw e;
       }
-      return openReadOnly(listener, before, StoreErrors.noRoomToOpen(e));
+      return openReadOnly(listener, before, StoreErrors.noSpaceToOpen(e));
     }
   }
 

@@ -57,13 +57,13 @@ final class CheckpointConfiguration {
    */
   @Bean
   CheckpointService checkpointService(
-      ObjectProvider<StoreManager> stores,
+      ObjectProvider<StoreManager> storeManager,
       CheckpointSettings settings,
       CheckpointEngine engine,
       InstantSource clock) {
     SecureRandom random = new SecureRandom();
     return new CheckpointService(
-        () -> stores.getObject().store(),
+        () -> storeManager.getObject().store(),
         settings,
         engine,
         clock,

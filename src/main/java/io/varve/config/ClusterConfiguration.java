@@ -78,7 +78,8 @@ final class ClusterConfiguration {
       throw new InvalidConfigurationPropertyValueException(
           "varve.cluster.ssl-bundle",
           null,
-          "The HTTP API is encrypted, so the nodes need an SSL bundle to send requests on.");
+          "The HTTP API is encrypted, so the nodes need an SSL bundle to forward requests to the"
+              + " leader. Set it to the name of a bundle below spring.ssl.bundle.");
     }
     return new ClusterHttpSettings(
         ClusterProperties.certificates(bundles, cluster.sslBundle()).forHttp());
@@ -93,13 +94,13 @@ final class ClusterConfiguration {
   @Bean
   ApplicationRunner readinessTimer(
       ClusterNode member,
-      StoreManager sessions,
+      StoreManager storeManager,
       ClusterProperties cluster,
       @Qualifier(READINESS_SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     Duration grace = cluster.electionTimeout().multipliedBy(5).dividedBy(2);
     var monitor =
         new ReadinessMonitor(
-            member::isReady, () -> sessions.latest().feed(), grace, System::nanoTime);
+            member::isReady, () -> storeManager.latest().feed(), grace, System::nanoTime);
     return _ -> {
       var _ = scheduler.scheduleWithFixedDelay(monitor::runOnce, READINESS_INTERVAL);
     };

@@ -17,14 +17,14 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
   private static final int PHASE = Integer.MIN_VALUE + 2000;
 
   private final ClusterNode member;
-  private final StoreManager sessions;
+  private final StoreManager storeManager;
   private final Duration stopTimeout;
   private volatile boolean isRunning;
 
-  ClusterLifecycle(ClusterNode member, StoreManager sessions, ClusterProperties cluster) {
+  ClusterLifecycle(ClusterNode member, StoreManager storeManager, ClusterProperties cluster) {
     this.stopTimeout = cluster.stopTimeout();
     this.member = member;
-    this.sessions = sessions;
+    this.storeManager = storeManager;
   }
 
   @Override
@@ -40,7 +40,7 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
 
   @Override
   public void start() {
-    member.start(sessions);
+    member.start(storeManager);
     isRunning = true;
   }
 

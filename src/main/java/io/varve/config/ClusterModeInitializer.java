@@ -39,7 +39,7 @@ final class ClusterModeInitializer
     List<String> ids = cluster.readMembersFile(0).members().stream().map(Member::id).toList();
     if (!ids.contains(String.valueOf(cluster.nodeId()))) {
       throw new FailureAnalyzedException(
-          "This is node %s (varve.cluster.node-id), but %s lists only %s. It would be another store."
+          "This is node %s (varve.cluster.node-id), but %s lists only %s. It would start a separate store."
               .formatted(cluster.nodeId(), cluster.membersFile(), ids),
           "Add the node to the file, or stop it. With the Helm chart, change replicaCount instead"
               + " of scaling the StatefulSet.");

@@ -20,7 +20,7 @@ final class DelegatingBeansConfiguration implements SmartInitializingSingleton {
    * end of the start at the latest: on a closed context, it would open the store a second time.
    */
   private final ObjectProvider<StoreManager> provider;
-  private volatile @Nullable StoreManager sessions;
+  private volatile @Nullable StoreManager storeManager;
 
   DelegatingBeansConfiguration(ObjectProvider<StoreManager> provider) {
     this.provider = provider;
@@ -28,24 +28,24 @@ final class DelegatingBeansConfiguration implements SmartInitializingSingleton {
 
   @Bean
   MvccTransactionManager mvccTransactionManager() {
-    return new DelegatingTransactionManager(() -> sessions().transactions());
+    return new DelegatingTransactionManager(() -> storeManager().transactions());
   }
 
   @Bean
   StorageService storageService() {
-    return new DelegatingStorageService(() -> sessions().store().storage());
+    return new DelegatingStorageService(() -> storeManager().store().storage());
   }
 
   @Override
   public void afterSingletonsInstantiated() {
-    var _ = sessions();
+    var _ = storeManager();
   }
 
-  private StoreManager sessions() {
-    StoreManager found = sessions;
+  private StoreManager storeManager() {
+    StoreManager found = storeManager;
     if (found == null) {
       found = provider.getObject();
-      sessions = found;
+      storeManager = found;
     }
     return found;
   }

@@ -39,7 +39,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @EnableConfigurationProperties(EvmProperties.class)
 @Import({ChainLifecycle.class, EvmMeters.class, ChainGauges.class, RpcMeters.class})
 final class EvmConfiguration {
-  private static final Duration READINGS = Duration.ofSeconds(1);
+  private static final Duration READINGS_INTERVAL = Duration.ofSeconds(1);
 
   @Bean
   ChainSettings chainSettings(EvmProperties evm, MemoryBudget memory) {
@@ -65,14 +65,14 @@ final class EvmConfiguration {
   Chain chain(
       EvmProperties evm,
       ChainSettings settings,
-      StoreManager sessions,
+      StoreManager storeManager,
       WriteAdmission admission,
       InstantSource clock,
       ChainListener listener) {
     if (!evm.directWrites()) {
       admission.reserve(OwnedRange.ofChain(settings.prefix()));
     }
-    return new Chain(settings, sessions::transactions, clock, listener);
+    return new Chain(settings, storeManager::transactions, clock, listener);
   }
 
   @Bean
@@ -96,7 +96,7 @@ final class EvmConfiguration {
       ChainGauges readings,
       @Qualifier(MetricsConfiguration.SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
-      var _ = scheduler.scheduleWithFixedDelay(readings::read, READINGS);
+      var _ = scheduler.scheduleWithFixedDelay(readings::read, READINGS_INTERVAL);
     };
   }
 }

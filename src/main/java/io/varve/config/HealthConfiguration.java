@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 final class HealthConfiguration {
   /** Below the default timeout of a Kubernetes probe, which is one second. */
-  private static final Duration PATIENCE = Duration.ofMillis(800);
+  private static final Duration CHECK_TIMEOUT = Duration.ofMillis(800);
 
   @Bean
   StoreHealthEndpoint storeHealthEndpoint(
@@ -30,8 +30,8 @@ final class HealthConfiguration {
   }
 
   @Bean
-  StorageHealthIndicator storageHealthIndicator(StoreManager sessions) {
-    return new StorageHealthIndicator(sessions, PATIENCE);
+  StorageHealthIndicator storageHealthIndicator(StoreManager storeManager) {
+    return new StorageHealthIndicator(storeManager, CHECK_TIMEOUT);
   }
 
   @Bean
@@ -40,7 +40,7 @@ final class HealthConfiguration {
   }
 
   @Bean
-  WritesHealthIndicator writesHealthIndicator(StoreManager sessions, WriteMonitor watch) {
-    return new WritesHealthIndicator(sessions, watch);
+  WritesHealthIndicator writesHealthIndicator(StoreManager storeManager, WriteMonitor monitor) {
+    return new WritesHealthIndicator(storeManager, monitor);
   }
 }

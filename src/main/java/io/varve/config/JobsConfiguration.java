@@ -48,8 +48,8 @@ final class JobsConfiguration {
   }
 
   @Bean
-  FlushJob flushJob(StoreManager sessions, StoreProperties store) {
-    return new FlushJob(sessions::store, store.flush().minBytes().toBytes());
+  FlushJob flushJob(StoreManager storeManager, StoreProperties store) {
+    return new FlushJob(storeManager::store, store.flush().minBytes().toBytes());
   }
 
   @Bean
@@ -58,8 +58,8 @@ final class JobsConfiguration {
   }
 
   @Bean
-  PruneJob pruneJob(StoreManager sessions, StoreProperties store) {
-    return new PruneJob(sessions::store, store.prune().budget());
+  PruneJob pruneJob(StoreManager storeManager, StoreProperties store) {
+    return new PruneJob(storeManager::store, store.prune().budget());
   }
 
   @Bean
@@ -68,33 +68,33 @@ final class JobsConfiguration {
   }
 
   @Bean
-  JobRunner<Long> compactRunner(StoreManager sessions, JobListener listener) {
-    return new JobRunner<>(new CompactJob(sessions::store), System::nanoTime, listener);
+  JobRunner<Long> compactRunner(StoreManager storeManager, JobListener listener) {
+    return new JobRunner<>(new CompactJob(storeManager::store), System::nanoTime, listener);
   }
 
   @Bean
-  JobRunner<Integer> expireRunner(StoreManager sessions, JobListener listener) {
-    return new JobRunner<>(new ExpiryJob(sessions), System::nanoTime, listener);
+  JobRunner<Integer> expireRunner(StoreManager storeManager, JobListener listener) {
+    return new JobRunner<>(new ExpiryJob(storeManager), System::nanoTime, listener);
   }
 
   @Bean
   WriteMonitor writeMonitor(
-      StoreManager sessions,
+      StoreManager storeManager,
       WriteAdmission admission,
       StoreProperties store,
       LogProperties log,
-      SpaceReclaimer roomMaker) {
+      SpaceReclaimer spaceReclaimer) {
     return new WriteMonitor(
-        sessions,
+        storeManager,
         admission,
         store.toRules(),
         List.of(store.dataDir(), log.directory(store.dataDir())),
-        roomMaker,
+        spaceReclaimer,
         System::nanoTime);
   }
 
   @Bean
-  SpaceReclaimer roomMaker(
+  SpaceReclaimer spaceReclaimer(
       JobRunner<FlushResult> flush,
       JobRunner<PruneResult> prune,
       PruneJob pruneJob,
@@ -104,16 +104,16 @@ final class JobsConfiguration {
   }
 
   @Bean
-  PruneThenCompactTask spaceReclaimer(
-      StoreManager sessions,
-      WriteMonitor watch,
+  PruneThenCompactTask pruneThenCompactTask(
+      StoreManager storeManager,
+      WriteMonitor monitor,
       PruneJob pruneJob,
       JobRunner<PruneResult> prune,
       JobRunner<Long> compact,
       @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
     return new PruneThenCompactTask(
-        () -> sessions.latest().store(),
-        () -> watch.stats().reading().freeBytes() - watch.stats().reserveBytes(),
+        () -> storeManager.latest().store(),
+        () -> monitor.stats().reading().freeBytes() - monitor.stats().reserveBytes(),
         pruneJob,
         prune,
         compact,
@@ -122,8 +122,8 @@ final class JobsConfiguration {
   }
 
   @Bean
-  JobRunner<WriteMonitorStats> monitorRunner(WriteMonitor watch, JobListener listener) {
-    return new JobRunner<>(watch, System::nanoTime, listener);
+  JobRunner<WriteMonitorStats> monitorRunner(WriteMonitor monitor, JobListener listener) {
+    return new JobRunner<>(monitor, System::nanoTime, listener);
   }
 
   @Bean(name = JobSchedules.FLUSH_SCHEDULER, defaultCandidate = false)

@@ -1,7 +1,5 @@
 package io.varve.config;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.clock.StoreClock;
@@ -19,6 +17,7 @@ import io.varve.metrics.MirrorMeters;
 import io.varve.metrics.ProcessMeters;
 import io.varve.metrics.RevisionMeters;
 import io.varve.metrics.RocksDbMeters;
+import io.varve.metrics.SecurityMeters;
 import io.varve.metrics.SlowTransactionLog;
 import io.varve.metrics.StoreMeters;
 import io.varve.metrics.TransactionMeters;
@@ -33,7 +32,6 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.event.TransactionRates;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
@@ -55,10 +53,10 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 })
 final class MetricsConfiguration {
   static final String SCHEDULER = "metricsScheduler";
-  private static final Duration RATES = Duration.ofSeconds(1);
-  private static final Duration CHECKPOINTS = Duration.ofSeconds(10);
-  private static final Duration CERTIFICATES = Duration.ofSeconds(10);
-  private static final Duration KEYS = Duration.ofMinutes(1);
+  private static final Duration RATES_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CHECKPOINTS_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration CERTIFICATES_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration KEYS_INTERVAL = Duration.ofMinutes(1);
 
   @Bean
   SlowTransactionLog slowTransactionLog(TransactionProperties transactions) {
@@ -102,44 +100,27 @@ final class MetricsConfiguration {
 
   @Bean
   MeterBinder revisionMeters(
-      StoreManager sessions, WriteMonitor watch, CachedStoreStats readings, StoreClock clock) {
-    return new RevisionMeters(sessions, watch::lastStatus, readings, clock);
+      StoreManager storeManager,
+      WriteMonitor monitor,
+      CachedStoreStats readings,
+      StoreClock clock) {
+    return new RevisionMeters(storeManager, monitor::lastStatus, readings, clock);
   }
 
   @Bean
-  MeterBinder engineMeters(WriteMonitor watch) {
-    return new RocksDbMeters(watch::lastStatus);
+  MeterBinder engineMeters(WriteMonitor monitor) {
+    return new RocksDbMeters(monitor::lastStatus);
   }
 
   @Bean
-  CertificateMonitor certificateWatch(SslBundles bundles, SslProperties ssl) {
+  CertificateMonitor certificateMonitor(SslBundles bundles, SslProperties ssl) {
     return new CertificateMonitor(bundles, ssl.getBundle());
   }
 
   @Bean
-  MeterBinder accessMeters(
+  MeterBinder securityMeters(
       TokenReloader tokens, IssuerMonitor issuers, CertificateMonitor certificates) {
-    Map<String, BooleanSupplier> reloads =
-        Map.of(
-            "tokens", tokens::isFailing,
-            "issuer_keys", issuers::isFailing,
-            "certificates", certificates::isFailing);
-    return registry -> {
-      FunctionCounter.builder("varve.security.reload.failures", tokens, TokenReloader::failures)
-          .description("Reloads of the token settings that failed")
-          .register(registry);
-      reloads.forEach(
-          (type, isFailing) ->
-              Gauge.builder("varve.security.reload.failing", () -> isFailing.getAsBoolean() ? 1 : 0)
-                  .tag("type", type)
-                  .description("1 if the last reload of this type failed")
-                  .register(registry));
-      Gauge.builder("varve.certificate.expiry.timestamp", certificates::firstExpirySeconds)
-          .baseUnit("seconds")
-          .description(
-              "When the first certificate of a key in an SSL bundle expires; 0 if there is none")
-          .register(registry);
-    };
+    return new SecurityMeters(tokens, issuers, certificates);
   }
 
   @Bean
@@ -165,10 +146,10 @@ final class MetricsConfiguration {
       CertificateMonitor certificates,
       @Qualifier(SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
-      var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES);
-      var _ = scheduler.scheduleWithFixedDelay(readings::readCheckpoints, CHECKPOINTS);
-      var _ = scheduler.scheduleWithFixedDelay(readings::readKeys, KEYS);
-      var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES);
+      var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(readings::readCheckpoints, CHECKPOINTS_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(readings::readKeys, KEYS_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES_INTERVAL);
     };
   }
 }

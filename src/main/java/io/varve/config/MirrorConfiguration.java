@@ -18,25 +18,28 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Configures the followers of other stores. */
+/** Configures the mirrors of other stores. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(MirrorProperties.class)
 final class MirrorConfiguration {
   @Bean(destroyMethod = "close")
-  MirrorRegistry followers(
-      MirrorProperties properties, StoreManager sessions, SslBundles bundles, InstantSource clock) {
-    List<Mirror> followers =
+  MirrorRegistry mirrors(
+      MirrorProperties properties,
+      StoreManager storeManager,
+      SslBundles bundles,
+      InstantSource clock) {
+    List<Mirror> mirrors =
         properties.mirrors().entrySet().stream()
             .filter(entry -> entry.getValue().enabled())
             .map(
                 entry ->
                     new Mirror(
                         entry.getValue().toSettings(entry.getKey()),
-                        sessions,
+                        storeManager,
                         client(entry.getValue(), bundles),
                         clock))
             .toList();
-    return new MirrorRegistry(sessions, followers);
+    return new MirrorRegistry(storeManager, mirrors);
   }
 
   private static VarveClient client(MirrorProperties.Mirror source, SslBundles bundles) {
@@ -45,7 +48,7 @@ final class MirrorConfiguration {
             source.url().getFirst(), source.url().stream().skip(1).toArray(URI[]::new));
     Path tokenFile = source.tokenFile();
     if (tokenFile != null) {
-      client.token(() -> read(tokenFile)); // with each connection, since tokens are renewed
+      client.token(() -> read(tokenFile)); // with each connection, since tokens are rotated
     }
     if (source.sslBundle() != null) {
       client.sslContext(bundles.getBundle(source.sslBundle()).createSslContext());
@@ -61,21 +64,21 @@ final class MirrorConfiguration {
     }
   }
 
-  /** Starts the followers after everything else, and stops them first. */
+  /** Starts the mirrors after everything else, and stops them first. */
   @Bean
-  SmartLifecycle followersLifecycle(MirrorRegistry followers) {
+  SmartLifecycle mirrorsLifecycle(MirrorRegistry mirrors) {
     return new SmartLifecycle() {
       private volatile boolean isRunning;
 
       @Override
       public void start() {
-        followers.start();
+        mirrors.start();
         isRunning = true;
       }
 
       @Override
       public void stop() {
-        followers.close();
+        mirrors.close();
         isRunning = false;
       }
 

@@ -77,7 +77,10 @@ final class RestartAsCluster
     } catch (InterruptedException _) {
       return; // the server stops
     }
-    log.info("Exiting with {}, to be started again as the first node of a cluster", EXIT_CODE);
+    log.info(
+        "Exiting with status {}, so that the supervisor restarts this process as the first node of"
+            + " a cluster",
+        EXIT_CODE);
     isRequested = true;
     SigtermHandler.requestShutdown(context);
   }
@@ -85,7 +88,7 @@ final class RestartAsCluster
   private ClusterSettings settings() {
     if (store.checkpointToRestore() != null) {
       throw new IllegalStateException(
-          "A node of a cluster restores no checkpoint: remove varve.restore");
+          "A node of a cluster cannot restore a checkpoint: remove varve.restore");
     }
     if (certificates == null) {
       certificates = cluster.certificates(bundles);

@@ -27,12 +27,12 @@ final class ScrubConfiguration {
 
   @Bean
   ScrubJob scrubJob(
-      StoreManager sessions,
+      StoreManager storeManager,
       CheckpointService checkpoints,
       ScrubProperties scrub,
       StoreProperties store,
       InstantSource clock) {
-    return new ScrubJob(sessions, checkpoints::scrubTasks, scrub.toSettings(store), clock);
+    return new ScrubJob(storeManager, checkpoints::scrubTasks, scrub.toSettings(store), clock);
   }
 
   @Bean

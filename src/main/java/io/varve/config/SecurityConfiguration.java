@@ -66,13 +66,13 @@ public final class SecurityConfiguration {
 
   /** The tokens of mode "token"; none in any other mode. */
   @Bean
-  TokenAuthenticator knownTokens(AccessRules rules, StoreClock clock) {
+  TokenAuthenticator tokenAuthenticator(AccessRules rules, StoreClock clock) {
     return new TokenAuthenticator(rules.tokens().all(), clock.system());
   }
 
   /** Rereads the token settings at an interval in mode "token"; idle in any other mode. */
   @Bean
-  TokenReloader tokenReload(
+  TokenReloader tokenReloader(
       ConfigurableEnvironment environment,
       AccessRules rules,
       TokenAuthenticator tokens,
@@ -88,12 +88,12 @@ public final class SecurityConfiguration {
   }
 
   @Bean
-  IssuerMonitor issuerWatch() {
+  IssuerMonitor issuerMonitor() {
     return new IssuerMonitor();
   }
 
   @Bean
-  AuthenticationMode identification(
+  AuthenticationMode authenticationMode(
       AccessRules rules,
       TokenAuthenticator tokens,
       IssuerMonitor issuers,
@@ -107,7 +107,7 @@ public final class SecurityConfiguration {
       case TOKEN ->
           new AuthenticationMode(
               new ProviderManager(tokens), new CertificateAuthenticator(tokens, rules));
-      case JWT -> new AuthenticationMode(rules.jwtCallers(issuers), null);
+      case JWT -> new AuthenticationMode(rules.jwtAuthenticator(issuers), null);
     };
   }
 

@@ -22,15 +22,15 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
   /** Starts before everything else and stops after it. */
   private static final int PHASE = Integer.MIN_VALUE + 1000;
 
-  private final StoreManager sessions;
+  private final StoreManager storeManager;
   private final StoreProperties settings;
   private final MemoryBudget memory;
   private final AtomicBoolean closing = new AtomicBoolean();
   private volatile boolean running;
   private volatile boolean closed;
 
-  StoreLifecycle(StoreManager sessions, StoreProperties settings, MemoryBudget memory) {
-    this.sessions = sessions;
+  StoreLifecycle(StoreManager storeManager, StoreProperties settings, MemoryBudget memory) {
+    this.storeManager = storeManager;
     this.settings = settings;
     this.memory = memory;
   }
@@ -49,7 +49,7 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
   @Override
   public void start() {
     running = true;
-    StoreStatus status = sessions.store().status();
+    StoreStatus status = storeManager.store().status();
     log.info(
         "Store {} is {} at revision {}, {}, in {}",
         status.storeId(),
@@ -63,8 +63,9 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
     }
     if (settings.recovery().acceptDataLoss()) {
       log.warn(
-          "Commits that are missing are given up, since varve.recovery.accept-data-loss is true."
-              + " Take that away now. All that was ever lost: {}",
+          "varve.recovery.accept-data-loss is true, so the store accepts writes even if commits are"
+              + " missing. Remove the setting now, or a later loss will go unnoticed. Revisions"
+              + " lost so far: {}",
           status.revisions().lost());
     }
   }
@@ -110,9 +111,9 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
       return;
     }
     try {
-      sessions.close();
+      storeManager.close();
       closed = true;
-      log.info("Store closed at revision {}", sessions.visible());
+      log.info("Store closed at revision {}", storeManager.visible());
     } catch (RuntimeException e) {
       log.error("The store did not close cleanly; the next start will recover it.", e);
     }

@@ -37,7 +37,7 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
           ErrorCode.STORE_UNAVAILABLE,
           "Correct the settings of the nodes. Nothing was changed.",
           ErrorCode.STORAGE_IO,
-          "Look into the system's log for errors of the disk, and check that it is not full.");
+          "Check the system log for disk errors, and check that the disk is not full.");
 
   @Override
   protected @Nullable FailureAnalysis analyze(Throwable rootFailure, StoreException cause) {

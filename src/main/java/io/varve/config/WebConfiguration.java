@@ -44,7 +44,7 @@ final class WebConfiguration {
   }
 
   @Bean
-  FilterSettings edgeSettings(AccessRules rules, LimitsProperties limits) {
+  FilterSettings filterSettings(AccessRules rules, LimitsProperties limits) {
     SecurityProperties security = rules.security();
     return new FilterSettings(
         security.mode() == Mode.NONE && !security.allowAnonymous(),
@@ -52,7 +52,7 @@ final class WebConfiguration {
         limits.requestBodyTimeout());
   }
 
-  /** A URL has room for a page token, which holds four keys, also if the keys may be longer. */
+  /** A URL must fit a page token, which holds four keys, also if the keys may be longer. */
   @Bean
   WebServerFactoryCustomizer<TomcatServletWebServerFactory> headersForLongKeys(
       LimitsProperties limits) {
@@ -70,19 +70,19 @@ final class WebConfiguration {
   }
 
   @Bean
-  WatchSettings watchSettings(WatchProperties watch) {
-    return watch.toSettings();
+  WatchSettings watchSettings(WatchProperties monitor) {
+    return monitor.toSettings();
   }
 
   @Bean
-  WatcherLimit watchPlaces(WatchSettings settings) {
+  WatcherLimit watcherLimit(WatchSettings settings) {
     return new WatcherLimit(settings, System::nanoTime);
   }
 
   /** Page tokens stay valid across a restart, since their secret is in the store. */
   @Bean
-  PageTokenCodec pageTokens(StoreManager sessions) {
-    return new PageTokenCodec(() -> sessions.latest().pageSecret());
+  PageTokenCodec pageTokens(StoreManager storeManager) {
+    return new PageTokenCodec(() -> storeManager.latest().pageSecret());
   }
 
   @Bean

@@ -43,7 +43,7 @@ public record EvmMemoryBudget(
     long fitting = heapBytes / 4 / eachBytes;
     if (fitting == 0) {
       log.warn(
-          "A hostile contract can take {} MB of the heap of {} MB. Lower {}, or raise -Xmx.",
+          "A malicious contract can take {} MB of the heap of {} MB. Lower {}, or raise -Xmx.",
           eachBytes >> 20,
           heapBytes >> 20,
           setting);

@@ -4,7 +4,7 @@ import java.util.Map;
 
 /** Creates the errors for requests without authentication or permission. */
 public final class AccessErrors {
-  private static final String NO_GRANT = " Ask the operator of this service for a grant.";
+  private static final String NO_GRANT = " Ask the operator of this service for that permission.";
 
   private AccessErrors() {}
 
@@ -22,14 +22,14 @@ public final class AccessErrors {
 
   /** The client has no grant for an action on the service as a whole, or on any key. */
   public static StoreException forbidden(String verb) {
-    return forbidden(verb, "You may not " + verb + " here.");
+    return forbidden(verb, "You have no permission for the action " + verb + ".");
   }
 
-  /** A write touches the keys that begin with {@code prefix}, which only a chain may write. */
+  /** A write touches the keys with {@code prefix}, which only a chain may write. */
   public static StoreException reserved(Key prefix) {
     return StoreErrors.of(
         ErrorCode.RANGE_IS_RESERVED,
-        "Keys that begin with %s belong to a chain. Send a transaction to the chain, or set varve.evm.direct-writes."
+        "Keys with the prefix %s belong to a chain. Send a transaction to the chain, or set varve.evm.direct-writes."
             .formatted(prefix));
   }
 
@@ -51,7 +51,7 @@ public final class AccessErrors {
     String from = start == null ? "the first one" : start.toString();
     String to = end == null ? "the last one" : "before " + end;
     return start == null && end == null
-        ? "all keys; name a granted range"
+        ? "all keys; limit the request to a prefix that your token covers"
         : "all keys from " + from + " to " + to;
   }
 }

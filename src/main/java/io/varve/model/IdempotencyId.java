@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The id of an outcome: the first 128 bits of a SHA-256 hash over its scope and name. The size does
- * not depend on the name, and clients cannot produce collisions.
+ * The id of an idempotency record: the first 128 bits of a SHA-256 hash over its scope and name.
+ * The size does not depend on the name, and clients cannot produce collisions.
  *
  * @param high the first 8 bytes
  * @param low the next 8 bytes

@@ -3,10 +3,10 @@ package io.varve.model;
 import java.time.Duration;
 
 /**
- * The outcome of a request, kept with its commit so that a repeated request gets the same answer.
+ * The response to a request, stored with its commit so that a retry gets the same response.
  *
  * @param id the id under which it is found
- * @param keepMs how long it is kept, in milliseconds; 1 or more
+ * @param keepMs how long it is retained, in milliseconds; 1 or more
  * @param content the content as the caller encoded it; opaque here, and must not be changed
  */
 @SuppressWarnings("ArrayRecordComponent") // equal only with the same array, which is enough
@@ -16,11 +16,14 @@ public record IdempotencyRecord(IdempotencyId id, long keepMs, byte[] content) {
 
   public IdempotencyRecord {
     if (keepMs < 1) {
-      throw new IllegalArgumentException("An outcome must be kept for 1 ms at least.");
+      throw new IllegalArgumentException(
+          "An idempotency record must be retained for at least 1 ms.");
     }
   }
 
-  /** Creates a record to keep for the duration {@code keep}. Takes ownership of the array. */
+  /**
+   * Creates a record that is retained for the duration {@code keep}. Takes ownership of the array.
+   */
   public static IdempotencyRecord of(IdempotencyId id, Duration keep, byte[] content) {
     return new IdempotencyRecord(id, keep.toMillis(), content);
   }

@@ -41,7 +41,7 @@ public final class LimitErrors {
             .formatted(needed, free));
   }
 
-  /** The memtables are at its hard bound and the flush did not catch up in time. */
+  /** The memtables are at their hard limit and the flush did not catch up in time. */
   public static StoreException writeStall(long memTableBytes, long maxBytes, long retryAfterMs) {
     return error(
         ErrorCode.WRITE_STALL,
@@ -59,21 +59,23 @@ public final class LimitErrors {
         context("retryAfterMs", waitedMs));
   }
 
-  /** The log cannot take the commit yet: its disk is slow, or has no room for another file. */
+  /** The log cannot take the commit yet: its disk is slow, or has no space for another segment. */
   public static StoreException logStall(long waitedMs) {
     return error(
         ErrorCode.WRITE_STALL,
-        "The log has not taken the commit within " + waitedMs + " ms. Try again later.",
+        "The commit log has not accepted the commit within "
+            + waitedMs
+            + " ms: its disk is slow or full. Try again later.",
         context("retryAfterMs", waitedMs));
   }
 
   public static StoreException diskFull(long freeBytes, long pendingBytes, long reserveBytes) {
     return error(
         ErrorCode.DISK_FULL,
-        ("The disk of the store has %s bytes free, %s of which are reserved for data on its way to"
-                + " the disk; %s must stay free. Free some space, or delete keys, prune with"
-                + " keepVersions 1 and keepAge PT0S, which also removes their history, and compact."
-                + " Writes resume automatically.")
+        ("The disk of the store has %s bytes free, %s of which are reserved for pending writes; %s"
+                + " must stay free. Free some space, or delete keys, prune with keepVersions 1 and"
+                + " keepAge PT0S, which also removes their history, and compact. Writes resume"
+                + " automatically.")
             .formatted(freeBytes, pendingBytes, reserveBytes),
         context("freeBytes", freeBytes, "pendingBytes", pendingBytes, "limit", reserveBytes));
   }
@@ -92,7 +94,7 @@ public final class LimitErrors {
       long level0Files, long compactionBytes, long retryAfterMs) {
     return error(
         ErrorCode.WRITE_STALL,
-        "The storage engine is behind: %s files at level 0, %s bytes to compact. Try again later."
+        "Compaction is behind: %s SST files at level 0, %s bytes to compact. Try again later."
             .formatted(level0Files, compactionBytes),
         context(
             "level0Files",

@@ -3,11 +3,11 @@ package io.varve.model;
 import java.time.Duration;
 
 /**
- * The rule for which superseded versions are kept. A version is removed only if both conditions
+ * The rule for which superseded versions are retained. A version is removed only if both conditions
  * allow it.
  *
- * @param keepVersions how many of the newest versions of a key are always kept; 1 or more
- * @param keepAge how long a version is kept after it was superseded
+ * @param keepVersions how many of the newest versions of a key are always retained; 1 or more
+ * @param keepAge how long a version is retained after it was superseded
  */
 public record Retention(int keepVersions, Duration keepAge) {
   public Retention {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the errors of reads, of administrative calls, and of the store's files. The others are in
  * {@link LimitErrors}, {@link TransactionErrors}, {@link AccessErrors} and {@link MirrorErrors}: no
- * other class words a {@link StoreException}.
+ * other class composes the message of a {@link StoreException}.
  */
 public final class StoreErrors {
   /** The context key of a remedy that is more specific than the one for the error code. */
@@ -22,7 +22,7 @@ public final class StoreErrors {
       "accept the loss with varve.recovery.accept-data-loss=true";
 
   private static final String DAMAGED = "The store is damaged: ";
-  private static final String TO_DO = " Restore a checkpoint";
+  private static final String RESTORE_ADVICE = " Restore a checkpoint";
 
   private static final String REMOUNT =
       "Look for disk errors in the system log, repair the file system, and mount it for writing.";
@@ -52,7 +52,11 @@ public final class StoreErrors {
   public static StoreException revisionInFuture(long requested, Revision current) {
     return error(
         ErrorCode.REVISION_IN_FUTURE,
-        "Revision " + requested + " does not exist yet; the newest is " + current + ".",
+        "Revision "
+            + requested
+            + " does not exist yet; the newest is "
+            + current
+            + ". Read that revision or an older one.",
         context("requested", requested, "current", current.value()));
   }
 
@@ -81,9 +85,9 @@ public final class StoreErrors {
     return error(
         ErrorCode.REVISION_PRUNED,
         "This page was requested too late: the revision of a scan is held for a limited time after"
-            + " each page (pageLease in GET /v1/limits), and was pruned since. Begin again without"
-            + " a page token. For slow readers, hold the revision first (POST /v1/admin/holds), or"
-            + " read everything as one stream (Accept: application/x-ndjson).",
+            + " each page (pageLease in GET /v1/limits), and was pruned since. Start the scan again"
+            + " without a page token. For slow readers, hold the revision first (POST"
+            + " /v1/admin/holds), or read everything as one stream (Accept: application/x-ndjson).",
         pruned.context());
   }
 
@@ -115,16 +119,16 @@ public final class StoreErrors {
     return error(
         ErrorCode.REVISION_PRUNED,
         trimmed.detail()
-            + " The watch cannot continue without a gap: begin again with snapshot=true, or with"
+            + " The watch cannot continue without a gap: start it again with snapshot=true, or with"
             + " after=oldest if a gap is acceptable.",
         trimmed.context());
   }
 
-  public static StoreException otherHistory(StoreId named, StoreId current) {
+  public static StoreException positionOfOtherStore(StoreId named, StoreId current) {
     return error(
         ErrorCode.REVISION_LOST,
         ("This position belongs to store %s, but the open store is %s: a checkpoint was restored,"
-                + " or this is another server. Begin again with snapshot=true.")
+                + " or this is another server. Start the watch again with snapshot=true.")
             .formatted(named, current),
         Map.of("currentStoreId", current.toString()));
   }
@@ -132,7 +136,7 @@ public final class StoreErrors {
   public static StoreException noSuchCommit(Revision requested) {
     return error(
         ErrorCode.NOT_FOUND,
-        "No commit has revision %s: revisions rise from commit to commit, but some are left out."
+        "No commit has revision %s: revisions increase with each commit, but some numbers are skipped."
             .formatted(requested),
         Map.of("requested", requested.value()));
   }
@@ -141,7 +145,7 @@ public final class StoreErrors {
     return error(
         ErrorCode.REVISION_LOST,
         ("Revision %s was lost in a crash or replaced by a restore, like all revisions above %s up"
-                + " to %s. Read the newest revision and decide again.")
+                + " to %s. Read the newest state, and repeat any writes that it lacks.")
             .formatted(requested, from, to),
         context("requested", requested.value(), "lostAbove", from.value(), "lostUpTo", to.value()));
   }
@@ -188,9 +192,9 @@ public final class StoreErrors {
         key,
         current,
         "If-Match has a weak tag (W/\"...\"), which never matches (RFC 9110, section 13.1.1). Tags"
-            + " become weak in a proxy that changes answers. If you have read the version in the"
-            + " ETag of this answer, send that tag, without W/. Otherwise read the key again before"
-            + " you retry.");
+            + " become weak in a proxy that modifies responses. If you have read the version in the"
+            + " ETag of this response, send that tag, without W/. Otherwise read the key again"
+            + " before you retry.");
   }
 
   private static StoreException preconditionFailed(
@@ -241,7 +245,7 @@ public final class StoreErrors {
    */
   public static StoreException tooManyHolds(long limit, long retryAfterMs) {
     return LimitErrors.tooManyRequests(
-        "There are " + limit + " holds, which is the limit. Release one or try later.",
+        "There are " + limit + " holds, which is the limit. Release one, or try again later.",
         limit,
         retryAfterMs);
   }
@@ -282,8 +286,8 @@ public final class StoreErrors {
   public static StoreException engineFailed() {
     return of(
         ErrorCode.STORAGE_IO,
-        "The storage engine has failed in the background; see its file LOG in the store's directory"
-            + " db.");
+        "A background flush or compaction of RocksDB has failed. The cause is in the file db/LOG of"
+            + " the data directory.");
   }
 
   public static StoreException notAVarveStore(String directory, String reason) {
@@ -340,7 +344,7 @@ public final class StoreErrors {
         ErrorCode.STORE_LOCKED,
         "The log of this store in "
             + directory
-            + " is open already. A copy of a store needs a varve.log.dir of its own.",
+            + " is already open. Give each copy of a store its own varve.log.dir.",
         Map.of("directory", directory));
   }
 
@@ -383,14 +387,14 @@ public final class StoreErrors {
   /** A file of the store is damaged; {@code where} names it. */
   public static StoreException corrupted(String where, @Nullable Throwable cause) {
     return new StoreException(
-        ErrorCode.STORAGE_CORRUPTED, DAMAGED + where + TO_DO + ".", Map.of(), cause);
+        ErrorCode.STORAGE_CORRUPTED, DAMAGED + where + RESTORE_ADVICE + ".", Map.of(), cause);
   }
 
   /** A file of the store is damaged, and {@code alternative} is a remedy that needs no restore. */
   public static StoreException corruptedWithAlternative(String where, String alternative) {
     return new StoreException(
         ErrorCode.STORAGE_CORRUPTED,
-        DAMAGED + where + TO_DO + ", or " + alternative + ".",
+        DAMAGED + where + RESTORE_ADVICE + ", or " + alternative + ".",
         Map.of(),
         null);
   }
@@ -398,8 +402,8 @@ public final class StoreErrors {
   /** Returns the damage that {@link #corrupted} was given, without the advice to restore. */
   public static String damage(StoreException corrupted) {
     String message = String.valueOf(corrupted.getMessage());
-    return message.startsWith(DAMAGED) && message.contains(TO_DO)
-        ? message.substring(DAMAGED.length(), message.lastIndexOf(TO_DO))
+    return message.startsWith(DAMAGED) && message.contains(RESTORE_ADVICE)
+        ? message.substring(DAMAGED.length(), message.lastIndexOf(RESTORE_ADVICE))
         : message;
   }
 
@@ -413,11 +417,11 @@ public final class StoreErrors {
   }
 
   /** The disk is too full to open the store for writing; {@code cause} is the failed attempt. */
-  public static StoreException noRoomToOpen(StoreException cause) {
+  public static StoreException noSpaceToOpen(StoreException cause) {
     return new StoreException(
         ErrorCode.STORAGE_IO,
-        "The disk has no room to open the store for writing. Free some space, or enlarge the"
-            + " volume.",
+        "The disk has too little free space to open the store for writing. Free some space, or"
+            + " enlarge the volume.",
         Map.of("operation", "open"),
         cause);
   }

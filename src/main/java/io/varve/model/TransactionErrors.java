@@ -14,7 +14,9 @@ public final class TransactionErrors {
   public static StoreException tooManyTransactions(long limit) {
     return error(
         ErrorCode.TOO_MANY_TRANSACTIONS,
-        "There are " + limit + " open transactions, which is the limit. Finish one or try later.",
+        "There are "
+            + limit
+            + " open transactions, which is the limit. Finish one, or try again later.",
         context("limit", limit, "actual", limit));
   }
 
@@ -48,14 +50,14 @@ public final class TransactionErrors {
   public static StoreException transactionFinished() {
     return StoreErrors.of(
         ErrorCode.TRANSACTION_FINISHED,
-        "The transaction is committed or rolled back. Begin a new one.");
+        "The transaction is already committed or rolled back. Begin a new one.");
   }
 
   public static StoreException transactionNotFound() {
     return StoreErrors.of(
         ErrorCode.TRANSACTION_NOT_FOUND,
         "There is no transaction with this id. It may have been rolled back by a restart, or its"
-            + " outcome is no longer kept. Begin a new one.");
+            + " outcome is no longer stored. Begin a new one.");
   }
 
   public static StoreException savepointNotFound(int savepoint) {
@@ -74,7 +76,7 @@ public final class TransactionErrors {
   public static StoreException idempotencyInProgress(long retryAfterMs) {
     return error(
         ErrorCode.IDEMPOTENCY_IN_PROGRESS,
-        "A request with this Idempotency-Key is running. Send this one again to get its answer.",
+        "A request with this Idempotency-Key is running. Retry this request to get its response.",
         Map.of("retryAfterMs", retryAfterMs));
   }
 
@@ -87,25 +89,27 @@ public final class TransactionErrors {
   public static StoreException responseExpired(long revision) {
     return error(
         ErrorCode.RESPONSE_EXPIRED,
-        "This request was done at revision "
+        "This request was committed at revision "
             + revision
-            + ", but its large response is no longer kept. Do not send it with another key.",
+            + ", but its large response has expired. Do not send it with another Idempotency-Key:"
+            + " it would be applied twice.",
         Map.of("revision", revision));
   }
 
   /**
-   * The limit of kept outcomes is reached; {@code retryAfterMs} is the time until the first one
-   * expires.
+   * The limit of idempotency records is reached; {@code retryAfterMs} is the time until the first
+   * one expires.
    */
-  public static StoreException outcomesFull(long count, long bytes, long retryAfterMs) {
+  public static StoreException tooManyIdempotencyRecords(
+      long count, long bytes, long retryAfterMs) {
     return error(
         ErrorCode.STORE_UNAVAILABLE,
-        "The service keeps the answers to "
+        "The service stores the responses to "
             + count
             + " requests with an Idempotency-Key ("
             + bytes
             + " bytes), which is the limit. Try again later, send the request without this header,"
-            + " or raise varve.idempotency.",
+            + " or raise varve.idempotency.max-count or .max-bytes.",
         // "outcomes" and "outcomeBytes" are the deprecated names.
         context(
             "idempotencyRecords",
@@ -142,7 +146,7 @@ public final class TransactionErrors {
   }
 
   /** One caller has as many open transactions as a caller may have. */
-  public static StoreException tooManyOfCaller(long limit) {
+  public static StoreException tooManyTransactionsOfCaller(long limit) {
     return error(
         ErrorCode.TOO_MANY_TRANSACTIONS,
         "This caller has " + limit + " open transactions, which is the limit. Finish one first.",

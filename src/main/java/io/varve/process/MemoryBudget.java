@@ -13,21 +13,22 @@ import org.springframework.util.unit.DataSize;
  *
  * @param heapBytes the largest Java heap, which includes unflushed data and the read cache
  * @param blockCacheBytes the block cache of the engine
- * @param writeBufferBytes all memtables that the engine may hold at a time
+ * @param writeBufferBytes all memtables that RocksDB may hold at a time
  * @param slackBytes threads, code, network buffers, and the overhead of the allocator
  * @param limitBytes the memory of the container or machine
  */
 public record MemoryBudget(
     long heapBytes, long blockCacheBytes, long writeBufferBytes, long slackBytes, long limitBytes) {
-  /** Memtables of metadata that the engine may hold at a time; the others are small. */
+  /** RocksDB's memtables of metadata that the engine may hold at a time; the others are small. */
   static final int META_MEMTABLES = 2;
 
   /** The slack as a share of everything else, typical of a JVM and its allocator. */
   private static final double SLACK = 0.15;
 
   /** The least that a JVM with this service takes outside its heap. */
-  private static final long LEAST_SLACK_BYTES = 200L << 20;
+  private static final long MIN_SLACK_BYTES = 200L << 20;
 
+  /** Returns the budget of this process. */
   public static MemoryBudget of(RocksDbSettings engine) {
     return of(engine, Runtime.getRuntime().maxMemory(), limitOfThisProcess());
   }
@@ -37,10 +38,11 @@ public record MemoryBudget(
     return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
+  /** Returns the budget of a process with this heap and memory limit. */
   public static MemoryBudget of(RocksDbSettings engine, long heapBytes, long limitBytes) {
     long buffers = META_MEMTABLES * engine.metaWriteBufferBytes();
     long sum = heapBytes + engine.blockCacheBytes() + buffers;
-    long slack = Math.max(LEAST_SLACK_BYTES, Math.round(sum * SLACK));
+    long slack = Math.max(MIN_SLACK_BYTES, Math.round(sum * SLACK));
     return new MemoryBudget(heapBytes, engine.blockCacheBytes(), buffers, slack, limitBytes);
   }
 
@@ -50,7 +52,7 @@ public record MemoryBudget(
    */
   public static long engineBytes(long heapBytes, long limitBytes) {
     long withShare = Math.round(limitBytes / (1 + SLACK));
-    return Math.max(0, Math.min(withShare, limitBytes - LEAST_SLACK_BYTES) - heapBytes);
+    return Math.max(0, Math.min(withShare, limitBytes - MIN_SLACK_BYTES) - heapBytes);
   }
 
   /** The parts of the budget in bytes, by their names in the metric. */
@@ -62,6 +64,7 @@ public record MemoryBudget(
         "slack", slackBytes);
   }
 
+  /** Returns the bytes of all parts. */
   public long sum() {
     return heapBytes + blockCacheBytes + writeBufferBytes + slackBytes;
   }
@@ -92,7 +95,7 @@ public record MemoryBudget(
 
   @Override
   public String toString() {
-    return "%s MB of memory: heap %s, block cache %s, write buffers %s, slack %s; there are %s"
+    return "%s MB of memory: heap %s, block cache %s, write buffers %s, slack %s; the limit is %s"
         .formatted(
             megabytes(sum()),
             megabytes(heapBytes),

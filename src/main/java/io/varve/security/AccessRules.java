@@ -40,7 +40,7 @@ public record AccessRules(
 
     private String risk() {
       return setting.startsWith("management.")
-          ? "read what the Actuator tells"
+          ? "read the Actuator endpoints"
           : "read, change and delete all data";
     }
 
@@ -69,26 +69,26 @@ public record AccessRules(
 
   private void logIssuer(JwtSettings jwt) {
     log.info(
-        "Access: requests need a JSON Web Token of {} for {}. Health is open.{}",
+        "Access: requests need a JSON Web Token of {} for {}. Health needs none.{}",
         jwt.describe(),
         jwt.audiences(),
-        warningOfPlainText());
+        plainTextWarning());
     if (jwt.issuerUri() == null) {
       log.warn(
           "Access: varve.security.jwt.issuer-uri is not set, so tokens of any issuer are accepted"
-              + " if one of the keys has signed them.");
+              + " if one of the keys has signed them. Set it to the issuer.");
     }
     if (jwt.hasKeysInPlainText()) {
       log.warn(
           "Access: the keys of the issuer come over plain HTTP. An attacker on that network can"
-              + " make tokens with full access.");
+              + " forge tokens with full access. Use an https URL.");
     }
   }
 
   /** Creates the authentication of mode "jwt". Throws {@link SecuritySettingsException}. */
-  public AuthenticationManager jwtCallers(IssuerMonitor watch) {
+  public AuthenticationManager jwtAuthenticator(IssuerMonitor monitor) {
     checkNoTokens();
-    return new TrustedIssuers(security).callers(clock, watch);
+    return new TrustedIssuers(security).authenticator(clock, monitor);
   }
 
   /**
@@ -120,7 +120,7 @@ public record AccessRules(
               + (security.jwt() == null ? TrustedIssuers.PREFIX : JwtSettings.PREFIX)
               + ", but varve.security.mode is "
               + modeText()
-              + ": nothing would read them.",
+              + ": they would have no effect.",
           "Set varve.security.mode to jwt, or remove them.");
     }
   }
@@ -144,30 +144,32 @@ public record AccessRules(
     if (tokens.isEmpty()) {
       throw new SecuritySettingsException(
           "varve.security.mode is token, but there is no token: all requests would be refused.",
-          "Make one with the command new-token, and add what it prints to the settings.");
+          "Create one with the command new-token, and add what it prints to the settings.");
     }
     log.info(
-        "Access: requests need a token; known are {}. Health is open.{}",
+        "Access: requests need a token; the tokens are {}. Health needs none.{}",
         tokens.describe(),
-        warningOfPlainText());
+        plainTextWarning());
     List<String> expired = tokens.expired(clock.instant());
     if (!expired.isEmpty()) {
-      log.warn("Access: of these tokens, {} have expired and open nothing.", expired);
+      log.warn(
+          "Access: the tokens {} have expired and are rejected. Rotate or remove them.", expired);
     }
   }
 
-  private String warningOfPlainText() {
+  private String plainTextWarning() {
     boolean isPlain =
-        listeners.stream().anyMatch(place -> !place.isLoopback() && !place.encrypted());
+        listeners.stream().anyMatch(listener -> !listener.isLoopback() && !listener.encrypted());
     return isPlain
-        ? " The network sees tokens in plain text, unless something before the service encrypts."
+        ? " Tokens cross the network in plain text, unless a proxy encrypts them; turn on TLS with"
+            + " server.ssl."
         : "";
   }
 
   private void checkAnonymous() {
     checkNoTokens();
     checkNoJwt();
-    List<Listener> open = listeners.stream().filter(place -> !place.isLoopback()).toList();
+    List<Listener> open = listeners.stream().filter(listener -> !listener.isLoopback()).toList();
     if (open.isEmpty()) {
       log.info(
           "Access: open to all users of this machine, and closed to other machines"

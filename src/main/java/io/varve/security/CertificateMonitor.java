@@ -41,6 +41,7 @@ public final class CertificateMonitor {
   private final Map<String, Long> expirySeconds = new ConcurrentHashMap<>();
   private final Map<String, String> failures = new ConcurrentHashMap<>();
 
+  /** Monitors the bundles {@code inUse}, and the files of those that {@code settings} reload. */
   public CertificateMonitor(SslBundles inUse, SslProperties.Bundles settings) {
     this.inUse = inUse;
     for (var pem : settings.getPem().entrySet()) {
@@ -65,6 +66,7 @@ public final class CertificateMonitor {
     return !failures.isEmpty();
   }
 
+  /** Reads the expiry of each bundle, and checks the files of those that are reloaded. */
   public void read() {
     inUse.getBundleNames().forEach(this::readExpiry);
     files.forEach(this::readFiles);
@@ -100,7 +102,11 @@ public final class CertificateMonitor {
     } catch (GeneralSecurityException | RuntimeException e) {
       String reason = e.toString();
       if (!reason.equals(failures.put(name, reason))) {
-        log.warn("The files of the SSL bundle {} are not usable: {}", name, reason);
+        log.warn(
+            "The files of the SSL bundle {} are not usable: {}. Replace them with a valid"
+                + " certificate and its key.",
+            name,
+            reason);
       }
     }
   }

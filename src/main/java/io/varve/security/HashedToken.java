@@ -20,6 +20,6 @@ public record HashedToken(byte[] sha256, Principal owner, @Nullable Instant expi
 
   @Override
   public String toString() {
-    return "KnownToken[" + owner + "]";
+    return "HashedToken[" + owner + "]";
   }
 }

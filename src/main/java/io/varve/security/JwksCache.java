@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The keys of an issuer, fetched on first use and again when they may have changed. */
+/**
+ * Caches the keys of an issuer: fetches them on first use, and again when they may have changed.
+ */
 final class JwksCache implements JWKSource<SecurityContext> {
   /*
    * Any client can send a token that names an unknown key, and the issuer may have just created a
    * key of that name. So an unknown name triggers a fetch, but only a few times per window; beyond
-   * that, the key counts as unknown. The same limit holds while the issuer does not answer.
+   * that, the key counts as unknown. The same limit holds while the issuer does not respond.
    *
    * One thread fetches at a time. Meanwhile, a thread that finds old keys uses them. A thread that
    * finds none waits, and takes the result of the fetch before it.
@@ -33,10 +35,10 @@ final class JwksCache implements JWKSource<SecurityContext> {
    */
   private static final long FRESH_NANOS = Duration.ofMinutes(5).toNanos();
 
-  /** How long keys stay usable while the issuer does not answer. */
+  /** How long keys stay usable while the issuer does not respond. */
   private static final long USABLE_NANOS = Duration.ofHours(1).toNanos();
 
-  private static final int FETCHES = 3;
+  private static final int MAX_FETCHES_PER_WINDOW = 3;
   private static final long WINDOW_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final Logger log = LoggerFactory.getLogger(JwksCache.class);
@@ -61,7 +63,7 @@ final class JwksCache implements JWKSource<SecurityContext> {
   /** Whether the last fetch failed. Changes only under {@link #fetching}. */
   private volatile boolean failing;
 
-  private record Fetched(JWKSet keys, long at) {}
+  private record Fetched(JWKSet keys, long atNanos) {}
 
   /** Where the keys come from. */
   interface Source {
@@ -118,20 +120,23 @@ final class JwksCache implements JWKSource<SecurityContext> {
 
   @GuardedBy("fetching")
   private Fetched fetch() throws RemoteKeySourceException {
-    if (!takeTurn()) {
+    if (!tryAcquireFetch()) {
       return usable(null);
     }
     try {
       Fetched now = new Fetched(source.fetch(), nanoTime.getAsLong());
       fetched = now;
       if (failing) {
-        log.info("The issuer of tokens answers again.");
+        log.info("Fetched the keys of the JWT issuer again.");
       }
       failing = false;
       return now;
     } catch (IOException e) {
       if (!failing) {
-        log.warn("The keys of the issuer of tokens cannot be fetched: {}", e.getMessage());
+        log.warn(
+            "Cannot fetch the keys of the JWT issuer: {}. Cached keys stay valid for an hour after"
+                + " their fetch; later requests retry.",
+            e.getMessage());
       }
       failing = true;
       return usable(e);
@@ -142,25 +147,25 @@ final class JwksCache implements JWKSource<SecurityContext> {
 
   /** Counts a fetch, and returns whether the limit allows it now. */
   @GuardedBy("fetching")
-  private boolean takeTurn() {
+  private boolean tryAcquireFetch() {
     long now = nanoTime.getAsLong();
     if (now - windowStart >= WINDOW_NANOS) {
       windowStart = now;
       fetchesInWindow = 0;
     }
-    return fetchesInWindow++ < FETCHES;
+    return fetchesInWindow++ < MAX_FETCHES_PER_WINDOW;
   }
 
   /** Returns the latest keys. Throws if there are none, or if they are too old to be trusted. */
   private Fetched usable(@Nullable IOException failure) throws RemoteKeySourceException {
     Fetched latest = fetched;
     if (latest == null || isOlder(latest, USABLE_NANOS)) {
-      throw new RemoteKeySourceException("The issuer does not answer.", failure);
+      throw new RemoteKeySourceException("The issuer does not respond.", failure);
     }
     return latest;
   }
 
   private boolean isOlder(Fetched keys, long nanos) {
-    return nanoTime.getAsLong() - keys.at() >= nanos;
+    return nanoTime.getAsLong() - keys.atNanos() >= nanos;
   }
 }

@@ -23,17 +23,17 @@ final class JwtAuthenticator implements AuthenticationProvider {
   private final JwtDecoder decoder;
   private final JwtPrincipalMapper principals;
 
-  /** Accepts tokens that are signed with one of {@code keys} and meet {@code conditions}. */
+  /** Accepts tokens that are signed with one of {@code keys} and pass {@code validator}. */
   JwtAuthenticator(
       JWSKeySelector<SecurityContext> keys,
-      JwtClaimsValidator conditions,
+      JwtClaimsValidator validator,
       JwtPrincipalMapper principals) {
-    this.decoder = decoder(keys, conditions);
+    this.decoder = decoder(keys, validator);
     this.principals = principals;
   }
 
   private static JwtDecoder decoder(
-      JWSKeySelector<SecurityContext> keys, JwtClaimsValidator conditions) {
+      JWSKeySelector<SecurityContext> keys, JwtClaimsValidator validator) {
     var processor = new DefaultJWTProcessor<SecurityContext>();
     processor.setJWSTypeVerifier(
         new DefaultJOSEObjectTypeVerifier<>(
@@ -43,14 +43,14 @@ final class JwtAuthenticator implements AuthenticationProvider {
             null));
     processor.setJWTClaimsSetAwareJWSKeySelector(
         (header, claims, context) -> {
-          // An expired token is refused without its issuer, which may not answer.
+          // An expired token is refused without its issuer, which may not respond.
           Date end = claims.getExpirationTime();
-          boolean isOver = end != null && conditions.isOver(end.toInstant());
-          return isOver ? List.of() : keys.selectJWSKeys(header, context);
+          boolean isExpired = end != null && validator.isExpired(end.toInstant());
+          return isExpired ? List.of() : keys.selectJWSKeys(header, context);
         });
-    processor.setJWTClaimsSetVerifier((_, _) -> {}); // the conditions check the claims
+    processor.setJWTClaimsSetVerifier((_, _) -> {}); // the validator checks the claims
     var decoder = new NimbusJwtDecoder(processor);
-    decoder.setJwtValidator(conditions);
+    decoder.setJwtValidator(validator);
     return decoder;
   }
 
@@ -60,23 +60,23 @@ final class JwtAuthenticator implements AuthenticationProvider {
   }
 
   @Override
-  public Authentication authenticate(Authentication shown) {
+  public Authentication authenticate(Authentication presented) {
     return new CallerAuthentication(
-        principals.principal(decode(((BearerTokenAuthenticationToken) shown).getToken())));
+        principals.principal(decode(((BearerTokenAuthenticationToken) presented).getToken())));
   }
 
   /**
    * Decodes and verifies a token. Every failure is the token's fault, except an issuer that does
-   * not answer.
+   * not respond.
    */
   private Jwt decode(String token) {
     try {
       return decoder.decode(token);
     } catch (JwtException e) {
       if (e.getCause() instanceof RemoteKeySourceException) {
-        throw new AuthenticationServiceException("The issuer does not answer.", e);
+        throw new AuthenticationServiceException("The issuer does not respond.", e);
       }
-      throw new InvalidBearerTokenException("This token opens nothing.", e);
+      throw new InvalidBearerTokenException("The token is invalid.", e);
     }
   }
 }

@@ -30,34 +30,34 @@ record JwtClaimsValidator(
 
   @Override
   public OAuth2TokenValidatorResult validate(Jwt token) {
-    String fault = fault(token);
-    return fault == null
+    String violation = violation(token);
+    return violation == null
         ? OAuth2TokenValidatorResult.success()
-        : OAuth2TokenValidatorResult.failure(new OAuth2Error("invalid_token", fault, null));
+        : OAuth2TokenValidatorResult.failure(new OAuth2Error("invalid_token", violation, null));
   }
 
   /** Whether a token that expires at {@code end} has expired. */
-  boolean isOver(Instant end) {
+  boolean isExpired(Instant end) {
     return !clock.instant().isBefore(end.plus(skew));
   }
 
-  private @Nullable String fault(Jwt token) {
+  private @Nullable String violation(Jwt token) {
     Instant end = token.getExpiresAt();
     Instant begin = token.getNotBefore();
-    List<String> meant = token.getAudience();
+    List<String> claimed = token.getAudience();
     if (end == null) {
       return "the token never expires";
     }
-    if (isOver(end)) {
+    if (isExpired(end)) {
       return "the token has expired";
     }
     if (begin != null && clock.instant().isBefore(begin.minus(skew))) {
       return "the token is not valid yet";
     }
     if (issuer != null && !issuer.equals(token.getClaimAsString("iss"))) {
-      return "the token is of another issuer";
+      return "the token is from another issuer";
     }
-    return meant == null || Collections.disjoint(meant, audiences)
+    return claimed == null || Collections.disjoint(claimed, audiences)
         ? "the token is for another audience"
         : null;
   }

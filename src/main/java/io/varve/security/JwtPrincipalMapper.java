@@ -23,7 +23,7 @@ import org.springframework.security.oauth2.server.resource.InvalidBearerTokenExc
  * @param idPrefix begins the ids of the callers of this issuer, and no others
  */
 record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
-  private static final int LONGEST_NAME = 256;
+  private static final int MAX_NAME_LENGTH = 256;
 
   /**
    * Returns the owner of the token. Throws {@link InvalidBearerTokenException} if the claims name
@@ -45,12 +45,16 @@ record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
   private String name(Jwt token) {
     if (token.getClaims().get(settings.principalClaim()) instanceof String name
         && !name.isBlank()
-        && name.length() <= LONGEST_NAME
+        && name.length() <= MAX_NAME_LENGTH
         && name.codePoints().allMatch(JwtPrincipalMapper::isVisible)) {
       return name;
     }
     throw new InvalidBearerTokenException(
-        "The claim " + settings.principalClaim() + " is not a name fit for a line of a log.");
+        "The claim "
+            + settings.principalClaim()
+            + " must be a name of 1 to "
+            + MAX_NAME_LENGTH
+            + " visible characters.");
   }
 
   private static boolean isVisible(int character) {
@@ -121,7 +125,8 @@ record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
     if (claim instanceof List<?> items && items.stream().allMatch(String.class::isInstance)) {
       return items.stream().map(String.class::cast).toList();
     }
-    throw new InvalidBearerTokenException("The claim " + name + " is neither a list nor a text.");
+    throw new InvalidBearerTokenException(
+        "The claim " + name + " is neither a string nor a list of strings.");
   }
 
   /** Returns the claim of this name, or else the nested claim that the dots in the name lead to. */
@@ -130,10 +135,10 @@ record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
     if (claim != null) {
       return claim;
     }
-    Object place = claims;
+    Object nested = claims;
     for (String step : name.split("\\.", -1)) {
-      place = place instanceof Map<?, ?> map ? map.get(step) : null;
+      nested = nested instanceof Map<?, ?> map ? map.get(step) : null;
     }
-    return place;
+    return nested;
   }
 }

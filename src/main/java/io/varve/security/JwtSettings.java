@@ -54,7 +54,7 @@ public record JwtSettings(
       "RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384 and ES512";
   private static final Set<String> KNOWN_ALGORITHMS =
       Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
-  private static final Duration LONGEST_SKEW = Duration.ofMinutes(10);
+  private static final Duration MAX_SKEW = Duration.ofMinutes(10);
 
   /**
    * Throws {@link SecuritySettingsException} if tokens cannot be verified with these settings,
@@ -66,7 +66,7 @@ public record JwtSettings(
       throw new SecuritySettingsException(
           "The setting "
               + prefix
-              + ".audiences is empty or has an empty value, so tokens that the issuer made"
+              + ".audiences is empty or has an empty value, so tokens that the issuer created"
               + " for other services would be accepted.",
           "Set it to the name that the issuer has for this service.");
     }
@@ -76,18 +76,18 @@ public record JwtSettings(
               + prefix
               + ".algorithms is empty or names an algorithm that is not supported. Without a"
               + " signature, or with a shared secret, the origin of a token cannot be proved.",
-          "Known are " + ALGORITHMS + ".");
+          "Use one or more of " + ALGORITHMS + ".");
     }
     if (Stream.of(principalClaim, rolesClaim, prefixesClaim, writePrefixesClaim)
         .anyMatch(String::isBlank)) {
       throw new SecuritySettingsException(
-          "One of the settings of claims below " + prefix + " is blank.",
+          "One of the *-claim settings below " + prefix + " is blank.",
           "Set it to the name of a claim, or remove it for the default.");
     }
-    if (clockSkew.isNegative() || clockSkew.compareTo(LONGEST_SKEW) > 0) {
+    if (clockSkew.isNegative() || clockSkew.compareTo(MAX_SKEW) > 0) {
       throw new SecuritySettingsException(
           "The setting " + prefix + ".clock-skew is not between 0 and 10 minutes.",
-          "Remove it, and have both machines set their clocks by NTP.");
+          "Remove it, and synchronize the clocks of both machines with NTP.");
     }
   }
 
@@ -96,7 +96,7 @@ public record JwtSettings(
     checkAddress(prefix + ".jwk-set-uri", jwkSetUri);
     if (issuerUri == null && jwkSetUri == null && publicKeyLocation == null) {
       throw new SecuritySettingsException(
-          "varve.security.mode is jwt, but nothing tells whose tokens are meant.",
+          "varve.security.mode is jwt, but no issuer is configured.",
           "Set " + prefix + ".issuer-uri, or jwk-set-uri, or public-key-location.");
     }
     if (jwkSetUri != null && publicKeyLocation != null) {
@@ -112,8 +112,8 @@ public record JwtSettings(
   private static void checkAddress(String property, @Nullable String text) {
     if (text != null && address(text) == null) {
       throw new SecuritySettingsException(
-          "The setting " + property + " is not the address of a server.",
-          "Write it such as https://issuer.example.com/realm.");
+          "The setting " + property + " is not an HTTP or HTTPS URL.",
+          "Set it to a URL such as https://issuer.example.com/realm.");
     }
   }
 
@@ -159,8 +159,8 @@ public record JwtSettings(
    * Creates the authentication of callers. Call after {@link #check}; does not contact the issuer
    * yet.
    */
-  JwtAuthenticator callers(
-      String prefix, String idPrefix, InstantSource clock, IssuerMonitor watch) {
+  JwtAuthenticator authenticator(
+      String prefix, String idPrefix, InstantSource clock, IssuerMonitor monitor) {
     Set<JWSAlgorithm> accepted = new HashSet<>();
     algorithms.forEach(name -> accepted.add(JWSAlgorithm.parse(name)));
     URI keys = jwkSetUri == null ? null : URI.create(jwkSetUri);
@@ -168,7 +168,7 @@ public record JwtSettings(
         publicKeyLocation == null
             ? new JWSVerificationKeySelector<>(
                 accepted,
-                watch.watch(new JwksCache(new JwksFetcher(issuerUri, keys), System::nanoTime)))
+                monitor.add(new JwksCache(new JwksFetcher(issuerUri, keys), System::nanoTime)))
             : onlyKey(PublicKeyFile.read(publicKeyLocation, prefix), accepted),
         new JwtClaimsValidator(issuerUri, new HashSet<>(audiences), clockSkew, clock),
         new JwtPrincipalMapper(this, idPrefix));

@@ -20,7 +20,7 @@ final class PublicKeyFile {
   private static final Pattern PEM =
       Pattern.compile(
           "\\s*-----BEGIN PUBLIC KEY-----([A-Za-z0-9+/=\\s]+)-----END PUBLIC KEY-----\\s*");
-  private static final int LEAST_RSA_BITS = 2048;
+  private static final int MIN_RSA_BITS = 2048;
 
   /** Takes a path for that of a file, with or without the prefix "file:". */
   private static final ResourceLoader FILES =
@@ -36,10 +36,10 @@ final class PublicKeyFile {
     Matcher pem = PEM.matcher(text(location, prefix));
     PublicKey key = pem.matches() ? parse(pem.group(1)) : null;
     if (key == null) {
-      throw refusal(prefix, "has no public key of RSA or of an elliptic curve");
+      throw refusal(prefix, "has no RSA or EC public key");
     }
-    if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
-      throw refusal(prefix, "has a key that is too short: of RSA it must have 2048 bits");
+    if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
+      throw refusal(prefix, "has a key that is too short: an RSA key needs at least 2048 bits");
     }
     return key;
   }

@@ -33,7 +33,7 @@ public final class TokenAuthenticator implements AuthenticationProvider {
     this.clock = clock;
   }
 
-  /** Replaces all tokens. Requests that are under way go on. */
+  /** Replaces all tokens. Requests that are in progress continue. */
   public void replace(List<HashedToken> others) {
     tokens = List.copyOf(others);
   }
@@ -44,8 +44,8 @@ public final class TokenAuthenticator implements AuthenticationProvider {
   }
 
   @Override
-  public Authentication authenticate(Authentication shown) {
-    String token = ((BearerTokenAuthenticationToken) shown).getToken();
+  public Authentication authenticate(Authentication presented) {
+    String token = ((BearerTokenAuthenticationToken) presented).getToken();
     Principal owner = owner(sha256(token.getBytes(StandardCharsets.UTF_8)));
     if (owner == null) {
       throw new InvalidBearerTokenException("This token is not known.");
@@ -79,7 +79,7 @@ public final class TokenAuthenticator implements AuthenticationProvider {
     try {
       return ((MessageDigest) SHA256.clone()).digest(bytes);
     } catch (CloneNotSupportedException e) {
-      throw new IllegalStateException("that of the JDK can be cloned", e);
+      throw new IllegalStateException("the JDK's SHA-256 digest can be cloned", e);
     }
   }
 

@@ -14,14 +14,14 @@ import org.springframework.boot.context.config.ConfigDataException;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Applies tokens that are added, changed or removed in the settings while the service runs.
- * Settings with a mistake change nothing: the known tokens stay, and the mistake is logged once.
+ * Applies tokens that are added, changed or removed in the settings while the service runs. Invalid
+ * settings change nothing: the known tokens stay, and the error is logged once.
  */
 public final class TokenReloader implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(TokenReloader.class);
-  private static final Duration LONGEST_STOP = Duration.ofSeconds(5);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Waits between two readings. */
+  /** Waits between two reloads. */
   @FunctionalInterface
   public interface Pause {
     /** Returns when the pause is over. */
@@ -38,20 +38,20 @@ public final class TokenReloader implements SmartLifecycle {
   /** The settings in force. Used by the reading thread. */
   private Map<String, TokenSettings> current;
 
-  /** The mistake that was last logged; empty if there is none. Written by the reading thread. */
-  private volatile String mistake = "";
+  /** The error that was last logged; empty if there is none. Written by the reading thread. */
+  private volatile String lastError = "";
 
   @GuardedBy("this")
   private @Nullable Thread reader;
 
   /**
-   * Creates a reload, which reads nothing until it is started.
+   * Creates a reloader, which reads nothing until it is started.
    *
    * @param files reads the tokens that the settings have now
    * @param known receives the new tokens
    * @param rules the rules with which the service has started
    * @param maxPrefixBytes the longest key prefix
-   * @param pause before each reading; null for no reading at all
+   * @param pause before each reload; null for no reloads
    */
   public TokenReloader(
       Supplier<Map<String, TokenSettings>> files,
@@ -67,14 +67,14 @@ public final class TokenReloader implements SmartLifecycle {
     this.pause = pause;
   }
 
-  /** How often tokens could not be read again since the start. */
+  /** How often tokens could not be reloaded since the start. */
   public long failures() {
     return failures.get();
   }
 
-  /** Whether the last reading of the tokens failed. */
+  /** Whether the last reload of the tokens failed. */
   public boolean isFailing() {
-    return !mistake.isEmpty();
+    return !lastError.isEmpty();
   }
 
   @Override
@@ -96,7 +96,7 @@ public final class TokenReloader implements SmartLifecycle {
     }
     reader.interrupt();
     try {
-      if (!reader.join(LONGEST_STOP)) {
+      if (!reader.join(STOP_TIMEOUT)) {
         log.warn("Access: the tokens are still being read; the service stops without waiting.");
       }
     } catch (InterruptedException _) {
@@ -105,10 +105,10 @@ public final class TokenReloader implements SmartLifecycle {
     reader = null;
   }
 
-  private void run(Pause between) {
+  private void run(Pause interval) {
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        between.await();
+        interval.await();
         read();
       }
     } catch (InterruptedException _) {
@@ -120,11 +120,11 @@ public final class TokenReloader implements SmartLifecycle {
     try {
       Map<String, TokenSettings> found = files.get();
       if (!found.equals(current)) {
-        take(found);
+        apply(found);
       }
-      if (!mistake.isEmpty()) {
-        log.info("Access: the settings of tokens are right again.");
-        mistake = "";
+      if (!lastError.isEmpty()) {
+        log.info("Access: the token settings are valid again.");
+        lastError = "";
       }
     } catch (RuntimeException e) {
       if (!Thread.currentThread().isInterrupted()) {
@@ -133,26 +133,27 @@ public final class TokenReloader implements SmartLifecycle {
     }
   }
 
-  private void take(Map<String, TokenSettings> found) {
+  private void apply(Map<String, TokenSettings> found) {
     TokenTable table = TokenTable.of(found, maxPrefixBytes);
     if (table.isEmpty()) {
       throw new SecuritySettingsException(
-          "No token is left.", "Keep one, or all requests are refused.");
+          "The settings have no token.", "Keep at least one, or all requests would be refused.");
     }
     known.replace(table.all());
     current = Map.copyOf(found);
-    log.info("Access: the tokens have changed; known are {}.", table.describe());
+    log.info("Access: reloaded the tokens; they are now {}.", table.describe());
     List<String> expired = table.expired(clock.instant());
     if (!expired.isEmpty()) {
-      log.warn("Access: of these tokens, {} have expired and open nothing.", expired);
+      log.warn(
+          "Access: the tokens {} have expired and are rejected. Rotate or remove them.", expired);
     }
   }
 
   private void fail(String what) {
     failures.incrementAndGet();
-    if (!what.equals(mistake)) {
-      log.error("Access: the tokens stay as they were, since their settings are wrong. {}", what);
-      mistake = what;
+    if (!what.equals(lastError)) {
+      log.error("Access: cannot reload the tokens; the previous ones stay in effect. {}", what);
+      lastError = what;
     }
   }
 
@@ -164,7 +165,10 @@ public final class TokenReloader implements SmartLifecycle {
     return switch (failure) {
       case SecuritySettingsException refusal -> refusal.getMessage() + " " + refusal.action();
       case ConfigDataException missing -> String.valueOf(missing.getMessage());
-      default -> "They cannot be read (" + failure.getClass().getSimpleName() + ").";
+      default ->
+          "The configuration files cannot be read ("
+              + failure.getClass().getSimpleName()
+              + "). Check their syntax.";
     };
   }
 }

@@ -43,7 +43,7 @@ public record TokenSettings(
   private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");
 
   /** The hash of no bytes, which is the result of a pipe whose first command has failed. */
-  private static final String SHA256_OF_NOTHING =
+  private static final String SHA256_OF_EMPTY =
       "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
   private static final String HOW_TO_HASH =
@@ -56,7 +56,7 @@ public record TokenSettings(
    * Returns one entry for each hash; throws {@link SecuritySettingsException} if the settings are
    * not valid.
    */
-  List<HashedToken> toKnownTokens(String name, long maxPrefixBytes) {
+  List<HashedToken> toHashedTokens(String name, long maxPrefixBytes) {
     List<byte[]> hashes = new ArrayList<>();
     if (sha256 != null || certificateSubject == null) {
       hashes.addAll(hashes(setting(name, "sha256")));
@@ -109,9 +109,11 @@ public record TokenSettings(
       throw noHash(setting);
     }
     byte[] hash = HexFormat.of().parseHex(text);
-    if (text.equals(SHA256_OF_NOTHING)) {
+    if (text.equals(SHA256_OF_EMPTY)) {
       throw new SecuritySettingsException(
-          "The setting " + setting + " is the SHA-256 of nothing, and no token is empty.",
+          "The setting "
+              + setting
+              + " is the SHA-256 of an empty string, and a token cannot be empty.",
           HOW_TO_HASH);
     }
     return hash;
@@ -129,7 +131,7 @@ public record TokenSettings(
       if (role == null) {
         throw new SecuritySettingsException(
             "The setting " + setting + " names a role that is not known.",
-            "Known are " + SecurityProperties.ROLES + ", in small letters.");
+            "The roles are " + SecurityProperties.ROLES + ", in lower case.");
       }
       parsed.add(role);
     }
@@ -144,9 +146,9 @@ public record TokenSettings(
     }
     if (prefixes.isEmpty()) {
       throw new SecuritySettingsException(
-          "The setting " + setting + " is there, but is empty.", HOW_TO_LIMIT);
+          "The setting " + setting + " is present but empty.", HOW_TO_LIMIT);
     }
-    if (roles.stream().noneMatch(Role::isOfKeys)) {
+    if (roles.stream().noneMatch(Role::appliesToKeys)) {
       throw new SecuritySettingsException(
           "The setting " + setting + " limits a token whose roles are not about keys.",
           "Remove it, or give the token the role reader or writer.");
@@ -179,7 +181,7 @@ public record TokenSettings(
     }
     if (!roles.contains(Role.WRITER)) {
       throw new SecuritySettingsException(
-          "The setting " + setting + " is for a writer, and the token is none.",
+          "The setting " + setting + " needs the role writer, which the token lacks.",
           "Give it the role writer, or remove the setting.");
     }
     if (prefixes != null
@@ -195,7 +197,7 @@ public record TokenSettings(
       return expiresAt == null ? null : Instant.parse(expiresAt);
     } catch (DateTimeParseException _) {
       throw new SecuritySettingsException(
-          "The setting " + setting + " is not an instant.",
+          "The setting " + setting + " is not an ISO 8601 timestamp.",
           "Write it in UTC, such as 2027-01-31T00:00:00Z, or remove it.");
     }
   }

@@ -13,9 +13,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * The configuration files, which can be read again while the service runs. They are the files of
- * {@code spring.config.location} and similar properties, and their imports, such as the directory
- * of a Secret.
+ * Reads the tokens from the configuration files again while the service runs. These are the files
+ * of {@code spring.config.location} and similar properties, and their imports, such as the
+ * directory of a Secret.
  */
 public final class TokenSettingsReader {
   private static final Bindable<Map<String, TokenSettings>> TOKENS =
@@ -23,7 +23,7 @@ public final class TokenSettingsReader {
 
   private final ConfigurableEnvironment started;
 
-  /** The files from which {@code started} was built. */
+  /** Reads the files from which {@code started} was built. */
   public TokenSettingsReader(ConfigurableEnvironment started) {
     this.started = started;
   }
@@ -46,7 +46,7 @@ public final class TokenSettingsReader {
     MutablePropertySources sources = read.getPropertySources();
     sources.forEach(source -> sources.remove(source.getName()));
     for (PropertySource<?> source : started.getPropertySources()) {
-      if (!isOfFile(source)
+      if (!isFromFile(source)
           && !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
         sources.addLast(source);
       }
@@ -57,7 +57,7 @@ public final class TokenSettingsReader {
   }
 
   /** Only the configuration files of Spring Boot become sources of these two types. */
-  private static boolean isOfFile(PropertySource<?> source) {
+  private static boolean isFromFile(PropertySource<?> source) {
     return source instanceof OriginTrackedMapPropertySource
         || source instanceof ConfigTreePropertySource;
   }

@@ -22,7 +22,7 @@ public record TokenTable(Map<String, List<HashedToken>> tokens, Map<String, Stri
 
   /**
    * Checks tokens in the order of their names; throws {@link SecuritySettingsException} for the
-   * first mistake.
+   * first invalid one.
    */
   public static TokenTable of(Map<String, TokenSettings> settings, long maxPrefixBytes) {
     Map<String, List<HashedToken>> tokens = new TreeMap<>();
@@ -32,9 +32,9 @@ public record TokenTable(Map<String, List<HashedToken>> tokens, Map<String, Stri
         .forEach(
             (name, written) -> {
               checkName("varve.security.tokens", name);
-              List<HashedToken> known = written.toKnownTokens(name, maxPrefixBytes);
+              List<HashedToken> known = written.toHashedTokens(name, maxPrefixBytes);
               for (HashedToken token : known) {
-                checkOnlyOne(name, names.put(HexFormat.of().formatHex(token.sha256()), name));
+                checkUnique(name, names.put(HexFormat.of().formatHex(token.sha256()), name));
               }
               tokens.put(name, known);
               descriptions.put(name, written.describe());
@@ -67,14 +67,14 @@ public record TokenTable(Map<String, List<HashedToken>> tokens, Map<String, Stri
   static void checkName(String prefix, String name) {
     if (!NAME.matcher(name).matches()) {
       throw new SecuritySettingsException(
-          "Below " + prefix + " is a name that is none.",
+          "A name below " + prefix + " is invalid.",
           "Names have up to 64 letters, digits, dots, dashes and underscores, and begin with a"
               + " letter or a digit.");
     }
   }
 
   /** Rejects one token under two names, since its owner would be ambiguous. */
-  private static void checkOnlyOne(String name, @Nullable String other) {
+  private static void checkUnique(String name, @Nullable String other) {
     if (other != null) {
       throw new SecuritySettingsException(
           "varve.security.tokens has the same token under the names %s and %s."

@@ -28,8 +28,8 @@ final class TrustedIssuers {
   private final List<Issuer> all = new ArrayList<>();
 
   private record Issuer(String prefix, String idPrefix, JwtSettings settings) {
-    JwtAuthenticator callers(InstantSource clock, IssuerMonitor watch) {
-      return settings.callers(prefix, idPrefix, clock, watch);
+    JwtAuthenticator authenticator(InstantSource clock, IssuerMonitor monitor) {
+      return settings.authenticator(prefix, idPrefix, clock, monitor);
     }
   }
 
@@ -50,7 +50,7 @@ final class TrustedIssuers {
             });
     if (all.isEmpty()) {
       throw new SecuritySettingsException(
-          "varve.security.mode is jwt, but nothing tells whose tokens are meant.",
+          "varve.security.mode is jwt, but no issuer is configured.",
           "Set varve.security.jwt.issuer-uri and varve.security.jwt.audiences.");
     }
     Set<String> uris = new HashSet<>();
@@ -70,27 +70,29 @@ final class TrustedIssuers {
   }
 
   /** Creates the authentication of callers. Does not contact an issuer yet. */
-  AuthenticationManager callers(InstantSource clock, IssuerMonitor watch) {
+  AuthenticationManager authenticator(InstantSource clock, IssuerMonitor monitor) {
     if (all.size() == 1) {
-      return all.getFirst().callers(clock, watch)::authenticate;
+      return all.getFirst().authenticator(clock, monitor)::authenticate;
     }
     Map<String, JwtAuthenticator> byUri = new HashMap<>();
     for (Issuer issuer : all) {
       byUri.put(
-          Objects.requireNonNull(issuer.settings().issuerUri()), issuer.callers(clock, watch));
+          Objects.requireNonNull(issuer.settings().issuerUri()),
+          issuer.authenticator(clock, monitor));
     }
-    return shown -> {
-      JwtAuthenticator callers = byUri.get(claimedIssuer((BearerTokenAuthenticationToken) shown));
-      if (callers == null) {
+    return presented -> {
+      JwtAuthenticator authenticator =
+          byUri.get(claimedIssuer((BearerTokenAuthenticationToken) presented));
+      if (authenticator == null) {
         throw new InvalidBearerTokenException("The issuer of this token is not known.");
       }
-      return callers.authenticate(shown);
+      return authenticator.authenticate(presented);
     };
   }
 
-  private static @Nullable String claimedIssuer(BearerTokenAuthenticationToken shown) {
+  private static @Nullable String claimedIssuer(BearerTokenAuthenticationToken presented) {
     try {
-      return SignedJWT.parse(shown.getToken()).getJWTClaimsSet().getIssuer();
+      return SignedJWT.parse(presented.getToken()).getJWTClaimsSet().getIssuer();
     } catch (ParseException | RuntimeException _) {
       return null; // any text can arrive here
     }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class DelegatingTransactionManager implements MvccTransactionManager {
   private final Supplier<MvccTransactionManager> current;
 
+  /** Delegates to the manager that {@code current} returns at each call. */
   public DelegatingTransactionManager(Supplier<MvccTransactionManager> current) {
     this.current = current;
   }

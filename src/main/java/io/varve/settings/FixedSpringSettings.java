@@ -90,7 +90,11 @@ final class FixedSpringSettings implements EnvironmentPostProcessor {
 
   private static void report(String name, String written, String used) {
     if (!written.isEmpty() && !written.replace('_', '-').equalsIgnoreCase(used)) {
-      log.warn("The setting {} is {}; Varve uses {}, which its API needs.", name, written, used);
+      log.warn(
+          "The setting {} is {}; Varve uses {}, which its API needs. Remove the setting.",
+          name,
+          written,
+          used);
     }
   }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class DelegatingStorageService implements StorageService {
   private final Supplier<StorageService> current;
 
+  /** Delegates to the storage that {@code current} returns at each call. */
   public DelegatingStorageService(Supplier<StorageService> current) {
     this.current = current;
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class FirstCorruption {
   private final AtomicReference<@Nullable StoreException> first = new AtomicReference<>();
 
-  /** Remembers {@code error} if it is the first that reports damage, and returns it. */
+  /** Remembers {@code error} if it is the first that reports corruption, and returns it. */
   public StoreException note(StoreException error) {
     if (error.code() == ErrorCode.STORAGE_CORRUPTED) {
       first.compareAndSet(null, error);
@@ -17,7 +17,7 @@ public final class FirstCorruption {
     return error;
   }
 
-  /** Returns the first error that reported damage, or null. */
+  /** Returns the first error that reported corruption, or null. */
   public @Nullable StoreException get() {
     return first.get();
   }

@@ -71,7 +71,7 @@ final class StoreOpenerTest {
     try (reading;
         Snapshot snapshot = reading.snapshot()) {
       assertThat(snapshot.get(WRITE.key())).extracting(Entry::value).isEqualTo(WRITE.value());
-      assertThat(reading.stateReason()).contains("no room");
+      assertThat(reading.stateReason()).contains("too little free space");
       assertThatExceptionOfType(StoreException.class)
           .isThrownBy(() -> opener.open(MvccListener.NONE, null))
           .withMessageContaining("already open");
@@ -140,6 +140,6 @@ final class StoreOpenerTest {
 
     assertThatExceptionOfType(StoreException.class)
         .isThrownBy(() -> opener.open(MvccListener.NONE, failed.reopenState()))
-        .withMessageContaining("no room");
+        .withMessageContaining("too little free space");
   }
 }

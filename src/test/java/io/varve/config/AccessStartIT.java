@@ -87,6 +87,6 @@ final class AccessStartIT {
       assertThat(api.get("/v1/status", "Authorization", "Bearer password").status()).isEqualTo(200);
     }
     assertThat(output.getAll())
-        .contains("Access: requests need a token; known are app (reader, admin).");
+        .contains("Access: requests need a token; the tokens are app (reader, admin).");
   }
 }

@@ -378,7 +378,7 @@ final class PropertiesTest {
   }
 
   private FilterSettings filters(String... set) {
-    return webBeans.edgeSettings(
+    return webBeans.filterSettings(
         new AccessRules(
             bind(SecurityProperties.class, "varve.security", set),
             TokenTable.of(Map.of(), 1),

@@ -23,8 +23,8 @@ final class MemoryBudgetTest {
     assertThat(budget.check()).isSameAs(budget);
     assertThat(budget.toString())
         .isEqualTo(
-            "1336 MB of memory: heap 1000, block cache 128, write buffers 8, slack 200; there are"
-                + " 2000");
+            "1336 MB of memory: heap 1000, block cache 128, write buffers 8, slack 200; the limit"
+                + " is 2000");
   }
 
   @Test

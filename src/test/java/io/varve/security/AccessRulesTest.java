@@ -165,9 +165,9 @@ final class AccessRulesTest {
     assertThat(output)
         .contains("INFO")
         .contains(
-            "Access: requests need a token; known are Backup-2 (admin), app (reader, writer; some"
-                + " keys).")
-        .contains("The network sees tokens in plain text")
+            "Access: requests need a token; the tokens are Backup-2 (admin), app (reader, writer;"
+                + " some keys).")
+        .contains("Tokens cross the network in plain text")
         .doesNotContain(HASH, OTHER_HASH, "have expired");
   }
 
@@ -182,7 +182,7 @@ final class AccessRulesTest {
         "varve.security.tokens.next.sha256=" + OTHER_HASH,
         "varve.security.tokens.next.roles=reader",
         "varve.security.tokens.next.expires-at=2999-01-01T00:00:00Z");
-    assertThat(output).contains("WARN").contains("[app] have expired and open nothing");
+    assertThat(output).contains("WARN").contains("[app] have expired and are rejected");
   }
 
   @Test
@@ -201,7 +201,7 @@ final class AccessRulesTest {
   @ValueSource(strings = {"[a b]", "[-]", "[line\nbreak]"})
   void nameThatIsNone_isRefused(String name) {
     assertRefused(
-        "is a name that is none",
+        "A name below varve.security.tokens is invalid",
         LOOPBACK,
         TOKEN_MODE,
         "varve.security.tokens." + name + ".sha256=" + HASH,
@@ -230,7 +230,7 @@ final class AccessRulesTest {
     assertAccepted(Arrays.copyOf(settings, settings.length - 1));
     assertThat(output).contains("Access: requests need a token").doesNotContain("plain text");
     assertAccepted(settings);
-    assertThat(output).contains("The network sees tokens in plain text");
+    assertThat(output).contains("Tokens cross the network in plain text");
   }
 
   @Test
@@ -274,7 +274,7 @@ final class AccessRulesTest {
   @Test
   void hashOfNothing_isRefused() {
     assertRefused(
-        "is the SHA-256 of nothing",
+        "is the SHA-256 of an empty string",
         LOOPBACK,
         TOKEN_MODE,
         "varve.security.tokens.app.sha256="
@@ -387,7 +387,7 @@ final class AccessRulesTest {
         .contains(
             "Access: requests need a JSON Web Token of http://issuer.example.com for [varve,"
                 + " store].")
-        .contains("The network sees tokens in plain text")
+        .contains("Tokens cross the network in plain text")
         .contains("the keys of the issuer come over plain HTTP")
         .doesNotContain("tokens of any issuer");
     settings[2] = "varve.security.jwt.jwk-set-uri=https://issuer.example.com/keys";
@@ -398,11 +398,11 @@ final class AccessRulesTest {
   @Test
   void settingsOfAnotherMode_areRefused() {
     String issuer = "varve.security.jwt.issuer-uri=https://issuer.example.com";
-    assertRefused("varve.security.mode is none: nothing would read them", LOOPBACK, issuer);
+    assertRefused("varve.security.mode is none: they would have no effect", LOOPBACK, issuer);
     assertRefused("mode is token: nothing would", LOOPBACK, TOKEN_MODE, TOKEN, ROLES, issuer);
     String mode = "varve.security.mode=jwt";
     assertRefused("mode is jwt: they would have no effect", LOOPBACK, mode, issuer, TOKEN, ROLES);
-    assertRefused("nothing tells whose tokens are meant", LOOPBACK, mode);
+    assertRefused("no issuer is configured", LOOPBACK, mode);
     assertRefused("audiences is empty", LOOPBACK, mode, issuer);
   }
 
@@ -464,7 +464,7 @@ final class AccessRulesTest {
     assertRefused(a + "role-claim is not known", mode, a + uri, a + audience, a + "role-claim=r");
     assertRefused("another issuer has it", mode, a + uri, a + audience, b + uri, b + audience);
     assertRefused("is missing", mode, a + "jwk-set-uri=https://login.example/keys", a + audience);
-    assertRefused("nothing would read them", LOOPBACK, a + uri, a + audience);
+    assertRefused("they would have no effect", LOOPBACK, a + uri, a + audience);
   }
 
   @Test

@@ -63,7 +63,7 @@ final class JwksCacheTest {
   @Test
   void watch_reportsAFailedFetchUntilOneSucceeds() throws Exception {
     IssuerMonitor watch = new IssuerMonitor();
-    var _ = watch.watch(keys);
+    var _ = watch.add(keys);
     assertThat(get("one")).containsExactly(ONE);
     assertThat(watch.isFailing()).isFalse();
     down = true;

@@ -55,7 +55,7 @@ final class JwtSettingsTest {
     assertThat(settings.prefixesRequired()).isTrue();
     assertThatCode(
             () ->
-                settings.callers(
+                settings.authenticator(
                     JwtSettings.PREFIX, "jwt:", InstantSource.system(), new IssuerMonitor()))
         .as("asks nobody yet")
         .doesNotThrowAnyException();
@@ -63,7 +63,7 @@ final class JwtSettingsTest {
 
   @Test
   void keysOfNobody_areRefused() {
-    assertRefused("nothing tells whose tokens are meant", AUDIENCE);
+    assertRefused("no issuer is configured", AUDIENCE);
     assertRefused(
         "Both varve.security.jwt.jwk-set-uri and public-key-location are set",
         "jwk-set-uri=https://issuer.example.com/keys",
@@ -85,9 +85,9 @@ final class JwtSettingsTest {
         "https://a b"
       })
   void addressThatIsNone_isRefused(String address) {
-    assertRefused("issuer-uri is not the address of a server", "issuer-uri=" + address, AUDIENCE);
+    assertRefused("issuer-uri is not an HTTP or HTTPS URL", "issuer-uri=" + address, AUDIENCE);
     assertRefused(
-        "jwk-set-uri is not the address of a server", ISSUER, "jwk-set-uri=" + address, AUDIENCE);
+        "jwk-set-uri is not an HTTP or HTTPS URL", ISSUER, "jwk-set-uri=" + address, AUDIENCE);
   }
 
   @Test
@@ -143,7 +143,9 @@ final class JwtSettingsTest {
   void fileWithoutAKey_isRefused() throws Exception {
     assertRefused("cannot be read", "public-key-location=" + temp.resolve("none"), AUDIENCE);
     assertRefused(
-        "has no public key", "public-key-location=" + pem(new byte[] {1, 2, 3}), AUDIENCE);
+        "has no RSA or EC public key",
+        "public-key-location=" + pem(new byte[] {1, 2, 3}),
+        AUDIENCE);
     RSAKey key = new RSAKeyGenerator(1024, true).generate();
     assertRefused(
         "is too short", "public-key-location=" + pem(key.toRSAPublicKey().getEncoded()), AUDIENCE);
@@ -151,7 +153,7 @@ final class JwtSettingsTest {
         Files.writeString(
             temp.resolve("secret"),
             "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n");
-    assertRefused("has no public key", "public-key-location=" + secret, AUDIENCE);
+    assertRefused("has no RSA or EC public key", "public-key-location=" + secret, AUDIENCE);
   }
 
   private Path pem(byte[] key) throws Exception {

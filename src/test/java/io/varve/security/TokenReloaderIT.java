@@ -118,9 +118,9 @@ final class TokenReloaderIT {
     }
     assertThat(output.getAll())
         .containsOnlyOnce("varve.security.tokens.two.sha265 is not known")
-        .containsOnlyOnce("They cannot be read")
-        .containsOnlyOnce("No token is left.")
-        .contains("the settings of tokens are right again")
+        .containsOnlyOnce("The configuration files cannot be read")
+        .containsOnlyOnce("The settings have no token.")
+        .contains("the token settings are valid again")
         .doesNotContain("secret-text", sha256("one"));
   }
 

@@ -110,12 +110,12 @@ final class TokenReloaderTest {
   @Test
   void tokens_areAddedChangedAndRemoved(CapturedOutput output) {
     readOnce();
-    assertThat(output).doesNotContain("have changed");
+    assertThat(output).doesNotContain("reloaded the tokens");
     readOnce(
         () -> Map.of("app", token(PASSWORD_HASH, "reader"), "next", token(TEST_HASH, "admin")));
     assertThat(owner("test")).hasToString("next");
     assertThat(owner("password")).hasToString("app");
-    assertThat(output).contains("the tokens have changed; known are app (reader), next (admin).");
+    assertThat(output).contains("reloaded the tokens; they are now app (reader), next (admin).");
     readOnce(() -> Map.of("next", token(TEST_HASH, "metrics")));
     assertThat(owner("password")).isNull();
     assertThat(output).contains("known are next (metrics).").doesNotContain(TEST_HASH);
@@ -131,21 +131,21 @@ final class TokenReloaderTest {
     assertThat(reload().failures()).isEqualTo(3);
     assertThat(reload().isFailing()).isTrue();
     assertThat(output.getAll())
-        .containsOnlyOnce("the tokens stay as they were")
+        .containsOnlyOnce("the previous ones stay in effect")
         .contains("ERROR", "varve.security.tokens.app.sha256 is not a SHA-256")
         .doesNotContain("the-token-itself");
     readOnce(() -> Map.of("app", token(PASSWORD_HASH, "reader")));
-    assertThat(output).contains("are right again");
+    assertThat(output).contains("are valid again");
     assertThat(reload().isFailing()).isFalse();
     readOnce(() -> Map.of("app", token("", "reader")));
-    assertThat(output.getAll().split("the tokens stay as they were", -1)).hasSize(3);
+    assertThat(output.getAll().split("the previous ones stay in effect", -1)).hasSize(3);
   }
 
   @Test
   void lastToken_staysWhenAllAreRemoved(CapturedOutput output) {
     readOnce(Map::of);
     assertThat(owner("password")).hasToString("app");
-    assertThat(output).contains("No token is left.");
+    assertThat(output).contains("The settings have no token.");
     assertThat(reload().failures()).isEqualTo(1);
   }
 
@@ -173,7 +173,7 @@ final class TokenReloaderTest {
     readOnce(() -> Map.of("app", token(PASSWORD_HASH, "reader"), "old", expired()));
     assertThat(owner("password")).hasToString("app");
     assertThat(owner("test")).isNull();
-    assertThat(output).contains("[old] have expired and open nothing");
+    assertThat(output).contains("[old] have expired and are rejected");
   }
 
   private static TokenSettings expired() {

@@ -29,12 +29,12 @@ final class TokenSettingsTest {
   }
 
   private static Principal owner(TokenSettings settings) {
-    return settings.toKnownTokens("app", MAX_PREFIX_BYTES).getFirst().owner();
+    return settings.toHashedTokens("app", MAX_PREFIX_BYTES).getFirst().owner();
   }
 
   private static SecuritySettingsException refusal(TokenSettings settings) {
     return catchThrowableOfType(
-        SecuritySettingsException.class, () -> settings.toKnownTokens("app", MAX_PREFIX_BYTES));
+        SecuritySettingsException.class, () -> settings.toHashedTokens("app", MAX_PREFIX_BYTES));
   }
 
   private static KeyRange below(String prefix) {
@@ -46,7 +46,7 @@ final class TokenSettingsTest {
     HashedToken known =
         new TokenSettings(
                 List.of(HASH), List.of("metrics"), null, null, "2027-01-31T00:00:00Z", null)
-            .toKnownTokens("app", MAX_PREFIX_BYTES)
+            .toHashedTokens("app", MAX_PREFIX_BYTES)
             .getFirst();
     assertThat(HexFormat.of().formatHex(known.sha256())).isEqualTo(HASH);
     assertThat(known.owner().id()).isEqualTo("token:app");
@@ -67,7 +67,7 @@ final class TokenSettingsTest {
                 null,
                 null,
                 null)
-            .toKnownTokens("app", MAX_PREFIX_BYTES);
+            .toHashedTokens("app", MAX_PREFIX_BYTES);
     assertThat(known)
         .extracting(token -> HexFormat.of().formatHex(token.sha256()))
         .containsExactly(HASH, other);
@@ -153,7 +153,7 @@ final class TokenSettingsTest {
   void prefixesThatAreNone_areRefused() {
     String start = "The setting varve.security.tokens.app.prefixes ";
     assertThat(refusal(token("reader", List.of(), null)))
-        .hasMessage(start + "is there, but is empty.");
+        .hasMessage(start + "is present but empty.");
     assertThat(refusal(token("reader", List.of("a/", " "), null)))
         .hasMessage(start + "has a prefix that is blank.");
     assertThat(refusal(token("reader", List.of("b64:"), null)))
@@ -161,7 +161,7 @@ final class TokenSettingsTest {
     assertThat(refusal(token("reader", List.of("b64:?"), null)))
         .hasMessage(start + "has a prefix that is not base64url after b64:.");
     assertThat(refusal(token("reader", List.of("\ud800"), null)))
-        .hasMessage(start + "has a prefix that has half a character.");
+        .hasMessage(start + "has a prefix that has an unpaired surrogate.");
     assertThat(refusal(token("reader", List.of("123456789"), null)))
         .hasMessage(start + "has a prefix that is longer than any key may be.");
     assertThat(owner(token("reader", List.of("12345678"), null)).allowsSome(Action.READ)).isTrue();
@@ -173,11 +173,11 @@ final class TokenSettingsTest {
   void writePrefixesWithoutSense_areRefused() {
     String start = "The setting varve.security.tokens.app.write-prefixes ";
     assertThat(refusal(token("reader", null, List.of("a/"))))
-        .hasMessage(start + "is for a writer, and the token is none.");
+        .hasMessage(start + "needs the role writer, which the token lacks.");
     assertThat(refusal(token("writer", List.of("a/"), List.of("a/b", "a"))))
         .hasMessage(start + "has a prefix outside of those that the token may read.");
     assertThat(refusal(token("writer", null, List.of())))
-        .hasMessage(start + "is there, but is empty.");
+        .hasMessage(start + "is present but empty.");
   }
 
   @ParameterizedTest
@@ -186,7 +186,8 @@ final class TokenSettingsTest {
     assertThat(
             refusal(
                 new TokenSettings(List.of(HASH), List.of("reader"), null, null, expiresAt, null)))
-        .hasMessage("The setting varve.security.tokens.app.expires-at is not an instant.");
+        .hasMessage(
+            "The setting varve.security.tokens.app.expires-at is not an ISO 8601 timestamp.");
   }
 
   @Test
@@ -194,9 +195,9 @@ final class TokenSettingsTest {
     assertThat(token("reader", List.of("a/"), null)).hasToString("TokenSettings");
     assertThat(
             token("reader", null, null)
-                .toKnownTokens("app", MAX_PREFIX_BYTES)
+                .toHashedTokens("app", MAX_PREFIX_BYTES)
                 .getFirst()
                 .toString())
-        .isEqualTo("KnownToken[app]");
+        .isEqualTo("HashedToken[app]");
   }
 }

@@ -25,6 +25,7 @@ public record BatchProperties(
     @NotNull @MinDataSize("1B") @DefaultValue("8MB") DataSize maxBytes,
     @NotNull @DurationMin(millis = 1) @DefaultValue("2s") Duration maxDelay) {
 
+  /** Returns these limits with the fixed parameters of the feedback rule. */
   public AdaptiveBatchSettings toSettings() {
     AdaptiveBatchSettings fixed = AdaptiveBatchSettings.DEFAULTS;
     return new AdaptiveBatchSettings(

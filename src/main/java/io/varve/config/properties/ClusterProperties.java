@@ -67,12 +67,14 @@ public record ClusterProperties(
   private static final java.util.regex.Pattern MEMBER =
       java.util.regex.Pattern.compile("([A-Za-z0-9_.-]{1,64})=(.+):([0-9]{1,5})(?:/([0-9]{1,5}))?");
 
+  /** Returns the settings of this node, with the members of the list or of the members file. */
   public ClusterSettings toSettings(StoreProperties store, int httpPort, SslBundles bundles) {
     return membersFile == null
         ? toSettings(store, parse(members, httpPort), null, certificates(bundles))
         : toSettings(store, readMembersFile(httpPort), certificates(bundles));
   }
 
+  /** Returns the settings of this node, with the members of {@code file}. */
   public ClusterSettings toSettings(
       StoreProperties store, MembersFile file, @Nullable NodeCertificates certificates) {
     return toSettings(store, file.members(), file, certificates);
@@ -104,7 +106,7 @@ public record ClusterProperties(
           compareInterval,
           certificates == null ? null : certificates.forClusterPort());
     } catch (IllegalArgumentException e) {
-      throw invalidMembers(all, "In these, " + e.getMessage() + ".");
+      throw invalidMembers(all, "The members are invalid: " + e.getMessage() + ".");
     }
   }
 
@@ -143,11 +145,13 @@ public record ClusterProperties(
   private List<Member> parse(List<String> texts, int httpPort) {
     if (texts.size() % 2 == 0) {
       throw invalidMembers(
-          texts, "Their number must be odd: one more would make the cluster no safer.");
+          texts,
+          "The number of members must be odd: an even number tolerates no more failures than the"
+              + " odd one below it.");
     }
     List<Member> all = texts.stream().map(text -> member(text, httpPort)).toList();
     if (all.stream().map(Member::id).distinct().count() < all.size()) {
-      throw invalidMembers(texts, "Each member needs an id of its own.");
+      throw invalidMembers(texts, "Each member needs a unique id.");
     }
     if (sslBundle == null && !allowUnencrypted) {
       all.forEach(ClusterProperties::requireLoopback);
@@ -160,6 +164,7 @@ public record ClusterProperties(
         membersFile == null ? "varve.cluster.members" : MEMBERS_FILE, value, reason);
   }
 
+  /** Returns the directory of the Raft log. */
   public Path directory(StoreProperties store) {
     return directory(store, dir == null ? "" : dir.toString());
   }
@@ -184,9 +189,9 @@ public record ClusterProperties(
       throw new InvalidConfigurationPropertyValueException(
           "varve.cluster.ssl-bundle",
           null,
-          ("Node %s is at %s, on another machine, and any client of the nodes can write to the"
-                  + " store. Name an SSL bundle, or set varve.cluster.allow-unencrypted=true in a"
-                  + " closed network.")
+          ("Node %s is at %s, which is not loopback. Without TLS, any client that reaches the"
+                  + " cluster port can write to the store. Name an SSL bundle, or set"
+                  + " varve.cluster.allow-unencrypted=true in a closed network.")
               .formatted(member.id(), host));
     }
   }

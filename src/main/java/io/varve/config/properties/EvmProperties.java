@@ -166,6 +166,7 @@ public record EvmProperties(
       @NotNull @DurationMin(seconds = 1) @DurationMax(days = 365) @DefaultValue("5m")
           Duration filterExpiry) {
 
+    /** Returns the limits of JSON-RPC; throws if a size is above 1 GB. */
     public RpcLimits toLimits() {
       DataSize max = DataSize.ofGigabytes(1);
       return new RpcLimits(
@@ -179,6 +180,7 @@ public record EvmProperties(
     }
   }
 
+  /** Returns the settings of the chain; {@code blockThreads} applies unless the threads are set. */
   public ChainSettings toSettings(int blockThreads) {
     return new ChainSettings(
         chain,

@@ -61,6 +61,7 @@ public record LimitsProperties(
       @Nullable @MinDataSize("16KB") DataSize bytesPerSecond,
       @NotNull @DurationMin(seconds = 1) @DurationMax(hours = 1) @DefaultValue("2s")
           Duration burst) {
+    /** Returns the limits of the rate limiter. */
     public CallerRateLimits toLimits() {
       return new CallerRateLimits(
           requestsPerSecond, bytesPerSecond == null ? null : bytesPerSecond.toBytes(), burst);
@@ -96,6 +97,7 @@ public record LimitsProperties(
   private static final DataSize MAX_KEY = DataSize.ofKilobytes(64);
   private static final DataSize MAX_VALUE = DataSize.ofMegabytes(512);
 
+  /** Returns the maximum size of a key; throws if it is above 64 KB. */
   public int keyBytesAsInt() {
     return bounded("varve.limits.key-bytes", keyBytes, MAX_KEY);
   }
@@ -117,6 +119,7 @@ public record LimitsProperties(
         : bytesInFlight.toBytes();
   }
 
+  /** Returns the limits that the API enforces and reports. */
   public WebLimits toLimits(StoreProperties store, TransactionProperties transactions) {
     return new WebLimits(
         requestBytesOrDefault(),

@@ -30,16 +30,16 @@ import org.springframework.util.unit.DataSize;
 
   /** Compares the size with the minimum. */
   final class Validator implements ConstraintValidator<MinDataSize, DataSize> {
-    private DataSize least = DataSize.ofBytes(0);
+    private DataSize min = DataSize.ofBytes(0);
 
     @Override
     public void initialize(MinDataSize constraint) {
-      least = DataSize.parse(constraint.value());
+      min = DataSize.parse(constraint.value());
     }
 
     @Override
     public boolean isValid(@Nullable DataSize size, ConstraintValidatorContext context) {
-      return size == null || size.compareTo(least) >= 0;
+      return size == null || size.compareTo(min) >= 0;
     }
   }
 }

@@ -45,6 +45,7 @@ public record MirrorProperties(@DefaultValue Map<String, @Valid Mirror> mirrors)
       @Nullable String into,
       @DefaultValue("true") boolean enabled,
       @DefaultValue("false") boolean overwrite) {
+    /** Returns the settings of the mirror {@code name}; throws if a prefix is invalid. */
     public MirrorSettings toSettings(String name) {
       Key sourcePrefix = key(name, "prefix", prefix);
       Key localPrefix = into == null ? sourcePrefix : key(name, "into", into);

@@ -21,6 +21,7 @@ public record ScrubProperties(
     @NotNull @DurationMin(millis = 0) @DefaultValue("6h") Duration interval,
     @NotNull @MinDataSize("64KB") @DefaultValue("8MB") DataSize rate) {
 
+  /** Returns the settings of the scrub job of {@code store}. */
   public ScrubJob.Settings toSettings(StoreProperties store) {
     return new ScrubJob.Settings(
         interval, rate.toBytes(), store.engineDirectory().resolve("SCRUB"));

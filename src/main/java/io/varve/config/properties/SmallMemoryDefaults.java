@@ -38,11 +38,11 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
    * A size that may be lowered.
    *
    * @param defaultBytes the default in its properties record, which is never exceeded
-   * @param leastBytes the lower limit, below which the store does not work well
+   * @param minBytes the lower limit, below which the store does not work well
    */
-  record Setting(String name, long defaultBytes, long leastBytes) {
+  record Setting(String name, long defaultBytes, long minBytes) {
     void put(Map<String, Object> values, long fittingBytes) {
-      long bytes = Math.max(leastBytes, fittingBytes);
+      long bytes = Math.max(minBytes, fittingBytes);
       if (bytes < defaultBytes) {
         values.put(name, bytes + "B");
       }
@@ -103,9 +103,8 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   /** Returns a smaller value, by name, for each setting whose default is too large. */
   static Map<String, Object> fitting(long heapBytes, long limitBytes, long diskBytes) {
     Map<String, Object> values = new LinkedHashMap<>();
-    // Flushed data stays for open transactions, up to as much again. And a small heap needs room
-    // for
-    // the service itself, and for the copies of a large value that is read.
+    // Flushed memtables stay for open transactions, up to as much again. And a small heap needs
+    // space for the service itself, and for the copies of a large value that is read.
     long memtableBytes =
         Math.clamp((heapBytes - FIXED_HEAP_BYTES) / 3, heapBytes / 10, heapBytes / 4);
     MEMTABLE.put(values, Math.min(memtableBytes, diskBytes / 16));
@@ -120,8 +119,8 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
     long gas =
         heapBytes / 12; // one execution with its trace then fits the share of EvmMemoryBudget
     GAS_DEFAULTS.forEach(
-        (name, most) -> {
-          if (gas < most) {
+        (name, defaultGas) -> {
+          if (gas < defaultGas) {
             values.put(name, gas);
           }
         });

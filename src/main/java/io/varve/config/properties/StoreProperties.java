@@ -250,6 +250,7 @@ public record StoreProperties(
     return DataDirectory.database(dataDir);
   }
 
+  /** Returns the settings of RocksDB. */
   public RocksDbSettings toEngineSettings() {
     return RocksDbSettings.defaults(engineDirectory())
         .withBlockCacheBytes(rocksdb.blockCache().toBytes())
@@ -281,6 +282,7 @@ public record StoreProperties(
         stall.compactionStop().toBytes());
   }
 
+  /** Returns the settings of the store; throws if the memtable limits are in the wrong order. */
   public MvccSettings toSettings(LogRetention log) {
     if (memtable.maxBytes().compareTo(flush.maxBytes()) <= 0) {
       throw new InvalidConfigurationPropertyValueException(

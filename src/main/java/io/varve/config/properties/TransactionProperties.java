@@ -71,12 +71,14 @@ public record TransactionProperties(
         maxActive);
   }
 
+  /** Returns the settings of the transaction manager. */
   public TransactionSettings toSettings(
       LimitsProperties limits, AdaptiveBatchSettings batch, Duration syncInterval) {
     return new TransactionSettings(
         toLimits(limits), maxAttempts, syncInterval, stallTimeout, commitTimeout, batch);
   }
 
+  /** Returns the limits of interactive transactions, whose outcomes are stored for {@code keep}. */
   public RegistrySettings toRegistrySettings(Duration keep) {
     if (maxTimeout.compareTo(timeout) < 0) {
       throw new InvalidConfigurationPropertyValueException(
@@ -88,6 +90,7 @@ public record TransactionProperties(
         maxTimeout, maxOpenBytes.toBytes(), keep, MAX_ENDED, commitTimeout, maxActivePerCaller);
   }
 
+  /** Returns the options of a transaction whose request sets none. */
   public TransactionOptions toOptions() {
     return new TransactionOptions(defaultIsolation, timeout, null, null);
   }

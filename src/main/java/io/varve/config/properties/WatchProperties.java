@@ -21,6 +21,7 @@ public record WatchProperties(
     @Min(0) @DefaultValue("4096") int maxWatchers,
     @Min(0) @DefaultValue("4096") int maxWatchersPerCaller,
     @NotNull @MinDataSize("1KB") @DefaultValue("64MB") DataSize catchUpBytes) {
+  /** Returns the settings of the watch API. */
   public WatchSettings toSettings() {
     return new WatchSettings(maxWatchers, maxWatchersPerCaller, catchUpBytes.toBytes());
   }

@@ -168,7 +168,7 @@ public final class IdempotencyTable {
     long count = rows.count() + recent.size();
     long bytes = rows.bytes() + recentBytes.get();
     if (count >= limits.maxCount() || bytes >= maxBytes) {
-      throw TransactionErrors.outcomesFull(
+      throw TransactionErrors.tooManyIdempotencyRecords(
           count, bytes, Math.clamp(msToNextEnd(), 1, LONGEST_RETRY_MS));
     }
   }

@@ -5,7 +5,8 @@ public enum Action {
   /** Read keys: values, versions, and whether they exist. */
   READ("read"),
   /**
-   * Write and delete keys. The answer to a write reveals what was stored, so writers may read too.
+   * Write and delete keys. The response to a write reveals what was stored, so writers may read
+   * too.
    */
   WRITE("write"),
   /** Run the maintenance: flush, compact, create checkpoints. Applies to the service as a whole. */

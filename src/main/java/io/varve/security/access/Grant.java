@@ -22,7 +22,7 @@ public record Grant(Role role, List<KeyRange> ranges) {
     return new Grant(role, List.of(KeyRange.ALL));
   }
 
-  /** A role on the keys that begin with one of {@code prefixes}. */
+  /** A role on the keys with one of {@code prefixes}. */
   public static Grant below(Role role, List<Key> prefixes) {
     return new Grant(role, prefixes.stream().map(KeyRange::prefix).toList());
   }
@@ -38,7 +38,7 @@ public record Grant(Role role, List<KeyRange> ranges) {
       Collection<Role> roles, @Nullable List<Key> prefixes, @Nullable List<Key> writePrefixes) {
     List<Grant> grants = new ArrayList<>();
     for (Role role : roles) {
-      if (!role.isOfKeys()) {
+      if (!role.appliesToKeys()) {
         grants.add(everywhere(role));
       } else if (role == Role.WRITER && writePrefixes != null) {
         grants.add(on(Role.READER, prefixes));

@@ -21,7 +21,7 @@ public final class KeyPrefixParser {
       throw new IllegalArgumentException("is blank");
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw new IllegalArgumentException("has half a character");
+      throw new IllegalArgumentException("has an unpaired surrogate");
     }
     if (!text.startsWith(BASE64)) {
       return Key.of(text);

@@ -34,7 +34,7 @@ public enum Role {
   }
 
   /** Whether the role is about keys, so that a grant can limit it to some of them. */
-  public boolean isOfKeys() {
+  public boolean appliesToKeys() {
     return this == READER || this == WRITER;
   }
 

@@ -21,7 +21,7 @@ final class PerOwnerLimit {
   Transaction take(String owner, Supplier<Transaction> begin) {
     try {
       if (max != null && taken.merge(owner, 1, Integer::sum) > max) {
-        throw TransactionErrors.tooManyOfCaller(max);
+        throw TransactionErrors.tooManyTransactionsOfCaller(max);
       }
       return begin.get();
     } catch (RuntimeException e) {

@@ -101,7 +101,7 @@ final class WatchStreamer {
       case WatchRequest.Start.After(Revision revision, var storeId) -> {
         var open = session.store().storeId();
         if (storeId != null && !storeId.equals(open)) {
-          throw StoreErrors.otherHistory(storeId, open);
+          throw StoreErrors.positionOfOtherStore(storeId, open);
         }
         yield revision;
       }

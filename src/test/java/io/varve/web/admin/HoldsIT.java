@@ -179,7 +179,7 @@ final class HoldsIT {
                 429,
                 "TOO_MANY_REQUESTS",
                 "Too many requests",
-                "There are 2 holds, which is the limit. Release one or try later.",
+                "There are 2 holds, which is the limit. Release one, or try again later.",
                 PATH)
             .asRetryable()
             .with("\"limit\":2,\"retryAfterMs\":" + problem.get("retryAfterMs").asLong()));

@@ -155,7 +155,7 @@ final class AccessPropertyIT {
     List<Grant> given = new ArrayList<>();
     for (int i = random.nextInt(4); i >= 0; i--) {
       Role role = List.of(Role.values()).get(random.nextInt(Role.values().length));
-      if (!role.isOfKeys() || random.nextInt(8) == 0) {
+      if (!role.appliesToKeys() || random.nextInt(8) == 0) {
         given.add(Grant.everywhere(role));
       } else {
         List<Key> prefixes = new ArrayList<>();

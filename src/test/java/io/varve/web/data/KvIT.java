@@ -226,7 +226,11 @@ final class KvIT {
                 400,
                 "REVISION_IN_FUTURE",
                 "Revision is in the future",
-                "Revision " + (now + 1) + " does not exist yet; the newest is " + now + ".",
+                "Revision "
+                    + (now + 1)
+                    + " does not exist yet; the newest is "
+                    + now
+                    + ". Read that revision or an older one.",
                 "/v1/kv/future")
             .with("\"requested\":" + (now + 1) + ",\"current\":" + now));
   }

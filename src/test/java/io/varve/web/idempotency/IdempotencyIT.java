@@ -303,7 +303,7 @@ final class IdempotencyIT {
                 409,
                 "IDEMPOTENCY_IN_PROGRESS",
                 "Request is in progress",
-                "A request with this Idempotency-Key is running. Send this one again to get its"
+                "A request with this Idempotency-Key is running. Retry this request to get its"
                     + " response.",
                 "/v1/txn")
             .asRetryable()

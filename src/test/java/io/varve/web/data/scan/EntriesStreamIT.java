@@ -331,7 +331,7 @@ final class EntriesStreamIT {
     assertThat(late.status()).isEqualTo(410);
     assertThat(late.json().get("code").asString()).isEqualTo("REVISION_PRUNED");
     assertThat(late.json().get("detail").asString())
-        .contains("Begin again without a page token", "/v1/admin/holds");
+        .contains("Start the scan again without a page token", "/v1/admin/holds");
     assertThat(late.json().get("oldestRevision").asLong()).isPositive();
   }
 

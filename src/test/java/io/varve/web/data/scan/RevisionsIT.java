@@ -127,8 +127,8 @@ final class RevisionsIT {
                 404,
                 "NOT_FOUND",
                 "No such resource",
-                "No commit has revision 0: revisions rise from commit to commit, but some are left"
-                    + " out.",
+                "No commit has revision 0: revisions increase with each commit, but some numbers"
+                    + " are skipped.",
                 "/v1/revisions/0")
             .with("\"requested\":0"));
   }
@@ -143,7 +143,11 @@ final class RevisionsIT {
                 400,
                 "REVISION_IN_FUTURE",
                 "Revision is in the future",
-                "Revision " + (now + 1) + " does not exist yet; the newest is " + now + ".",
+                "Revision "
+                    + (now + 1)
+                    + " does not exist yet; the newest is "
+                    + now
+                    + ". Read that revision or an older one.",
                 path)
             .with("\"requested\":" + (now + 1) + ",\"current\":" + now));
   }
