@@ -5,7 +5,7 @@
 #   ./mvnw -Pbench -DskipTests package
 #   modules/benchmarks/scripts/cluster.sh [file.csv]
 #
-# All nodes run on this machine, on loopback, with an fsync on most of them before each answer, and
+# All nodes run on this machine, on loopback, with an fsync on most of them before each response, and
 # with new data in a temporary directory. The leader of each cluster is asked. Rounds go in turn; while
 # one cluster is measured the others are stopped (SIGSTOP). Stopped clusters have no leader when they go
 # on, so each is given ten seconds to find one.

@@ -5,7 +5,7 @@
 #   ./mvnw -Pbench -DskipTests package
 #   modules/benchmarks/scripts/http.sh [file.csv]
 #
-# All run on this machine, on loopback, one node, with an fsync before each answer, and with new
+# All run on this machine, on loopback, one node, with an fsync before each response, and with new
 # data in a temporary directory. Rounds go in turn; while one server is measured the others are
 # stopped (SIGSTOP), so that they do not take its CPU. Everything is stopped and removed at the end.
 #

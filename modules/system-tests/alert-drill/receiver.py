@@ -22,13 +22,13 @@ class Receiver(BaseHTTPRequestHandler):
                 Path("firing", key).touch()
             else:
                 Path("firing", key).unlink(missing_ok=True)
-        self.answer(200, b"")
+        self.respond(200, b"")
 
     def do_GET(self):
         keys = Path("issuer-keys.json")
-        self.answer(200, keys.read_bytes()) if keys.exists() else self.answer(503, b"")
+        self.respond(200, keys.read_bytes()) if keys.exists() else self.respond(503, b"")
 
-    def answer(self, status, body):
+    def respond(self, status, body):
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))

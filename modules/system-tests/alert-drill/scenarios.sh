@@ -194,7 +194,7 @@ prune() {
   settle
   cause 'Prune hangs on the disk, while writes continue' PruneStuck.critical JobFailing.warning.prune
   fault 'hang *:varve-prune*'
-  remedy 'The disk answers'
+  remedy 'The disk responds'
   fault
 }
 
@@ -319,9 +319,9 @@ jwt() {
   echo "$signed.$(printf %s "$signed" | openssl dgst -sha256 -sign data/issuer.key | base64url)" > $job.token
   start --varve.security.mode=jwt --varve.security.jwt.{issuer-uri=$issuer,jwk-set-uri=$issuer/keys,audiences=varve}
   settle
-  cause 'The issuer of tokens answers 503' ReloadFailing.warning.issuer_keys
+  cause 'The issuer of tokens responds with 503' ReloadFailing.warning.issuer_keys
   mv issuer-keys.json data/
-  remedy 'It answers again'
+  remedy 'It responds again'
   mv data/issuer-keys.json .
 }
 
@@ -373,14 +373,14 @@ cluster() {
   use n1 8021
   cause 'The disk of the leader hangs' NodeStalled.warning
   fault 'hang sync:*'
-  remedy 'The disk answers'
+  remedy 'The disk responds'
   fault
   cleared
   admin cluster/transfer '{"to":"n1"}'
   use n3 8023
   cause 'The disk of a node that follows hangs' NodeBehind.warning
   fault 'hang sync:*'
-  remedy 'The disk answers'
+  remedy 'The disk responds'
   fault
   cleared
   cause 'One of three nodes is killed' NoMargin.warning@$job

@@ -15,7 +15,7 @@ const servers = {
     await require('ganache').server(options).listen(port, hostname);
   },
 
-  // The bare machine. It answers only `eth_call` with the code as a state override.
+  // The bare machine. It serves only `eth_call` with the code as a state override.
   async ethereumjs() {
     const evm = await require('@ethereumjs/evm').createEVM();
     const bytes = (hex) => Uint8Array.from(Buffer.from(hex.slice(2), 'hex'));

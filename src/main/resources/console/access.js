@@ -4,7 +4,7 @@ import {html, nothing} from './lib/lit-html/lit-html.js';
 import {call, isSignedIn, signIn} from './api.js';
 import {ofJson, toLine, toParameter} from './bytes.js';
 import {discover} from './chain.js';
-import {attempt, link, localTime, submit, tell} from './shell.js';
+import {attempt, link, localTime, submit, notify} from './shell.js';
 
 let caller = null;
 let audit = null;
@@ -32,7 +32,7 @@ async function enter({token}, form) {
     throw problem;
   }
   await discover();
-  tell(`Signed in as ${caller.name}.`);
+  notify(`Signed in as ${caller.name}.`);
 }
 
 /** Forgets the token, and all that was read with it. */
@@ -66,11 +66,11 @@ export function template() {
         <label>Token <input name="token" type="password" required autocomplete="off"></label>
         <button class="main">Sign in</button>
       </form>
-      <p class="note">The token stays in this page: it is gone after a reload.</p>`}
+      <p class="note">The token is not stored: sign in again after a reload.</p>`}
     ${audit ? html`
       <h2>Audit log</h2>
-      <div class="scroll" role="region" tabindex="0" aria-label="Lines of the audit log"><table>
-        <thead><tr><th>Time</th><th>Who</th><th>From</th><th>Call</th><th>Answer</th></tr></thead>
+      <div class="scroll" role="region" tabindex="0" aria-label="Audit log entries"><table>
+        <thead><tr><th>Time</th><th>Caller</th><th>Address</th><th>Request</th><th>Status</th></tr></thead>
         <tbody>${audit.map(line => html`
           <tr><td>${localTime(line.time)}</td><td>${line.who ?? '–'}</td><td>${line.from}</td>
             <td class="cut">${line.method} ${line.path}</td><td>${line.status} ${line.code ?? ''}</td></tr>`)}</tbody>

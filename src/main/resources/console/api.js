@@ -2,22 +2,22 @@
 
 import {ofJson, toBase64Url} from './bytes.js';
 
-/** Kept in memory alone: a reload asks for it again. */
+/** Held in memory only: a reload asks for it again. */
 let token = null;
 
-/** Shows this token with every call from now on; null for none. */
-export function signIn(shown) {
-  token = shown;
+/** Sends this token with every call from now on; null for none. */
+export function signIn(newToken) {
+  token = newToken;
 }
 
 export function isSignedIn() {
   return token !== null;
 }
 
-/** An answer that is an error. `body` has its `code`, and more for some codes. */
+/** An error response. `body` has its `code`, and more for some codes. */
 export class Problem extends Error {
   constructor(status, body) {
-    super(body.detail ?? body.title ?? `The service answered ${status}.`);
+    super(body.detail ?? body.title ?? `The server responded with status ${status}.`);
     this.status = status;
     this.body = body;
   }
@@ -33,22 +33,22 @@ async function send(method, path, {query = {}, headers = {}, json, body, signal}
   if (json !== undefined) {
     sent['Content-Type'] = 'application/json';
   }
-  let answer;
+  let response;
   try {
-    answer = await fetch(`..${url}`, {
+    response = await fetch(`..${url}`, {
       method, headers: sent, signal, credentials: 'same-origin', body: json === undefined ? body : JSON.stringify(json),
     });
   } catch (error) {
-    throw error.name === 'AbortError' ? error : new Problem(0, {title: 'The service does not answer.'});
+    throw error.name === 'AbortError' ? error : new Problem(0, {title: 'The server does not respond. Check that it is running and reachable.'});
   }
-  if (!answer.ok) {
-    throw new Problem(answer.status, await answer.json().catch(() => ({})));
+  if (!response.ok) {
+    throw new Problem(response.status, await response.json().catch(() => ({})));
   }
-  return answer;
+  return response;
 }
 
 /**
- * Sends a request and returns the JSON of its answer; null if that is empty. With `exact`, its numbers
+ * Sends a request and returns the JSON of its response; null if that is empty. With `exact`, its numbers
  * are for showing and not for counting.
  */
 export async function call(method, path, options) {
@@ -72,8 +72,8 @@ const valuePath = key => `/v1/kv-b64/${toBase64Url(key)}`;
 /** The entry of a key at a revision, or now, with its `tag`; null if there is none. */
 export async function readEntry(key, revision) {
   try {
-    const answer = await send('GET', entryPath(key), {query: {revision}});
-    return {...entryOf(await answer.json()), tag: answer.headers.get('ETag')};
+    const response = await send('GET', entryPath(key), {query: {revision}});
+    return {...entryOf(await response.json()), tag: response.headers.get('ETag')};
   } catch (problem) {
     if (problem.body?.code === 'KEY_NOT_FOUND') {
       return null;
@@ -125,8 +125,8 @@ export async function readHistory(key, before) {
 
 /** Calls `take` with each line of a watch, until `signal` is aborted or the stream ends. */
 export async function watch(query, signal, take) {
-  const answer = await send('GET', '/v1/watch', {query, signal, headers: {Accept: 'application/x-ndjson'}});
-  const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+  const response = await send('GET', '/v1/watch', {query, signal, headers: {Accept: 'application/x-ndjson'}});
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   for (;;) {
     const {done, value} = await reader.read();

@@ -83,8 +83,8 @@ function escape(character) {
   return code < 0x100 ? '\\x' + code.toString(16).padStart(2, '0') : `\\u{${code.toString(16)}}`;
 }
 
-/** The first key behind all that begin with `prefix`, or null if there is none. */
-export function behind(prefix) {
+/** The first key after all that begin with `prefix`, or null if there is none. */
+export function prefixEnd(prefix) {
   const stem = prefix.replace(/\xff+$/, '');
   return stem && stem.slice(0, -1) + String.fromCharCode(stem.charCodeAt(stem.length - 1) + 1) || null;
 }

@@ -3,7 +3,7 @@
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {call, Problem} from './api.js';
 import {facts, holdTimeField, table} from './parts.js';
-import {attempt, go, link, localTime, size, submit, tell, update} from './shell.js';
+import {attempt, go, link, localTime, size, submit, notify, update} from './shell.js';
 
 const BLOCKS_A_PAGE = 15;
 const SLOTS_A_PAGE = 50;
@@ -13,7 +13,7 @@ const WEI_DIGITS = 18;
 let chain = null;
 let page = nothing;
 
-/** Counts the pages that were opened, so that a late answer does not replace a newer one. */
+/** Counts the pages that were opened, so that a late response does not replace a newer one. */
 let opened = 0;
 
 export const isOffered = () => chain !== null;
@@ -67,14 +67,14 @@ async function readPage({address, transaction, block, slot, upTo}) {
 }
 
 /** Sends calls as one batch, each as `[method, ...params]`. Returns their results, or throws the first error. */
-async function ask(...calls) {
+async function rpc(...calls) {
   const json = calls.map(([method, ...params], id) => ({jsonrpc: '2.0', id, method, params}));
-  const answers = [await call('POST', `/v1/evm/${chain.name}`, {json})].flat();
-  const failed = answers.find(answer => answer.error);
+  const responses = [await call('POST', `/v1/evm/${chain.name}`, {json})].flat();
+  const failed = responses.find(response => response.error);
   if (failed) {
     throw new Problem(200, {detail: failed.error.message});
   }
-  return answers.sort((a, b) => a.id - b.id).map(answer => answer.result);
+  return responses.sort((a, b) => a.id - b.id).map(response => response.result);
 }
 
 function blockNumber(text) {
@@ -115,14 +115,14 @@ function steps(number, head, parameters) {
 }
 
 async function readHead() {
-  const [head] = await ask(['eth_blockNumber']);
+  const [head] = await rpc(['eth_blockNumber']);
   return Number(head);
 }
 
 async function blocksPage(upTo) {
   const first = Math.min(await readHead(), upTo ? blockNumber(upTo) : Infinity);
   const numbers = Array.from({length: Math.min(BLOCKS_A_PAGE, first + 1)}, (_, i) => first - i);
-  const blocks = await ask(...numbers.map(number => ['eth_getBlockByNumber', quantity(number), false]));
+  const blocks = await rpc(...numbers.map(number => ['eth_getBlockByNumber', quantity(number), false]));
   return html`
     ${table('Blocks', ['Number', 'Time', 'Transactions', 'Gas used', 'Hash'], blocks.filter(Boolean).map(each => [
       to({block: Number(each.number)}, Number(each.number)), time(each), each.transactions.length, whole(each.gasUsed), code(short(each.hash)),
@@ -135,11 +135,11 @@ async function blocksPage(upTo) {
 
 async function blockPage(text) {
   const number = blockNumber(text);
-  const [block, head] = await ask(['eth_getBlockByNumber', quantity(number), false], ['eth_blockNumber']);
+  const [block, head] = await rpc(['eth_getBlockByNumber', quantity(number), false], ['eth_blockNumber']);
   if (!block) {
     return empty('There is no such block.');
   }
-  const [[receipts], caller] = await Promise.all([ask(['eth_getBlockReceipts', block.number]), call('GET', '/v1/caller')]);
+  const [[receipts], caller] = await Promise.all([rpc(['eth_getBlockReceipts', block.number]), call('GET', '/v1/caller')]);
   const revision = Number(block.revision);
   return html`
     <h2>Block ${number}</h2>
@@ -150,7 +150,7 @@ async function blockPage(text) {
     })}
     ${table('Transactions', ['Hash', 'From', 'To', 'Gas used', 'Logs', 'Outcome'], receipts.map(each => [
       to({transaction: each.transactionHash}, code(short(each.transactionHash))), toAccount(each.from, number, short),
-      toAccount(each.to, number, short) ?? 'A new contract', whole(each.gasUsed), each.logs.length, outcome(each),
+      toAccount(each.to, number, short) ?? 'Contract creation', whole(each.gasUsed), each.logs.length, outcome(each),
     ]))}
     ${caller.actions.some(({action}) => action === 'operate') ? holdForm(number, revision) : nothing}`;
 }
@@ -158,13 +158,13 @@ async function blockPage(text) {
 function holdForm(number, revision) {
   const hold = async ({ttl}) => {
     const {expiresAt} = await call('POST', '/v1/admin/holds', {json: {revision, ttl, label: `block ${number} of ${chain.name}`}});
-    tell(`The state of block ${number} is kept until ${localTime(expiresAt)}.`, 'Show holds', () => go('operate'));
+    notify(`The state of block ${number} is held until ${localTime(expiresAt)}.`, 'Show holds', () => go('operate'));
   };
   return html`<form class="bar" @submit=${submit(hold)}>${holdTimeField()} <button>Hold this block</button></form>`;
 }
 
 async function transactionPage(hash) {
-  const [sent, receipt] = await ask(['eth_getTransactionByHash', hash], ['eth_getTransactionReceipt', hash]);
+  const [sent, receipt] = await rpc(['eth_getTransactionByHash', hash], ['eth_getTransactionReceipt', hash]);
   if (!sent) {
     return empty('No block and no transaction has this hash.');
   }
@@ -173,11 +173,11 @@ async function transactionPage(hash) {
   return html`
     <h2>Transaction ${code(sent.hash)}</h2>
     ${facts({
-      'Outcome': receipt ? outcome(receipt) : 'Waits in the mempool', 'Block': receipt && to({block}, block),
+      'Outcome': receipt ? outcome(receipt) : 'Pending in the mempool', 'Block': receipt && to({block}, block),
       'From': toAccount(sent.from, block), 'To': toAccount(sent.to, block),
       'New contract': Number(receipt?.status) ? toAccount(receipt.contractAddress, block) : null,
       'Value': ether(sent.value), 'Nonce': whole(sent.nonce), 'Gas limit': whole(sent.gas), 'Gas used': receipt && whole(receipt.gasUsed),
-      'Paid for gas': receipt && ether(BigInt(receipt.gasUsed) * BigInt(receipt.effectiveGasPrice)),
+      'Fee': receipt && ether(BigInt(receipt.gasUsed) * BigInt(receipt.effectiveGasPrice)),
     })}
     ${receipt ? table('Logs', ['Index', 'Contract', 'Topics', 'Data'], receipt.logs.map(each => [
       Number(each.logIndex), toAccount(each.address, block, short), lines(each.topics.map(trimmed)), lines(each.data.slice(2).match(/.{1,64}/g) ?? []),
@@ -196,17 +196,17 @@ async function accountPage(address, block, slot) {
       ${steps(number, head, {address, slot})}
     </form>
     ${number < head ? html`
-      <p class="past">You see the past: ${to({block: number}, `block ${number}`)} of ${head}. ${to({address, slot}, 'Back to now')}</p>` : nothing}
+      <p class="past">Viewing the past: ${to({block: number}, `block ${number}`)} of ${head}. ${to({address, slot}, 'Back to now')}</p>` : nothing}
     ${number > head ? empty('There is no such block.') : await state(address, number, slot).catch(missingState)}`;
 }
 
 async function state(address, block, slot = '0x0') {
   const at = [address, quantity(block)];
-  const [balance, nonce, program, {slots, next}] = await ask(
+  const [balance, nonce, program, {slots, next}] = await rpc(
     ['eth_getBalance', ...at], ['eth_getTransactionCount', ...at], ['eth_getCode', ...at], ['varve_getStorage', ...at, slot, quantity(SLOTS_A_PAGE)]);
   return html`
     ${facts({'Balance': ether(balance), 'Nonce': whole(nonce)})}
-    ${table('Storage', ['Slot', 'Value', 'As a number'], slots.map(each => [
+    ${table('Storage', ['Slot', 'Value', 'Decimal'], slots.map(each => [
       code(trimmed(each.slot)), code(trimmed(each.value)), BigInt(each.value) < 2n ** 128n ? whole(each.value) : null,
     ]))}
     ${next ? html`<div class="bar">${to({address, block, slot: next}, 'More slots')}</div>` : nothing}
@@ -225,7 +225,7 @@ async function search({query}) {
   if (/^0x[\da-f]{40}$/i.test(text)) {
     go('chain', {address: text});
   } else if (/^0x[\da-f]{64}$/i.test(text)) {
-    const [block] = await ask(['eth_getBlockByHash', text, false]);
+    const [block] = await rpc(['eth_getBlockByHash', text, false]);
     go('chain', block ? {block: Number(block.number)} : {transaction: text});
   } else {
     go('chain', {block: blockNumber(text)});
@@ -237,7 +237,7 @@ export function template() {
     <div class="chain">
       <h1>Chain</h1>
       ${chain ? html`
-        <p class="note">${chain.name}, chain id ${Number(chain.chainId)}, rules of ${chain.fork}${chain.dev ? ', for development' : ''}</p>
+        <p class="note">${chain.name}, chain id ${Number(chain.chainId)}, fork ${chain.fork}${chain.dev ? ', development chain' : ''}</p>
         <form class="bar" role="search" @submit=${submit(search)}>
           <label>Block number, hash or address <input name="query" type="search" size="46" required autocomplete="off" spellcheck="false"></label>
           <button>Find</button>

@@ -2,7 +2,7 @@
 
 import {html, nothing, render} from './lib/lit-html/lit-html.js';
 import {isSignedIn} from './api.js';
-import {link, notice, place, start, tell, update} from './shell.js';
+import {link, notice, place, start, notify, update} from './shell.js';
 import * as access from './access.js';
 import * as chain from './chain.js';
 import * as history from './history.js';
@@ -61,14 +61,14 @@ function noticeBar() {
   }
   const act = () => {
     const {action} = notice;
-    tell(null);
+    notify(null);
     action();
   };
   return html`
     <p class=${notice.isProblem ? 'notice problem' : 'notice'}>
       <span>${notice.text} ${notice.code ? html`<code>${notice.code}</code>` : nothing}</span>
       ${notice.action ? html`<button @click=${act}>${notice.label}</button>` : nothing}
-      <button class="quiet" aria-label="Close this message" @click=${() => tell(null)}>×</button>
+      <button class="quiet" aria-label="Close this message" @click=${() => notify(null)}>×</button>
     </p>`;
 }
 

@@ -3,7 +3,7 @@
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {deleteEntry, readEntry, writeEntry} from './api.js';
 import {ofText, toLine, toParameter, toText} from './bytes.js';
-import {attempt, link, localTime, submit, tell, update} from './shell.js';
+import {attempt, link, localTime, submit, notify, update} from './shell.js';
 import {valueView} from './value.js';
 
 export class EntryPane {
@@ -45,14 +45,14 @@ export class EntryPane {
       return;
     }
     this.changed(this.key);
-    tell('Saved.');
+    notify('Saved.');
   }
 
   async delete() {
     const {entry, key, changed} = this;
     await deleteEntry(key, entry.tag);
     changed(null);
-    tell(`${toLine(key)} is deleted.`, 'Undo', () => attempt(async () => {
+    notify(`${toLine(key)} was deleted.`, 'Undo', () => attempt(async () => {
       await writeEntry(key, entry, null);
       changed(key);
     }));
@@ -68,10 +68,10 @@ export class EntryPane {
 
   content() {
     if (this.state === 'reading') {
-      return html`<p class="note">Reading …</p>`;
+      return html`<p class="note">Loading …</p>`;
     }
     if (this.state === 'failed') {
-      return html`<p class="empty">It could not be read.</p>`;
+      return html`<p class="empty">The key could not be loaded.</p>`;
     }
     if (this.state === 'conflict') {
       return this.conflict();
@@ -88,7 +88,7 @@ export class EntryPane {
     return html`
       <div class="bar">
         ${this.revision ? nothing : html`
-          <button ?disabled=${!isText} title=${isText ? nothing : 'The value is no text.'} @click=${() => this.edit()}>Edit</button>
+          <button ?disabled=${!isText} title=${isText ? nothing : 'Binary values cannot be edited here.'} @click=${() => this.edit()}>Edit</button>
           <button @click=${() => attempt(() => this.delete())}>Delete</button>`}
         <a href=${link('history', {key: toParameter(this.key)})}>History</a>
       </div>
@@ -131,7 +131,7 @@ export class EntryPane {
       </div>
       <div class="bar">
         <button @click=${() => attempt(() => this.save(this.mine, theirs?.tag ?? null))}>Save yours</button>
-        <button @click=${() => this.changed(theirs && this.key)}>Keep what is stored</button>
+        <button @click=${() => this.changed(theirs && this.key)}>Discard yours</button>
       </div>`;
   }
 }

@@ -4,7 +4,7 @@ import {html, nothing} from './lib/lit-html/lit-html.js';
 import {diffLines} from './lib/diff/lib/index.mjs';
 import {call, readEntry, readHistory, writeEntry} from './api.js';
 import {ofParameter, toHex, toLine, toParameter, toText} from './bytes.js';
-import {attempt, go, link, localTime, submit, tell, update} from './shell.js';
+import {attempt, go, link, localTime, submit, notify, update} from './shell.js';
 
 let key = null;
 let versions = [];
@@ -36,11 +36,11 @@ function read() {
   older = null;
   hasMore = false;
   if (key !== null) {
-    attempt(readOn);
+    attempt(loadMore);
   }
 }
 
-async function readOn() {
+async function loadMore() {
   const asked = key;
   const history = await readHistory(key, versions.at(-1)?.revision);
   if (key !== asked) {
@@ -71,7 +71,7 @@ async function restore(version) {
   const expiresAt = Date.parse(version.expiresAt) > Date.now() ? version.expiresAt : undefined;
   await writeEntry(restored, {...version, expiresAt}, now?.tag ?? null);
   read();
-  tell(`The value of revision ${version.revision} is back, as a new version.`);
+  notify(`The value of revision ${version.revision} was restored as a new version.`);
 }
 
 function textOf(revision) {
@@ -89,7 +89,7 @@ function comparison() {
       <h2>Revision ${older} → ${newer}</h2>
       <pre class="value diff" tabindex="0" aria-label="Differences">${parts
         ? parts.map(part => part.added ? html`<ins>${part.value}</ins>` : part.removed ? html`<del>${part.value}</del>` : part.value)
-        : 'They differ too much to be compared here.'}</pre>
+        : 'The versions differ too much to show a diff.'}</pre>
     </section>`;
 }
 
@@ -127,6 +127,6 @@ export function template() {
         <thead><tr><th>Older</th><th>Newer</th><th>Revision</th><th>Time</th><th>Label</th><th>Value</th><th><span class="hidden">Restore</span></th></tr></thead>
         <tbody>${versions.map(row)}</tbody>
       </table></div>
-      ${hasMore ? html`<button @click=${() => attempt(readOn)}>Older versions</button>` : nothing}
-      ${comparison()}` : html`<p class="empty">${key === null ? 'Which key?' : 'This key has no versions.'}</p>`}`;
+      ${hasMore ? html`<button @click=${() => attempt(loadMore)}>Older versions</button>` : nothing}
+      ${comparison()}` : html`<p class="empty">${key === null ? 'Enter a key to see its versions.' : 'This key has no versions.'}</p>`}`;
 }

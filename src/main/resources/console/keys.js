@@ -4,7 +4,7 @@ import {html, nothing} from './lib/lit-html/lit-html.js';
 import {call, readNewestRevision, writeEntry} from './api.js';
 import {ofParameter, ofText, toParameter} from './bytes.js';
 import {EntryPane, fields} from './entry.js';
-import {attempt, go, localTime, submit, tell, update} from './shell.js';
+import {attempt, go, localTime, submit, notify, update} from './shell.js';
 import {Tree} from './tree.js';
 
 let at = {};
@@ -72,7 +72,7 @@ function move(to) {
 function readRange() {
   attempt(async () => {
     const newest = await readNewestRevision();
-    // Who may not ask for the status learns from the answer of a revision that it is gone.
+    // A caller who may not read the status learns only from a read that a revision was pruned.
     const oldest = await call('GET', '/v1/status').then(status => status.prunedToRevision, () => 0);
     range = {oldest: Math.max(1, oldest), newest};
   });
@@ -81,7 +81,7 @@ function readRange() {
 function readTime() {
   time = null;
   if (at.revision) {
-    // The log may have forgotten this commit, and then its time is not known.
+    // The log may have been trimmed past this commit, and then its time is not known.
     call('GET', `/v1/revisions/${at.revision}`).then(commit => {
       time = commit.time;
       update();
@@ -95,13 +95,13 @@ async function create({name, text, contentType}) {
     await writeEntry(key, {value: ofText(text), contentType}, null);
   } catch (problem) {
     if (problem.body?.code === 'PRECONDITION_FAILED') {
-      tell('There is such a key already.', 'Show it', () => changed(key));
+      notify('The key already exists.', 'Show it', () => changed(key));
       return;
     }
     throw problem;
   }
   changed(key);
-  tell('Saved.');
+  notify('Saved.');
 }
 
 function travelBar() {
@@ -117,7 +117,7 @@ function travelBar() {
                  @change=${event => move({revision: event.target.value})}></label>` : nothing}
       <form class="bar" @submit=${submit(({moment}) => travelTo(moment))}>
         <label>Time <input type="datetime-local" name="moment" step="1" required></label>
-        <button>Go there</button>
+        <button>Go to time</button>
         <button type="button" @click=${() => move({revision: undefined, travel: undefined})}>Back to now</button>
       </form>
     </section>`;
@@ -135,7 +135,7 @@ export function template() {
   return html`
     <h1>Keys</h1>
     <form class="bar" role="search" @submit=${submit(({prefix}) => move({prefix, key: undefined}))}>
-      <label>Begin with <input name="prefix" type="search" .value=${at.prefix ?? ''} autocomplete="off" spellcheck="false"></label>
+      <label>Prefix <input name="prefix" type="search" .value=${at.prefix ?? ''} autocomplete="off" spellcheck="false"></label>
       <button>Show</button>
       ${at.revision ? nothing : html`
         <button type="button" @click=${() => {
@@ -146,10 +146,10 @@ export function template() {
     </form>
     ${travelBar()}
     ${at.revision ? html`
-      <p class="past">You see the past: revision ${at.revision}${time ? `, ${localTime(time)}` : ''}. Nothing can be changed here.</p>` : nothing}
+      <p class="past">Viewing the past: revision ${at.revision}${time ? `, ${localTime(time)}` : ''}. This view is read-only.</p>` : nothing}
     <div class="panes">
       <div class="tree">${tree.template(at.key === undefined ? undefined : ofParameter(at.key))}</div>
-      ${isNew ? newKey() : pane?.template() ?? html`<p class="empty">Choose a key to see its value.</p>`}
+      ${isNew ? newKey() : pane?.template() ?? html`<p class="empty">Select a key to see its value.</p>`}
     </div>`;
 }
 

@@ -2,10 +2,10 @@
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {Problem, watch} from './api.js';
-import {behind, ofJson, ofParameter, ofText, toBase64Url, toLine, toParameter} from './bytes.js';
+import {prefixEnd, ofJson, ofParameter, ofText, toBase64Url, toLine, toParameter} from './bytes.js';
 import {attempt, go, link, localTime, submit, update} from './shell.js';
 
-const KEPT_COMMITS = 200;
+const MAX_COMMITS = 200;
 const SHOWN_CHANGES = 20;
 const PAUSE_MS = 1000;
 
@@ -13,7 +13,7 @@ let prefix = '';
 let filter = '';
 let commits = [];
 
-/** The last revision that was sent, after which a watch goes on. */
+/** The last revision that was sent, after which a watch resumes. */
 let last = null;
 let stream = null;
 
@@ -53,7 +53,7 @@ function resume() {
 
 function query() {
   const start = ofParameter(prefix);
-  const end = behind(start);
+  const end = prefixEnd(start);
   return {start: start && toBase64Url(start), end: end && toBase64Url(end), encoding: 'base64url', after: last};
 }
 
@@ -65,7 +65,7 @@ function take(line) {
     last = line.revision ?? line.progress ?? last;
   }
   if (line.changes || line.deletedRanges) {
-    commits = [line, ...commits].slice(0, KEPT_COMMITS);
+    commits = [line, ...commits].slice(0, MAX_COMMITS);
     update();
   }
 }
@@ -110,7 +110,7 @@ export function template() {
   return html`
     <h1>Live</h1>
     <form class="bar" @submit=${submit(fields => go('live', fields))}>
-      <label>Begin with <input name="prefix" type="search" .value=${prefix} autocomplete="off" spellcheck="false"></label>
+      <label>Prefix <input name="prefix" type="search" .value=${prefix} autocomplete="off" spellcheck="false"></label>
       <button>Watch</button>
       <label>Filter <input type="search" autocomplete="off" @input=${event => {
         filter = ofText(event.target.value);
@@ -119,7 +119,7 @@ export function template() {
       <button type="button" @click=${() => {
         stream ? close() : resume();
         update();
-      }}>${stream ? 'Pause' : 'Go on'}</button>
+      }}>${stream ? 'Pause' : 'Resume'}</button>
       <span class="note" role="status">${stream ? 'Watching' : 'Paused'}</span>
     </form>
     ${commits.length

@@ -1,22 +1,22 @@
-/* How the service does, and its maintenance. */
+/* The status of the service, and its maintenance. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {call} from './api.js';
 import {facts, holdTimeField, table} from './parts.js';
-import {attempt, localTime, size, submit, tell, update} from './shell.js';
+import {attempt, localTime, size, submit, notify, update} from './shell.js';
 
-const EVERY_MS = 2000;
-const KEPT_SAMPLES = 300;
+const POLL_INTERVAL_MS = 2000;
+const MAX_SAMPLES = 300;
 
 const whole = value => Math.round(value).toLocaleString();
 const milliseconds = value => `${value < 10 ? value.toFixed(1) : whole(value)} ms`;
 
 /** Each with what it takes from a status, and from the one before. */
 const CHARTS = [
-  ['Commits a second', ['commits'], whole, (now, before) => [perSecond(now, before, status => status.revision)]],
+  ['Commits per second', ['commits'], whole, (now, before) => [perSecond(now, before, status => status.revision)]],
   ['Latency', ['p50', 'p99'], milliseconds, now => [now.transactions.p50Ms, now.transactions.p99Ms]],
-  ['Refused transactions', ['share'], value => `${(value * 100).toFixed(1)} %`, now => [1 - (now.transactions.successRatio ?? 1)]],
-  ['Not flushed yet', ['bytes'], size, now => [now.memtableBytes]],
+  ['Failed transactions', ['share'], value => `${(value * 100).toFixed(1)} %`, now => [1 - (now.transactions.successRatio ?? 1)]],
+  ['Memtable size', ['bytes'], size, now => [now.memtableBytes]],
   ['Free disk', ['bytes'], size, now => [now.diskFreeBytes]],
 ];
 
@@ -36,7 +36,7 @@ function perSecond(now, before, value) {
 export function open() {
   attempt(readLists);
   if (!timer) {
-    look();
+    poll();
   }
 }
 
@@ -45,13 +45,13 @@ export function close() {
   timer = null;
 }
 
-function look() {
-  timer = setTimeout(look, EVERY_MS);
+function poll() {
+  timer = setTimeout(poll, POLL_INTERVAL_MS);
   attempt(async () => {
     const before = status;
     status = {...await call('GET', '/v1/status'), readMs: Date.now()};
-    samples = [...samples, CHARTS.map(([, , , take]) => take(status, before))].slice(-KEPT_SAMPLES);
-    times = [...times, status.readMs / 1000].slice(-KEPT_SAMPLES);
+    samples = [...samples, CHARTS.map(([, , , take]) => take(status, before))].slice(-MAX_SAMPLES);
+    times = [...times, status.readMs / 1000].slice(-MAX_SAMPLES);
     await draw();
   });
 }
@@ -83,9 +83,9 @@ function action(label, method, path, {json, done = `${label}: done.`} = {}) {
     const button = event.currentTarget;
     button.disabled = true;
     try {
-      const answer = await call(method, path, {json});
+      const response = await call(method, path, {json});
       await readLists();
-      tell(typeof done === 'string' ? done : done(answer));
+      notify(typeof done === 'string' ? done : done(response));
     } finally {
       button.disabled = false;
     }
@@ -95,9 +95,9 @@ function action(label, method, path, {json, done = `${label}: done.`} = {}) {
 
 function checkpoints() {
   const path = id => `/v1/admin/checkpoints/${encodeURIComponent(id)}`;
-  const verified = ({ok, problems}) => ok ? 'The checkpoint is whole.' : `The checkpoint is damaged: ${problems.join(' ')}`;
+  const verified = ({ok, problems}) => ok ? 'The checkpoint is valid.' : `The checkpoint is corrupt: ${problems.join(' ')}`;
   return html`
-    ${table('Checkpoints', ['Id', 'Made', 'Revision', 'Size', 'Actions'], lists.checkpoints.map(each => [
+    ${table('Checkpoints', ['ID', 'Created', 'Revision', 'Size', 'Actions'], lists.checkpoints.map(each => [
       each.id, localTime(each.createdAt), each.revision, size(each.bytes),
       html`${action('Verify', 'POST', `${path(each.id)}/verify`, {done: verified})}
         ${lists.isAdmin ? html`<button @click=${() => {
@@ -107,21 +107,21 @@ function checkpoints() {
         ${action('Delete', 'DELETE', path(each.id))}` : nothing}`,
     ]))}
     ${toRestore ? restoreForm(path) : nothing}
-    <div class="bar">${action('Make a checkpoint', 'POST', '/v1/admin/checkpoints')}</div>`;
+    <div class="bar">${action('Create checkpoint', 'POST', '/v1/admin/checkpoints')}</div>`;
 }
 
 function restoreForm(path) {
   const restore = async ({storeId}) => {
     await call('POST', `${path(toRestore.id)}/restore`, {json: {storeId}});
-    tell(`The store is as it was at revision ${toRestore.revision}.`);
+    notify(`The store was restored to revision ${toRestore.revision}.`);
     toRestore = null;
     await readLists();
   };
   return html`
     <form class="danger" @submit=${submit(restore)}>
-      <p>All that was written after revision ${toRestore.revision} will be gone. To go on, type the id of the store that is replaced:
+      <p>All writes after revision ${toRestore.revision} will be lost. To confirm, type the ID of the current store:
         <code>${status?.storeId}</code></p>
-      <label>Id of the store <input name="storeId" required autocomplete="off"></label>
+      <label>Store ID <input name="storeId" required autocomplete="off"></label>
       <div class="bar">
         <button class="main">Restore ${toRestore.id}</button>
         <button type="button" @click=${() => {
@@ -139,7 +139,7 @@ function holds() {
     await readLists();
   };
   return html`
-    ${table('Holds', ['Label', 'Revision', 'Ends', 'Actions'], lists.holds.map(each => [
+    ${table('Holds', ['Label', 'Revision', 'Expires', 'Actions'], lists.holds.map(each => [
       each.label, each.revision, localTime(each.expiresAt), action('Release', 'DELETE', `/v1/admin/holds/${each.id}`),
     ]))}
     <form class="bar" @submit=${submit(hold)}>
@@ -151,16 +151,16 @@ function holds() {
 
 function mirrors() {
   const path = each => `/v1/admin/mirrors/${encodeURIComponent(each.name)}`;
-  return table('Mirrors', ['Name', 'State', 'Applied up to', 'Actions'], lists.mirrors.map(each => [
+  return table('Mirrors', ['Name', 'State', 'Source revision', 'Actions'], lists.mirrors.map(each => [
     each.name, each.state, each.revision,
-    each.state === 'PAUSED' ? action('Go on', 'POST', `${path(each)}/resume`) : action('Pause', 'POST', `${path(each)}/pause`),
+    each.state === 'PAUSED' ? action('Resume', 'POST', `${path(each)}/resume`) : action('Pause', 'POST', `${path(each)}/pause`),
   ]));
 }
 
 function cluster() {
   const {members, leader, node} = lists.cluster;
-  return members.length ? table('Nodes', ['Id', 'Address', 'Entries missing'], members.map(each => [
-    `${each.id}${each.id === leader ? ' (leads)' : ''}${each.id === node ? ' (this one)' : ''}`, each.http, each.missing,
+  return members.length ? table('Nodes', ['ID', 'Address', 'Lag (entries)'], members.map(each => [
+    `${each.id}${each.id === leader ? ' (leader)' : ''}${each.id === node ? ' (this node)' : ''}`, each.http, each.missing,
   ])) : nothing;
 }
 
@@ -168,7 +168,7 @@ function numbers() {
   const {state, stateReason, version, revision, durableRevision, keys, sstBytes, logBytes, activeTransactions} = status;
   return facts({
     'State': stateReason ? `${state}: ${stateReason}` : state, 'Version': version, 'Revision': whole(revision),
-    'Not durable yet': whole(revision - durableRevision), 'Keys, about': whole(keys), 'On disk': size(sstBytes + logBytes),
+    'Durability lag (revisions)': whole(revision - durableRevision), 'Keys (estimated)': whole(keys), 'Size on disk': size(sstBytes + logBytes),
     'Open transactions': activeTransactions,
   });
 }
@@ -182,8 +182,8 @@ export function template() {
     <h2>Maintenance</h2>
     <div class="bar">
       ${action('Flush', 'POST', '/v1/admin/flush')}
-      ${action('Prune', 'POST', '/v1/admin/prune', {json: {}, done: ({versions}) => `${whole(versions)} versions are pruned.`})}
-      ${action('Compact', 'POST', '/v1/admin/compact', {done: 'The compaction has begun.'})}
+      ${action('Prune', 'POST', '/v1/admin/prune', {json: {}, done: ({versions}) => `${whole(versions)} versions were pruned.`})}
+      ${action('Compact', 'POST', '/v1/admin/compact', {done: 'The compaction has started.'})}
     </div>
     ${lists.checkpoints ? checkpoints() : nothing}
     ${lists.holds ? holds() : nothing}

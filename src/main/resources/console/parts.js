@@ -20,5 +20,5 @@ export function facts(values) {
 /** The field `ttl` of a form that creates a hold. */
 export function holdTimeField() {
   return html`
-    <label>For <select name="ttl"><option value="PT1H">an hour</option><option value="PT24H">a day</option><option value="PT168H">a week</option></select></label>`;
+    <label>Duration <select name="ttl"><option value="PT1H">1 hour</option><option value="PT24H">1 day</option><option value="PT168H">1 week</option></select></label>`;
 }

@@ -52,7 +52,7 @@ export function start(drawPage, follow) {
   update();
 }
 
-export function tell(text, label, action) {
+export function notify(text, label, action) {
   notice = text && {text, label, action, place: location.hash};
   update();
 }

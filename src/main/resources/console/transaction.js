@@ -3,7 +3,7 @@
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {Problem, call, parseExactly} from './api.js';
 import {ofJson, toLine} from './bytes.js';
-import {attempt, submit, tell, update} from './shell.js';
+import {attempt, submit, notify, update} from './shell.js';
 
 const EXAMPLE = {
   compare: [{key: 'stock', exists: true}],
@@ -20,7 +20,7 @@ const PARTS = {
   'Put': (key, value) => [null, {put: {key, value}}],
   'Add to a number': (key, value) => [null, {add: {key, delta: Number(value)}}],
   'Get': key => [null, {get: {key}}],
-  'Get all that begin with': prefix => [null, {scan: {prefix}}],
+  'Scan prefix': prefix => [null, {scan: {prefix}}],
   'Delete': key => [null, {delete: {key}}],
 };
 
@@ -44,7 +44,7 @@ function read() {
   try {
     return parseExactly(text);
   } catch (error) {
-    throw new Problem(0, {title: `This is no JSON: ${error.message}`});
+    throw new Problem(0, {title: `The request is not valid JSON: ${error.message}`});
   }
 }
 
@@ -58,7 +58,7 @@ function add({part, key, value, branch}) {
 async function run() {
   outcome = null;
   try {
-    outcome = {title: 'Done', answer: await call('POST', '/v1/txn', {json: read(), exact: true})};
+    outcome = {title: 'Done', response: await call('POST', '/v1/txn', {json: read(), exact: true})};
   } catch (problem) {
     if (!problem.body?.conflicts) {
       throw problem;
@@ -68,17 +68,17 @@ async function run() {
 }
 
 /** Does all that the request would do, in a transaction that is rolled back. */
-async function tryOut() {
+async function dryRun() {
   outcome = null;
   const request = read();
   const {succeeded} = await call('POST', '/v1/txn', {json: {compare: request.compare ?? []}});
   const operations = (succeeded ? request.success : request.failure) ?? [];
   const {id} = await call('POST', '/v1/transactions', {json: {label: 'console: dry run'}});
   try {
-    const answer = operations.length
+    const response = operations.length
       ? await call('POST', `/v1/transactions/${id}/operations`, {json: {operations}, exact: true})
       : {results: []};
-    outcome = {title: 'Tried, and nothing was written', answer: {succeeded, ...answer}};
+    outcome = {title: 'Dry run: nothing was written', response: {succeeded, ...response}};
   } finally {
     await call('POST', `/v1/transactions/${id}/rollback`);
   }
@@ -112,21 +112,21 @@ function outcomeView() {
   }
   return outcome.conflicts
     ? html`<h2>Conflict: nothing was written</h2><ul class="conflicts">${outcome.conflicts.map(conflictView)}</ul>
-        <p>Run it again: it reads the newest state then.</p>`
+        <p>Run it again to read the newest state.</p>`
     : html`<h2>${outcome.title}</h2>
-        <p>${outcome.answer.succeeded ? 'The comparisons held: success ran.' : 'A comparison did not hold: failure ran.'}</p>
-        <pre class="value" tabindex="0" aria-label="Answer">${JSON.stringify(outcome.answer, null, 2)}</pre>`;
+        <p>${outcome.response.succeeded ? 'The comparisons held: success ran.' : 'A comparison did not hold: failure ran.'}</p>
+        <pre class="value" tabindex="0" aria-label="Response">${JSON.stringify(outcome.response, null, 2)}</pre>`;
 }
 
 export function template() {
   return html`
     <h1>Transaction</h1>
     <p>If all of <code>compare</code> holds, <code>success</code> runs, otherwise <code>failure</code>: all of it or nothing.</p>
-    <form class="bar" aria-label="Add a part" @submit=${submit(add)}>
-      <label>Part <select name="part">${Object.keys(PARTS).map(part => html`<option>${part}</option>`)}</select></label>
+    <form class="bar" aria-label="Add a condition or an operation" @submit=${submit(add)}>
+      <label>Type <select name="part">${Object.keys(PARTS).map(part => html`<option>${part}</option>`)}</select></label>
       <label>Key <input name="key" required autocomplete="off" spellcheck="false"></label>
       <label>Value <input name="value" autocomplete="off"></label>
-      <label>In <select name="branch"><option>success</option><option>failure</option></select></label>
+      <label>Branch <select name="branch"><option>success</option><option>failure</option></select></label>
       <button>Add</button>
     </form>
     <form @submit=${submit(run)}>
@@ -135,11 +135,11 @@ export function template() {
       }}></textarea></label>
       <div class="bar">
         <button class="main">Run</button>
-        <button type="button" @click=${() => attempt(tryOut)}>Try without writing</button>
+        <button type="button" @click=${() => attempt(dryRun)}>Dry run</button>
         <button type="button" @click=${() => {
           text = '{}';
           outcome = null;
-          tell(null);
+          notify(null);
           update();
         }}>Clear</button>
       </div>

@@ -2,12 +2,12 @@
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {call, readKeys} from './api.js';
-import {behind, ofJson, toLine} from './bytes.js';
+import {prefixEnd, ofJson, toLine} from './bytes.js';
 import {attempt, update} from './shell.js';
 
 const ROWS = 100;
 
-/** A folder with many keys is stepped over with one request, so this many can be needed for a page. */
+/** A folder with many keys is skipped with one request, so this many can be needed for a page. */
 const REQUESTS = 25;
 
 const SLASH = '/';
@@ -22,20 +22,20 @@ class Branch {
     this.isOpen = false;
   }
 
-  get isWhole() {
+  get isComplete() {
     return this.next === null;
   }
 
   /** Reads on until there are `ROWS` more rows, or the end. */
-  async readOn() {
-    if (this.isReading || this.isWhole) {
+  async loadMore() {
+    if (this.isReading || this.isComplete) {
       return;
     }
     this.isReading = true;
     update();
     try {
       const enough = this.rows.length + ROWS;
-      for (let i = 0; i < REQUESTS && this.rows.length < enough && !this.isWhole; i++) {
+      for (let i = 0; i < REQUESTS && this.rows.length < enough && !this.isComplete; i++) {
         await this.readPage();
       }
     } finally {
@@ -44,7 +44,7 @@ class Branch {
   }
 
   async readPage() {
-    const page = await readKeys({start: this.next, end: behind(this.prefix), limit: ROWS, revision: this.revision});
+    const page = await readKeys({start: this.next, end: prefixEnd(this.prefix), limit: ROWS, revision: this.revision});
     for (const {key} of page.entries) {
       const slash = key.indexOf(SLASH, this.prefix.length);
       const last = this.rows.at(-1);
@@ -55,7 +55,7 @@ class Branch {
       }
     }
     const last = this.rows.at(-1);
-    this.next = page.nextPageToken ? (last.branch ? behind(last.branch.prefix) : `${last.key}\0`) : null;
+    this.next = page.nextPageToken ? (last.branch ? prefixEnd(last.branch.prefix) : `${last.key}\0`) : null;
   }
 }
 
@@ -70,7 +70,7 @@ export class Tree {
 
   async openTo(key, branch) {
     if (branch.prefix) {
-      await branch.readOn();
+      await branch.loadMore();
     } else {
       await this.readRoot();
     }
@@ -89,7 +89,7 @@ export class Tree {
       this.root.next = null;
       this.root.rows = starts.map(start => ({branch: new Branch(ofJson(start), this.root.revision)}));
     } else {
-      await this.root.readOn();
+      await this.root.loadMore();
     }
   }
 
@@ -97,14 +97,14 @@ export class Tree {
   rows(branch = this.root, level = 1) {
     const rows = branch.rows.flatMap(row =>
       [{...row, level, parent: branch}, ...(row.branch?.isOpen ? this.rows(row.branch, level + 1) : [])]);
-    return branch.isWhole ? rows : [...rows, {more: branch, level, parent: branch}];
+    return branch.isComplete ? rows : [...rows, {more: branch, level, parent: branch}];
   }
 
   activate(row) {
     if (row.key !== undefined) {
       this.choose(row.key);
     } else if (row.more) {
-      attempt(() => row.more.readOn());
+      attempt(() => row.more.loadMore());
     } else {
       this.toggle(row.branch);
     }
@@ -113,7 +113,7 @@ export class Tree {
   toggle(branch) {
     branch.isOpen = !branch.isOpen;
     if (branch.isOpen && !branch.rows.length) {
-      attempt(() => branch.readOn());
+      attempt(() => branch.loadMore());
     }
     update();
   }
@@ -146,7 +146,7 @@ export class Tree {
 
   template(chosen) {
     const rows = this.rows();
-    if (this.root.isWhole && !rows.length) {
+    if (this.root.isComplete && !rows.length) {
       return html`<p class="empty">No keys here.</p>`;
     }
     this.focused = Math.min(this.focused, rows.length - 1);
@@ -167,7 +167,7 @@ export class Tree {
 
 function label(row) {
   if (row.more) {
-    return row.more.isReading ? 'Reading …' : 'More …';
+    return row.more.isReading ? 'Loading …' : 'More …';
   }
   const name = (row.key ?? row.branch.prefix).slice(row.parent.prefix.length);
   return html`<bdi>${toLine(name) || '(this prefix itself)'}</bdi>`;

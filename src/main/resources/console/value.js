@@ -15,7 +15,7 @@ export function formsOf({value, contentType = ''}) {
   const text = value.length > SHOWN_BYTES ? null : toText(value);
   const isJson = text !== null && /^\s*[[{]/.test(text) && parse(text) !== undefined;
   return [
-    PICTURE.test(contentType) ? 'Picture' : null,
+    PICTURE.test(contentType) ? 'Image' : null,
     isJson ? 'JSON' : null,
     toText(value.slice(0, SHOWN_BYTES)) === null && text === null ? null : 'Text',
     'Hex',
@@ -84,16 +84,16 @@ export function valueView(entry, form, choose) {
   const forms = formsOf(entry);
   const chosen = forms.includes(form) ? form : forms[0];
   return html`
-    <div class="bar" role="group" aria-label="Form of the value">
+    <div class="bar" role="group" aria-label="Value format">
       ${forms.map(each => html`
         <button class="quiet" aria-pressed=${each === chosen} @click=${() => choose(each)}>${each}</button>`)}
       <span class="note">${size(entry.value.length)}${entry.contentType ? `, ${entry.contentType}` : nothing}</span>
     </div>
-    ${chosen === 'Picture'
+    ${chosen === 'Image'
       ? html`<img class="value" src=${picture(entry)} alt="The value">`
       : html`<pre class="value" tabindex="0" aria-label="Value">${format(entry.value, chosen)}</pre>`}
     ${entry.value.length > SHOWN_BYTES
       ? html`<p class="note">The first ${size(SHOWN_BYTES)} are shown.
-          <a href=${address(entry)} download="value">Save all of it</a></p>`
+          <a href=${address(entry)} download="value">Download the whole value</a></p>`
       : nothing}`;
 }

@@ -96,7 +96,7 @@ final class EvmConfiguration {
       ChainGauges readings,
       @Qualifier(MetricsConfiguration.SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
-      var _ = scheduler.scheduleWithFixedDelay(readings::read, READINGS_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(readings::refresh, READINGS_INTERVAL);
     };
   }
 }

@@ -147,8 +147,8 @@ final class MetricsConfiguration {
       @Qualifier(SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
       var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(readings::readCheckpoints, CHECKPOINTS_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(readings::readKeys, KEYS_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(readings::refreshCheckpoints, CHECKPOINTS_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(readings::refreshKeys, KEYS_INTERVAL);
       var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES_INTERVAL);
     };
   }

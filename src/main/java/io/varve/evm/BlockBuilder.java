@@ -58,7 +58,7 @@ final class BlockBuilder {
     this.executor = executor;
     this.nowMs = nowMs;
     this.timestamp = chain.now();
-    this.offsetSeconds = chain.tip().offsetSeconds();
+    this.offsetSeconds = chain.chainHead().offsetSeconds();
   }
 
   ChainView chain() {
@@ -83,10 +83,10 @@ final class BlockBuilder {
   /** Writes block 0. Throws UNSUPPORTED if the range has other keys. */
   void writeGenesis() {
     ChainSettings settings = chain.settings();
-    if (chain.rows().hasKeys(settings.prefix())) {
+    if (chain.storage().hasKeys(settings.prefix())) {
       throw UNSUPPORTED.because(
-          "There are keys that begin with %s, but they are no chain. Choose another"
-              + " varve.evm.chain.",
+          "The prefix %s has keys that do not belong to a chain. Set varve.evm.chain to another"
+              + " name.",
           settings.prefix());
     }
     Map<Address, BigInteger> balances = new HashMap<>(settings.balances());
@@ -116,14 +116,14 @@ final class BlockBuilder {
       }
       return false;
     }
-    Mempool.Waiting rival = mempool.find(signed.sender(), nonce);
-    if (rival == null
+    Mempool.PendingTransaction sameNonce = mempool.find(signed.sender(), nonce);
+    if (sameNonce == null
         && nonce == account.nonce()
         && chain.settings().blocks().interval().isZero()) {
       mine(List.of(signed), false, (_, execution) -> requireValid(execution));
       return mempool.find(signed.sender(), nonce + 1) != null;
     }
-    if (rival == null || !rival.signed().hash().equals(signed.hash())) {
+    if (sameNonce == null || !sameNonce.signed().hash().equals(signed.hash())) {
       requireValid(Evm.check(chain.nextContext(timestamp), signed.transaction()));
       mempool.add(signed, account, nowMs, writes);
     }
@@ -137,11 +137,11 @@ final class BlockBuilder {
   }
 
   /**
-   * Makes a block of the next transaction of {@code sender}, if it waits; returns whether another
+   * Builds a block of the next transaction of {@code sender}, if it waits; returns whether another
    * one follows.
    */
   boolean mineNextOf(Address sender) {
-    Mempool.Waiting next = mempool.find(sender, chain.account(sender).nonce());
+    Mempool.PendingTransaction next = mempool.find(sender, chain.account(sender).nonce());
     if (next == null) {
       return false;
     }
@@ -149,13 +149,13 @@ final class BlockBuilder {
     return mempool.find(sender, next.nonce() + 1) != null;
   }
 
-  /** Makes a block of up to {@code limit} waiting transactions; returns whether it is full. */
-  boolean mineWaiting(int limit, boolean evenIfEmpty) {
+  /** Builds a block of up to {@code limit} waiting transactions; returns whether it is full. */
+  boolean minePending(int limit, boolean evenIfEmpty) {
     chosen = mempool.runnable(chain, Math.min(limit, ChainKeys.MAX_TRANSACTIONS));
     return mine(chosen, evenIfEmpty, this::leaveMempool) < chosen.size() || chosen.size() == limit;
   }
 
-  /** Returns the transactions that {@link #mineWaiting} took for its block. */
+  /** Returns the transactions that {@link #minePending} took for its block. */
   List<SignedTransaction> chosen() {
     return chosen;
   }
@@ -189,7 +189,10 @@ final class BlockBuilder {
     mempool.remove(signed, writes);
     events.add(
         _ ->
-            log.info("Transaction {} left the mempool without a block: {}", signed.hash(), reason));
+            log.info(
+                "Dropped transaction {} from the mempool ({}); its sender must submit a new one",
+                signed.hash(),
+                reason));
   }
 
   /**
@@ -226,7 +229,7 @@ final class BlockBuilder {
   void setTime(long newTimestamp, long newOffsetSeconds) {
     timestamp = newTimestamp;
     offsetSeconds = newOffsetSeconds;
-    ChainHead head = chain.tip();
+    ChainHead head = chain.chainHead();
     writes.set(
         layout.keys().head(),
         new ChainHead(head.number(), head.hash(), head.timestamp(), offsetSeconds)

@@ -78,11 +78,11 @@ public final class BlockState {
    * from}.
    */
   public SequencedMap<Word, Word> storage(Address address, Word from, int limit) {
-    Key storage = chain.rows().keys().storage(address);
+    Key storage = chain.storage().keys().storage(address);
     KeyRange range =
         new KeyRange(ChainKeys.numbered(storage, from), KeyRange.prefix(storage).end());
     SequencedMap<Word, Word> slots = new LinkedHashMap<>();
-    for (Entry entry : chain.rows().first(range, limit)) {
+    for (Entry entry : chain.storage().first(range, limit)) {
       slots.put(ChainKeys.numberAfter(storage, entry.key()), Word.of(entry.value().array()));
     }
     return slots;
@@ -94,17 +94,18 @@ public final class BlockState {
    */
   public AccountProof proof(Address address, List<Word> slots) {
     if (!chain.settings().stateRoot()) {
-      throw UNSUPPORTED.because("Proofs need a chain that began with varve.evm.state-root=true.");
+      throw UNSUPPORTED.because(
+          "Proofs need a chain that was created with varve.evm.state-root=true.");
     }
-    ChainStorage rows = chain.rows();
+    ChainStorage rows = chain.storage();
     return StateTrie.prove(path -> rows.get(rows.keys().trieNode(path)), address, slots);
   }
 
   /** Returns this state with overrides, which {@link #storage} and {@link #proof} do not show. */
   public BlockState with(Map<Address, StateOverride> overrides) {
-    StateOverlay pretended = new StateOverlay(state);
-    overrides.forEach((address, override) -> override.applyTo(pretended, address));
-    return new BlockState(chain, pretended, context, checkDeadline);
+    StateOverlay overridden = new StateOverlay(state);
+    overrides.forEach((address, override) -> override.applyTo(overridden, address));
+    return new BlockState(chain, overridden, context, checkDeadline);
   }
 
   /**

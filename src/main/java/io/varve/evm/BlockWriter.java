@@ -38,7 +38,7 @@ final class BlockWriter {
     this.chain = chain;
     this.context = context;
     this.writes = writes;
-    this.keys = chain.rows().keys();
+    this.keys = chain.storage().keys();
   }
 
   /** Adds the next transaction. */
@@ -82,9 +82,9 @@ final class BlockWriter {
    * ChainHead#offsetSeconds}.
    */
   BlockHeader seal(FlatStateLayout layout, StateChanges changes, long offsetSeconds) {
-    Invariant.check(gasUsed <= context.gasLimit(), "a block keeps to its gas limit");
+    Invariant.check(gasUsed <= context.gasLimit(), "the gas of a block is within its limit");
     Map<Word, Data> newCodes = new HashMap<>(changes.codes());
-    newCodes.keySet().removeIf(hash -> chain.rows().get(keys.code(hash)) != null);
+    newCodes.keySet().removeIf(hash -> chain.storage().get(keys.code(hash)) != null);
     layout.write(chain.accounts(), new StateChanges(changes.accounts(), newCodes), writes);
     BlockHeader header =
         header(
@@ -92,7 +92,7 @@ final class BlockWriter {
     byte[] encoded = header.encoded();
     ChainHead head =
         new ChainHead(header.number(), Word.keccak(encoded), header.timestamp(), offsetSeconds);
-    long baseRevision = chain.rows().view().readRevision().value();
+    long baseRevision = chain.storage().view().readRevision().value();
     writes.set(
         keys.block(head.number()),
         Block.encode(header.fork(), encoded, baseRevision, transactions));
@@ -105,7 +105,7 @@ final class BlockWriter {
     return new BlockHeader(
         context.fork(),
         context.number(),
-        chain.tip().hash(),
+        chain.chainHead().hash(),
         context.timestamp(),
         context.coinbase(),
         context.gasLimit(),
@@ -123,7 +123,7 @@ final class BlockWriter {
   private final class TrieNodes implements NodeStore {
     @Override
     public byte @Nullable [] get(byte[] path) {
-      return chain.rows().get(keys.trieNode(path));
+      return chain.storage().get(keys.trieNode(path));
     }
 
     @Override
@@ -138,7 +138,7 @@ final class BlockWriter {
 
     @Override
     public void deletePrefix(byte[] path) {
-      if (chain.rows().hasKeys(keys.trieNode(path))) {
+      if (chain.storage().hasKeys(keys.trieNode(path))) {
         writes.deleteAll(keys.trieNode(path));
       }
     }

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A chain in a store: accepts transactions, makes blocks, and reads them. Thread-safe. Its methods
+ * A chain in a store: accepts transactions, builds blocks, and reads them. Thread-safe. Its methods
  * throw {@link ChainException} if the chain refuses, and {@link StoreException} if the store does.
  */
 public final class Chain implements AutoCloseable {
@@ -46,13 +46,13 @@ public final class Chain implements AutoCloseable {
   /** Transactions accepted since the miner last began. */
   private final AtomicInteger arrivals = new AtomicInteger();
 
-  /** The figures that were last read, for times when the store is closed. */
-  private volatile Figures figures = new Figures(0, Mempool.Size.EMPTY);
+  /** The stats that were last read, for times when the store is closed. */
+  private volatile Stats stats = new Stats(0, Mempool.Size.EMPTY);
 
   /** Whether the last round of the miner failed. Used by its thread alone. */
   private boolean isFailing;
 
-  private record Figures(long head, Mempool.Size mempool) {}
+  private record Stats(long head, Mempool.Size mempool) {}
 
   /**
    * Creates a chain. {@code store} is asked at each use, since the store may be reopened or
@@ -76,12 +76,16 @@ public final class Chain implements AutoCloseable {
    */
   public void start() {
     if (settings.fork().isAtLeast(Fork.CANCUN) && !Bls12381.isAvailable()) {
-      log.warn("The library blst is missing: calls of the precompiles 0x0a to 0x11 are refused.");
+      log.warn(
+          "The native library blst is not available here, so transactions that call the precompiles"
+              + " 0x0a to 0x11 (KZG, BLS12-381) are refused. Other transactions are not affected.");
     }
     try {
-      var _ = read(ChainView::tip);
+      var _ = read(ChainView::chainHead);
     } catch (StoreException e) {
-      log.debug("The chain begins once the store takes writes: {}", e.code());
+      log.debug(
+          "Cannot write the genesis block yet ({}); retrying once the store accepts writes",
+          e.code());
     }
     long periodNanos =
         (minesAtOnce() ? MAINTENANCE_INTERVAL : settings.blocks().interval()).toNanos();
@@ -99,7 +103,7 @@ public final class Chain implements AutoCloseable {
    * already is accepted again, and runs once. Throws REFUSED and LIMIT.
    *
    * @return a wait that ends when the transaction is as durable as any commit; it must end before
-   *     the client is answered
+   *     the response is sent
    */
   public Runnable submit(SignedTransaction signed) {
     Sequencer.Ordered<Boolean> accepted = accept(signed);
@@ -110,7 +114,7 @@ public final class Chain implements AutoCloseable {
       try {
         miner.execute(this::runMiner);
       } catch (RejectedExecutionException closed) {
-        log.debug("The full block waits for the next start");
+        log.debug("The miner has stopped; the pending transactions are mined after the next start");
       }
     }
     return accepted.durable();
@@ -124,7 +128,7 @@ public final class Chain implements AutoCloseable {
             "oversized data: the transaction has %d bytes; the limit is %d.",
             signed.encoded().length(), maxBytes);
       }
-      return sequencer.write(turn -> turn.accept(signed));
+      return sequencer.write(builder -> builder.accept(signed));
     } catch (ChainException e) {
       listener.refused();
       throw e;
@@ -137,21 +141,23 @@ public final class Chain implements AutoCloseable {
     try {
       for (var last = accepted;
           last.result() && waits.size() <= settings.mempool().maxPerAccount(); ) {
-        last = sequencer.write(turn -> turn.mineNextOf(sender));
+        last = sequencer.write(builder -> builder.mineNextOf(sender));
         waits.add(last.durable());
       }
     } catch (StoreException | ChainException e) {
-      log.debug("The miner will run the rest; the first transaction is accepted all the same", e);
+      log.debug(
+          "The transaction is accepted, but its successors could not be mined; the miner retries",
+          e);
     }
     return () -> waits.forEach(Runnable::run);
   }
 
   /** Runs {@code work} on the newest visible state of the chain. */
   public <T extends @Nullable Object> T read(Function<ChainView, T> work) {
-    return sequencer.read(chain -> chain.exists() ? work.apply(chain) : beginAndRead(work));
+    return sequencer.read(chain -> chain.exists() ? work.apply(chain) : writeGenesisAndRead(work));
   }
 
-  private <T extends @Nullable Object> T beginAndRead(Function<ChainView, T> work) {
+  private <T extends @Nullable Object> T writeGenesisAndRead(Function<ChainView, T> work) {
     sequencer.write(_ -> true).await();
     return read(work);
   }
@@ -166,29 +172,32 @@ public final class Chain implements AutoCloseable {
 
   /** Returns the number of the newest block. Never throws. */
   public long headNumber() {
-    return figures().head();
+    return stats().head();
   }
 
   /** Returns the number of waiting transactions. Never throws. */
   public int mempoolCount() {
-    return figures().mempool().count();
+    return stats().mempool().count();
   }
 
   /** Returns the encoded bytes of the waiting transactions. Never throws. */
   public long mempoolBytes() {
-    return figures().mempool().bytes();
+    return stats().mempool().bytes();
   }
 
-  private Figures figures() {
+  private Stats stats() {
     try {
-      figures =
+      stats =
           sequencer.read(
               chain ->
-                  new Figures(Math.max(0, chain.tip().number()), Mempool.Size.read(chain.rows())));
+                  new Stats(
+                      Math.max(0, chain.chainHead().number()), Mempool.Size.read(chain.storage())));
     } catch (RuntimeException e) {
-      log.debug("The figures of the chain cannot be read now", e);
+      log.debug(
+          "Cannot read the block number and the mempool size; the gauges keep their last values",
+          e);
     }
-    return figures;
+    return stats;
   }
 
   private void runMiner() {
@@ -203,13 +212,17 @@ public final class Chain implements AutoCloseable {
       isFailing = false;
     } catch (RuntimeException | Error e) {
       if (!isFailing) {
-        log.warn("The chain could not make a block, and will try again", e);
+        log.warn(
+            "Cannot build a block of chain {}; the miner keeps retrying, and pending transactions"
+                + " stay in the mempool",
+            settings.name(),
+            e);
       }
       isFailing = true;
     }
   }
 
-  /** Drops expired transactions, and makes blocks of the others until one is not full. */
+  /** Drops expired transactions, and builds blocks of the others until one is not full. */
   void mine() {
     sequencer.write(BlockBuilder::expire).await();
     int limit = minesAtOnce() ? 1 : settings.blocks().maxTransactions();

@@ -60,7 +60,7 @@ record ChainHead(long number, Word hash, long timestamp, long offsetSeconds) {
   private static <T> void requireEqual(String setting, T stored, T wanted) {
     if (!stored.equals(wanted)) {
       throw UNSUPPORTED.because(
-          "The stored chain has varve.evm.%s=%s, not %s. Set that value, or begin a new chain with"
+          "The stored chain has varve.evm.%s=%s, not %s. Set that value, or create a new chain with"
               + " another varve.evm.chain.",
           setting, stored, wanted);
     }

@@ -46,6 +46,8 @@ record ChainStorage(ChainKeys keys, ReadView view) {
 
   /** Returns a row that another row refers to. Throws if it is missing, as after a direct write. */
   static <T> T required(@Nullable T row) {
-    return Objects.requireNonNull(row, "A key of the chain is missing.");
+    return Objects.requireNonNull(
+        row,
+        "A key of the chain is missing: its keys were changed by direct writes, or are corrupt.");
   }
 }

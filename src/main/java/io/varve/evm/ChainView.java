@@ -46,7 +46,7 @@ public final class ChainView {
   private final InstantSource clock;
   private final StoreTransactionManager transactions;
   private final ChainKeys keys;
-  private final ChainStorage rows;
+  private final ChainStorage storage;
   private final ChainHead head;
 
   ChainView(
@@ -60,10 +60,10 @@ public final class ChainView {
     this.clock = clock;
     this.transactions = transactions;
     this.keys = layout.keys();
-    this.rows = new ChainStorage(keys, view);
+    this.storage = new ChainStorage(keys, view);
     this.head =
         Objects.requireNonNullElse(
-            rows.get(keys.head(), item -> ChainHead.decode(item, settings)), ChainHead.NONE);
+            storage.get(keys.head(), item -> ChainHead.decode(item, settings)), ChainHead.NONE);
   }
 
   /** Returns the newest block. */
@@ -73,13 +73,13 @@ public final class ChainView {
 
   /** Returns the block with this number, or null. */
   public @Nullable Block block(long number) {
-    Entry row = rows.view().get(keys.block(number));
+    Entry row = storage.view().get(keys.block(number));
     return row == null ? null : Block.decode(row);
   }
 
   /** Returns the block with this hash, or null. */
   public @Nullable Block block(Word hash) {
-    Long number = rows.get(keys.blockNumber(hash), Rlp::asLong);
+    Long number = storage.get(keys.blockNumber(hash), Rlp::asLong);
     return number == null ? null : block(number);
   }
 
@@ -103,24 +103,24 @@ public final class ChainView {
   }
 
   private Receipt receiptAt(long position) {
-    return ChainStorage.required(rows.get(keys.receipt(position), Receipt::decode));
+    return ChainStorage.required(storage.get(keys.receipt(position), Receipt::decode));
   }
 
   /** Returns a transaction that waits in the mempool, or null. */
   public @Nullable SignedTransaction pending(Word hash) {
-    return locate(hash, keys.mempool(), item -> Mempool.Waiting.decode(item).signed());
+    return locate(hash, keys.mempool(), item -> Mempool.PendingTransaction.decode(item).signed());
   }
 
   private <T> @Nullable T locate(Word transaction, Key among, Function<Rlp, T> decoder) {
-    byte[] location = rows.get(keys.location(transaction));
+    byte[] location = storage.get(keys.location(transaction));
     Key key = location == null ? null : keys.resolve(location);
-    return key != null && key.startsWith(among) ? rows.get(key, decoder) : null;
+    return key != null && key.startsWith(among) ? storage.get(key, decoder) : null;
   }
 
   /** Returns the lowest nonce of an account that is neither in a block nor in the mempool. */
   public long pendingNonce(Address sender) {
     long nonce = account(sender).nonce();
-    while (rows.get(keys.waiting(sender, nonce)) != null) {
+    while (storage.get(keys.waiting(sender, nonce)) != null) {
       nonce++;
     }
     return nonce;
@@ -132,7 +132,7 @@ public final class ChainView {
     LogSearch search =
         new LogSearch(new LogFilter(filter.fromBlock(), last, filter.addresses(), filter.topics()));
     if (filter.fromBlock() <= last) {
-      new LogIndex(keys).search(rows, search.filter, deadline(), search::examine);
+      new LogIndex(keys).search(storage, search.filter, deadline(), search::examine);
     }
     return search.found;
   }
@@ -351,12 +351,12 @@ public final class ChainView {
     return !head.equals(ChainHead.NONE);
   }
 
-  ChainHead tip() {
+  ChainHead chainHead() {
     return head;
   }
 
-  ChainStorage rows() {
-    return rows;
+  ChainStorage storage() {
+    return storage;
   }
 
   ChainSettings settings() {
@@ -364,7 +364,7 @@ public final class ChainView {
   }
 
   WorldState accounts() {
-    return layout.state(rows.view());
+    return layout.state(storage.view());
   }
 
   Account account(Address address) {

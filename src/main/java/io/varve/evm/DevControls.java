@@ -50,17 +50,18 @@ public final class DevControls {
   }
 
   /**
-   * Makes a block, even an empty one, at {@code timestamp} in seconds or else now. Throws REFUSED
+   * Builds a block, even an empty one, at {@code timestamp} in seconds or else now. Throws REFUSED
    * for a time before the head.
    */
   public void mine(@Nullable Long timestamp) {
-    new MiningRequest(blockSize, true, turn -> setTime(turn, timestamp)).mine(sequencer);
+    new MiningRequest(blockSize, true, builder -> setTime(builder, timestamp)).mine(sequencer);
   }
 
-  private static void setTime(BlockBuilder turn, @Nullable Long timestamp) {
+  private static void setTime(BlockBuilder builder, @Nullable Long timestamp) {
     if (timestamp != null) {
-      requireBetween("timestamp", timestamp, turn.chain().tip().timestamp(), MAX_TIMESTAMP);
-      turn.setTime(timestamp, timestamp - turn.chain().clockSeconds());
+      requireBetween(
+          "timestamp", timestamp, builder.chain().chainHead().timestamp(), MAX_TIMESTAMP);
+      builder.setTime(timestamp, timestamp - builder.chain().clockSeconds());
     }
   }
 
@@ -71,11 +72,11 @@ public final class DevControls {
   public long increaseTime(long seconds) {
     return sequencer
         .write(
-            turn -> {
-              long now = turn.chain().now();
+            builder -> {
+              long now = builder.chain().now();
               requireBetween("number of seconds", seconds, 0, MAX_TIMESTAMP - now);
-              long offsetSeconds = turn.chain().tip().offsetSeconds() + seconds;
-              turn.setTime(now + seconds, offsetSeconds);
+              long offsetSeconds = builder.chain().chainHead().offsetSeconds() + seconds;
+              builder.setTime(now + seconds, offsetSeconds);
               return offsetSeconds;
             })
         .await();
@@ -91,7 +92,10 @@ public final class DevControls {
   public synchronized long snapshot() {
     Mark mark =
         sequencer
-            .write(turn -> new Mark(turn.update().view().readRevision(), turn.chain().tip().hash()))
+            .write(
+                builder ->
+                    new Mark(
+                        builder.update().view().readRevision(), builder.chain().chainHead().hash()))
             .await();
     snapshots.put(++lastId, mark);
     if (snapshots.size() > MAX_SNAPSHOTS) {
@@ -110,15 +114,16 @@ public final class DevControls {
     if (mark == null) {
       return false;
     }
-    sequencer.write(turn -> returnTo(mark, turn)).await();
+    sequencer.write(builder -> returnTo(mark, builder)).await();
     snapshots.tailMap(id).clear();
     return true;
   }
 
-  private static long returnTo(Mark mark, BlockBuilder turn) {
+  private static long returnTo(Mark mark, BlockBuilder builder) {
     try {
-      return turn.chain()
-          .at(mark.revision().value(), mark.head(), past -> restore(past.rows(), turn));
+      return builder
+          .chain()
+          .at(mark.revision().value(), mark.head(), past -> restore(past.storage(), builder));
     } catch (ChainException e) {
       if (e.kind() != MISSING_STATE) {
         throw e;
@@ -130,14 +135,14 @@ public final class DevControls {
   }
 
   /** Writes the past value of each key that has changed since, and returns their bytes. */
-  private static long restore(ChainStorage past, BlockBuilder turn) {
+  private static long restore(ChainStorage past, BlockBuilder builder) {
     long bytes = 0;
     for (KeyRange rest = past.keys().all(); rest != null; ) {
-      ChangePage page = turn.update().changes(rest, past.view().readRevision(), PAGE);
+      ChangePage page = builder.update().changes(rest, past.view().readRevision(), PAGE);
       for (Change change : page.changes()) {
         byte[] value = past.get(change.key());
         if (value != null || change.value() != null) {
-          turn.writes().set(change.key(), value);
+          builder.writes().set(change.key(), value);
           bytes += KEY_OVERHEAD_BYTES + change.key().length() + (value == null ? 0 : value.length);
         }
         if (bytes > MAX_REVERT_BYTES) {

@@ -42,7 +42,7 @@ final class Mempool {
 
   private final ChainKeys keys;
   private final ChainSettings.Pool bounds;
-  private final Map<Address, NavigableMap<Long, Waiting>> bySender = new HashMap<>();
+  private final Map<Address, NavigableMap<Long, PendingTransaction>> bySender = new HashMap<>();
   private Size size = Size.EMPTY;
 
   /**
@@ -50,7 +50,7 @@ final class Mempool {
    *
    * @param sequence its place in the order of arrival
    */
-  record Waiting(SignedTransaction signed, long arrivalMs, long sequence) {
+  record PendingTransaction(SignedTransaction signed, long arrivalMs, long sequence) {
     long nonce() {
       return signed.transaction().nonce();
     }
@@ -63,9 +63,9 @@ final class Mempool {
           Rlp.number(sequence));
     }
 
-    static Waiting decode(Rlp item) {
+    static PendingTransaction decode(Rlp item) {
       Iterator<Rlp> fields = item.items().iterator();
-      return new Waiting(
+      return new PendingTransaction(
           SignedTransaction.decode(fields.next().asBytes(), fields.next().asAddress()),
           fields.next().asLong(),
           fields.next().asLong());
@@ -116,9 +116,9 @@ final class Mempool {
   void refresh(ChainStorage rows) {
     Size stored = Size.read(rows);
     if (!stored.equals(size)) {
-      List<Waiting> all =
+      List<PendingTransaction> all =
           rows.first(KeyRange.prefix(keys.mempool()), Integer.MAX_VALUE).stream()
-              .map(row -> Waiting.decode(Rlp.decode(row.value().array())))
+              .map(row -> PendingTransaction.decode(Rlp.decode(row.value().array())))
               .toList();
       bySender.clear();
       all.forEach(this::index);
@@ -139,15 +139,16 @@ final class Mempool {
               + " may wait.",
           account.nonce(), bounds.maxPerAccount());
     }
-    Collection<Waiting> earlier = of(signed.sender()).subMap(account.nonce(), nonce).values();
+    Collection<PendingTransaction> earlier =
+        of(signed.sender()).subMap(account.nonce(), nonce).values();
     requireFunds(signed, earlier, account);
-    Waiting replaced = find(signed.sender(), nonce);
-    requireRoom(signed, replaced, earlier.size() < distance);
+    PendingTransaction replaced = find(signed.sender(), nonce);
+    requireCapacity(signed, replaced, earlier.size() < distance);
     if (replaced != null) {
       requireHigherFees(signed.transaction(), replaced.signed().transaction());
       remove(replaced.signed(), writes);
     }
-    Waiting waiting = new Waiting(signed, nowMs, size.changes());
+    PendingTransaction waiting = new PendingTransaction(signed, nowMs, size.changes());
     resize(1, signed, writes);
     index(waiting);
     Key key = keys.waiting(signed.sender(), nonce);
@@ -156,9 +157,9 @@ final class Mempool {
   }
 
   private static void requireFunds(
-      SignedTransaction signed, Collection<Waiting> earlier, Account account) {
+      SignedTransaction signed, Collection<PendingTransaction> earlier, Account account) {
     BigInteger cost = signed.transaction().maxCost();
-    for (Waiting waiting : earlier) {
+    for (PendingTransaction waiting : earlier) {
       cost = cost.add(waiting.signed().transaction().maxCost());
     }
     if (cost.compareTo(account.balance()) > 0) {
@@ -169,8 +170,8 @@ final class Mempool {
     }
   }
 
-  private void requireRoom(
-      SignedTransaction signed, @Nullable Waiting replaced, boolean isBehindGap) {
+  private void requireCapacity(
+      SignedTransaction signed, @Nullable PendingTransaction replaced, boolean isBehindGap) {
     int share = isBehindGap ? 2 : 1;
     int moreBytes =
         signed.encoded().length() - (replaced == null ? 0 : replaced.signed().encoded().length());
@@ -207,7 +208,7 @@ final class Mempool {
   void remove(SignedTransaction signed, ChainWriteBatch writes) {
     long nonce = signed.transaction().nonce();
     resize(-1, signed, writes);
-    NavigableMap<Long, Waiting> ofSender = of(signed.sender());
+    NavigableMap<Long, PendingTransaction> ofSender = of(signed.sender());
     ofSender.remove(nonce);
     if (ofSender.isEmpty()) {
       bySender.remove(signed.sender());
@@ -222,22 +223,22 @@ final class Mempool {
    */
   List<SignedTransaction> runnable(ChainView chain, int limit) {
     BigInteger baseFee = chain.settings().blocks().baseFee();
-    Comparator<Waiting> byPrice =
+    Comparator<PendingTransaction> byPrice =
         Comparator.comparing(waiting -> waiting.signed().transaction().gasPrice(baseFee));
-    PriorityQueue<Waiting> firsts =
-        new PriorityQueue<>(byPrice.reversed().thenComparingLong(Waiting::sequence));
+    PriorityQueue<PendingTransaction> firsts =
+        new PriorityQueue<>(byPrice.reversed().thenComparingLong(PendingTransaction::sequence));
     bySender.keySet().forEach(sender -> offer(firsts, sender, chain.account(sender).nonce()));
     List<SignedTransaction> chosen = new ArrayList<>();
     while (chosen.size() < limit && !firsts.isEmpty()) {
-      Waiting next = firsts.remove();
+      PendingTransaction next = firsts.remove();
       chosen.add(next.signed());
       offer(firsts, next.signed().sender(), next.nonce() + 1);
     }
     return chosen;
   }
 
-  private void offer(Collection<Waiting> firsts, Address sender, long nonce) {
-    Waiting waiting = find(sender, nonce);
+  private void offer(Collection<PendingTransaction> firsts, Address sender, long nonce) {
+    PendingTransaction waiting = find(sender, nonce);
     if (waiting != null) {
       firsts.add(waiting);
     }
@@ -249,7 +250,7 @@ final class Mempool {
     bySender.forEach(
         (sender, ofSender) -> {
           long next = chain.account(sender).nonce();
-          for (Waiting waiting : ofSender.values()) {
+          for (PendingTransaction waiting : ofSender.values()) {
             if (waiting.nonce() == next) {
               next++;
             } else if (waiting.nonce() < next
@@ -261,15 +262,15 @@ final class Mempool {
     return expired;
   }
 
-  @Nullable Waiting find(Address sender, long nonce) {
+  @Nullable PendingTransaction find(Address sender, long nonce) {
     return of(sender).get(nonce);
   }
 
-  private NavigableMap<Long, Waiting> of(Address sender) {
+  private NavigableMap<Long, PendingTransaction> of(Address sender) {
     return bySender.getOrDefault(sender, Collections.emptyNavigableMap());
   }
 
-  private void index(Waiting waiting) {
+  private void index(PendingTransaction waiting) {
     bySender
         .computeIfAbsent(waiting.signed().sender(), _ -> new TreeMap<>())
         .put(waiting.nonce(), waiting);

@@ -14,7 +14,9 @@ import java.util.function.Consumer;
  * @param prepare runs at the start of each attempt
  */
 record MiningRequest(int limit, boolean evenIfEmpty, Consumer<BlockBuilder> prepare) {
-  /** Makes the block, waits until it is durable, and returns whether more transactions may wait. */
+  /**
+   * Builds the block, waits until it is durable, and returns whether more transactions may wait.
+   */
   boolean mine(Sequencer sequencer) {
     int size = limit;
     while (true) {
@@ -40,11 +42,11 @@ record MiningRequest(int limit, boolean evenIfEmpty, Consumer<BlockBuilder> prep
   private boolean attempt(Sequencer sequencer, int size, List<SignedTransaction> tried) {
     return sequencer
         .write(
-            turn -> {
-              prepare.accept(turn);
-              boolean isFull = turn.mineWaiting(size, evenIfEmpty);
+            builder -> {
+              prepare.accept(builder);
+              boolean isFull = builder.minePending(size, evenIfEmpty);
               tried.clear();
-              tried.addAll(turn.chosen());
+              tried.addAll(builder.chosen());
               return isFull;
             })
         .await();
@@ -52,6 +54,6 @@ record MiningRequest(int limit, boolean evenIfEmpty, Consumer<BlockBuilder> prep
 
   /** Drops a transaction that would be the first of every later block too, and stop the chain. */
   private static boolean drop(Sequencer sequencer, SignedTransaction oversized) {
-    return sequencer.write(turn -> turn.dropOversized(oversized)).await();
+    return sequencer.write(builder -> builder.dropOversized(oversized)).await();
   }
 }

@@ -14,15 +14,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the writers of a chain one turn after the other, each with one commit. Thread-safe. */
+/** Serializes the writers of a chain; each of them makes one commit. Thread-safe. */
 final class Sequencer implements AutoCloseable {
   /*
-   * A turn reads the store with all ordered commits, and orders its own before it unlocks. The wait
-   * for the sync comes after that, so many blocks share one sync. Nothing that a turn has seen, not
+   * A writer reads the store with all ordered commits, and orders its own before it unlocks. The wait
+   * for the sync comes after that, so many blocks share one sync. Nothing that a writer has seen, not
    * even a refusal, reaches a client before that wait has ended.
    *
    * The lock only saves work. The store refuses the commit if any key of the chain has changed, and
-   * no turn trusts what an earlier one left in the heap. So a failed commit, a reopened store, a
+   * no writer trusts what an earlier one left in the heap. So a failed commit, a reopened store, a
    * restore and a new leader need no code here.
    */
 
@@ -42,7 +42,7 @@ final class Sequencer implements AutoCloseable {
   @GuardedBy("lock")
   private final Mempool mempool;
 
-  /** The result of a turn whose commit is ordered, but perhaps not durable yet. */
+  /** The result of a write whose commit is ordered, but perhaps not durable yet. */
   record Ordered<T>(T result, Runnable durable) {
     T await() {
       durable.run();
@@ -73,8 +73,8 @@ final class Sequencer implements AutoCloseable {
   }
 
   /**
-   * Runs {@code work} in a turn, again after a conflict. Writes the first block before, if it is
-   * missing.
+   * Runs {@code work} under the lock, again after a conflict. Writes the first block before, if it
+   * is missing.
    */
   <T> Ordered<T> write(Function<BlockBuilder, T> work) {
     for (int attempt = 1; ; attempt++) {
@@ -95,23 +95,23 @@ final class Sequencer implements AutoCloseable {
     }
   }
 
-  /** Takes a turn, and returns what is left to do without the lock. */
+  /** Runs {@code work} once, and returns what is left to do without the lock. */
   @GuardedBy("lock")
   private <T> Supplier<Ordered<T>> attempt(Function<BlockBuilder, T> work) {
     StoreTransactionManager transactions = store.get();
     try (OwnedRangeTransaction update =
         transactions.beginOwned(OwnedRange.CHAIN, layout.keys().all())) {
       ChainView chain = new ChainView(settings, layout, clock, transactions, update.view());
-      BlockBuilder turn =
+      BlockBuilder builder =
           new BlockBuilder(update, chain, mempool, layout, executor, clock.millis());
       if (!chain.exists()) {
-        turn.writeGenesis();
-        turn.commit(listener).run();
+        builder.writeGenesis();
+        builder.commit(listener).run();
         return attempt(work);
       }
-      mempool.refresh(chain.rows());
+      mempool.refresh(chain.storage());
       try {
-        Ordered<T> ordered = new Ordered<>(work.apply(turn), turn.commit(listener));
+        Ordered<T> ordered = new Ordered<>(work.apply(builder), builder.commit(listener));
         return () -> ordered;
       } catch (ChainException refusal) {
         Runnable visible = update.commit(WriteSet.NONE, LABEL);

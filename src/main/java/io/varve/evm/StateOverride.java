@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a simulated call pretends about an account. A null field stays as it is.
+ * The overrides of an account for a simulated call. A null field stays as it is.
  *
  * @param replacesStorage whether all slots other than {@code slots} are zero
  */
@@ -25,9 +25,9 @@ public record StateOverride(
     Account before = state.accountOrEmpty(address);
     Word codeHash = before.codeHash();
     if (code != null) {
-      Code pretended = Code.of(code.array());
-      state.add(pretended);
-      codeHash = pretended.hash();
+      Code overridden = Code.of(code.array());
+      state.add(overridden);
+      codeHash = overridden.hash();
     }
     Account after =
         new Account(

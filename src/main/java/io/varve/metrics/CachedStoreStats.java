@@ -29,7 +29,7 @@ public final class CachedStoreStats {
   }
 
   /** Estimates the number of keys. Reads a few thousand rows. */
-  public void readKeys() {
+  public void refreshKeys() {
     try {
       StoreSession now = sessions.current();
       keys = now.store().estimateFlushedKeys() + now.store().status().unflushed().keys();
@@ -38,7 +38,7 @@ public final class CachedStoreStats {
     }
   }
 
-  public void readCheckpoints() {
+  public void refreshCheckpoints() {
     List<Checkpoint> found = checkpoints.list();
     checkpointCount = found.size();
     newest =

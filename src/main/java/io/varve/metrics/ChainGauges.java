@@ -21,7 +21,7 @@ public final class ChainGauges implements MeterBinder {
   }
 
   /** Refreshes the gauges. Never throws. */
-  public void read() {
+  public void refresh() {
     head = (double) chain.headNumber();
     mempoolCount = chain.mempoolCount();
     mempoolBytes = chain.mempoolBytes();

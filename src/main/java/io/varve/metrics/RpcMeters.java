@@ -63,7 +63,7 @@ public final class RpcMeters implements RpcListener {
   }
 
   @Override
-  public void answered(String method, int errorCode, long nanos) {
+  public void completed(String method, int errorCode, long nanos) {
     Meters ofKind = Objects.requireNonNull(meters.get(kind(method)));
     ofKind.duration().record(nanos, TimeUnit.NANOSECONDS);
     Objects.requireNonNull(ofKind.calls().get(outcome(errorCode))).increment();

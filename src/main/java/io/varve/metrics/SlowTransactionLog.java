@@ -41,7 +41,7 @@ public final class SlowTransactionLog {
   }
 
   /** Counts and logs a transaction that is over, if it was slow. */
-  void note(TransactionEnd end) {
+  void logIfSlow(TransactionEnd end) {
     if (end.nanos() < thresholdNanos) {
       return;
     }

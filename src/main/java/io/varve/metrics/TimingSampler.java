@@ -19,7 +19,7 @@ final class TimingSampler {
   private volatile int mask;
 
   /** Whether the next transaction is timed. */
-  boolean isNext() {
+  boolean shouldSample() {
     int now = mask;
     return now == 0 || (ThreadLocalRandom.current().nextInt() & now) == 0;
   }
@@ -34,7 +34,7 @@ final class TimingSampler {
   }
 
   /** Returns n where one in n transactions is timed. */
-  int parts() {
+  int sampleInterval() {
     return mask + 1;
   }
 }

@@ -95,7 +95,7 @@ public final class TransactionMeters implements TransactionListener {
   @Override
   public boolean begun() {
     begun.increment();
-    return sampler.isNext();
+    return sampler.shouldSample();
   }
 
   @Override
@@ -110,7 +110,7 @@ public final class TransactionMeters implements TransactionListener {
       operations.record(end.operations());
       record(end.phases());
     }
-    slow.note(end);
+    slow.logIfSlow(end);
   }
 
   private static <E extends Enum<E>> void count(Map<E, LongAdder> adders, E which) {

@@ -126,9 +126,8 @@ final class CommandsIT {
           checkpoint rm nothing                | 1 | ''
           checkpoint rm                        | 2 | ''
           verify nothing                       | 1 | ''
-          sync                                 | 0 | ''
+          mirrors                              | 0 | ''
           mirrors pause nothing                | 1 | ''
-          sync pause nothing                   | 1 | ''
           top --times 1                        | 0 | *
           status --output json                 | 0 | *
           check nothing                        | 2 | ''
@@ -146,6 +145,15 @@ final class CommandsIT {
       assertThat(ended.out().replace('\n', ';').replace('\t', '_')).isEqualTo(printed);
     }
     assertThat(ended.err().isEmpty()).as(ended.err()).isEqualTo(code == 0 || printed.equals("*"));
+  }
+
+  @Test
+  void sync_isMirrors_withAWarning() {
+    Ended ended = shell.run("sync", "ls", "--output", "json");
+    assertThat(ended.code()).as(ended.err()).isZero();
+    assertThat(ended.out()).isEqualTo(shell.run("mirrors", "ls", "--output", "json").out());
+    assertThat(ended.err()).contains("deprecated", "varve mirrors");
+    assertThat(shell.run("--help").out()).contains("  mirrors ").doesNotContain("  sync ");
   }
 
   @Test

@@ -51,7 +51,7 @@ final class NewTokenCommandTest {
 
   /** The settings that it prints, as the service reads them. */
   private SecurityProperties settings() throws IOException {
-    String yaml = printed().replaceAll("(?s)^.*?(?=varve:\n)|\nTo exchange .*$", "");
+    String yaml = printed().replaceAll("(?s)^.*?(?=varve:\n)|\nTo rotate .*$", "");
     MutablePropertySources sources = new MutablePropertySources();
     new YamlPropertySourceLoader()
         .load("printed", new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)))
@@ -94,7 +94,7 @@ final class NewTokenCommandTest {
   void rotation_isExplained() throws Exception {
     assertThat(run("billing")).isZero();
     assertThat(printed())
-        .contains("To exchange a token", "sha256: [<old hash>, " + sha256(token()) + "]");
+        .contains("To rotate a token", "sha256: [<old hash>, " + sha256(token()) + "]");
   }
 
   @ParameterizedTest

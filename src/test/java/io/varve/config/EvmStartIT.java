@@ -82,7 +82,7 @@ final class EvmStartIT {
     String send = "{'from':'%s','gas':'0x100000',%s".formatted(TestRpc.ALICE, pairing);
     try (var server =
         ServerProcess.start(temp, "bare", List.of("-Dio.varve.native.dir=" + temp), DEV)) {
-      assertThat(server.log()).contains("blst is missing");
+      assertThat(server.log()).contains("blst is not available");
       TestRpc rpc = TestRpc.at(server.port(), "/v1/evm/dev");
       for (String method :
           List.of("eth_call", "eth_estimateGas", "debug_traceCall", "eth_sendTransaction")) {

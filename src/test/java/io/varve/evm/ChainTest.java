@@ -394,7 +394,7 @@ final class ChainTest {
   void start_leavesOtherKeysAlone() {
     write(view -> view.put(Key.of("evm/dev/mine"), Value.of("1")));
 
-    assertThatThrownBy(chain::start).hasMessageContaining("they are no chain");
+    assertThatThrownBy(chain::start).hasMessageContaining("do not belong to a chain");
     assertThat(rows()).hasSize(1);
   }
 

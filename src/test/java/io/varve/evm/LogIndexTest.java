@@ -91,8 +91,8 @@ final class LogIndexTest {
             .read(
                 view -> {
                   List<Long> positions = new ArrayList<>();
-                  new LogIndex(view.rows().keys())
-                      .search(view.rows(), rare, steps::incrementAndGet, positions::add);
+                  new LogIndex(view.storage().keys())
+                      .search(view.storage(), rare, steps::incrementAndGet, positions::add);
                   return positions;
                 });
 

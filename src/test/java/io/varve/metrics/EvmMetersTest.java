@@ -45,7 +45,7 @@ final class EvmMetersTest {
       test.send(0, TestChain.account(1), 1, "0x");
       assertThat(gauge("varve.evm.block.number")).isNaN();
 
-      readings.read();
+      readings.refresh();
 
       assertThat(gauge("varve.evm.block.number")).isEqualTo(2);
       assertThat(gauge("varve.evm.mempool.transactions")).isEqualTo(1);
@@ -65,8 +65,8 @@ final class EvmMetersTest {
     "net_version, 0, other, ok",
     "unknown, -32601, unknown, refused"
   })
-  void answered_countsByKindAndOutcome(String method, int code, String kind, String outcome) {
-    new RpcMeters(registry).answered(method, code, 1);
+  void completed_countsByKindAndOutcome(String method, int code, String kind, String outcome) {
+    new RpcMeters(registry).completed(method, code, 1);
 
     assertThat(count("varve.evm.rpc.calls", "kind", kind, "outcome", outcome)).isEqualTo(1);
     assertThat(registry.get("varve.evm.rpc.duration").tag("kind", kind).timer().count()).isOne();

@@ -23,14 +23,15 @@ final class SlowTransactionLogTest {
 
   @Test
   void quickOne_isNotLogged(CapturedOutput output) {
-    slow.note(SlowTransactions.end(TransactionOutcome.COMMITTED, Duration.ofMillis(99), Map.of()));
+    slow.logIfSlow(
+        SlowTransactions.end(TransactionOutcome.COMMITTED, Duration.ofMillis(99), Map.of()));
     assertThat(slow.count()).isZero();
     assertThat(output).doesNotContain("Slow transaction");
   }
 
   @Test
   void slowOne_isLoggedWithItsPhases(CapturedOutput output) {
-    slow.note(
+    slow.logIfSlow(
         SlowTransactions.end(
             TransactionOutcome.COMMITTED,
             Duration.ofMillis(250),
@@ -52,17 +53,19 @@ final class SlowTransactionLogTest {
             TransactionOutcome.COMMITTED,
             Duration.ofSeconds(1),
             Map.of());
-    slow.note(end);
+    slow.logIfSlow(end);
     assertThat(output).contains("Slow transaction 0a1b \"a?ERROR forged??[31m?\": COMMITTED");
   }
 
   @Test
   void flood_isCountedAndNotLogged(CapturedOutput output) {
     for (int i = 0; i < SlowTransactionLog.MAX_PER_SECOND + 5; i++) {
-      slow.note(SlowTransactions.end(TransactionOutcome.ABORTED, Duration.ofSeconds(1), Map.of()));
+      slow.logIfSlow(
+          SlowTransactions.end(TransactionOutcome.ABORTED, Duration.ofSeconds(1), Map.of()));
     }
     nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-    slow.note(SlowTransactions.end(TransactionOutcome.ABORTED, Duration.ofSeconds(1), Map.of()));
+    slow.logIfSlow(
+        SlowTransactions.end(TransactionOutcome.ABORTED, Duration.ofSeconds(1), Map.of()));
     assertThat(output.getAll().lines().filter(line -> line.contains("Slow transaction")))
         .hasSize(SlowTransactionLog.MAX_PER_SECOND + 1);
     assertThat(output).contains("5 more were slow and are not logged.");
@@ -72,7 +75,7 @@ final class SlowTransactionLogTest {
   @Test
   void thresholdOfZero_logsNothing(CapturedOutput output) {
     SlowTransactionLog off = new SlowTransactionLog(Duration.ZERO, nanos::get);
-    off.note(SlowTransactions.end(TransactionOutcome.ABORTED, Duration.ofDays(1), Map.of()));
+    off.logIfSlow(SlowTransactions.end(TransactionOutcome.ABORTED, Duration.ofDays(1), Map.of()));
     assertThat(off.count()).isZero();
     assertThat(output).doesNotContain("Slow transaction");
   }

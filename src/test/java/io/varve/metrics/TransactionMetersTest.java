@@ -201,7 +201,7 @@ final class TransactionMetersTest {
     }
     takes(Duration.ofSeconds(1));
     recent.tick();
-    assertThat(meters.sampler().parts()).isEqualTo(8);
+    assertThat(meters.sampler().sampleInterval()).isEqualTo(8);
     for (int i = 0; i < 8_000; i++) {
       manager.begin(TransactionOptions.DEFAULTS).close();
     }
@@ -209,7 +209,7 @@ final class TransactionMetersTest {
     assertThat(exported("varve_txn_duration_seconds_count")).isBetween(30_700.0, 31_300.0);
     takes(Duration.ofSeconds(2));
     recent.tick();
-    assertThat(meters.sampler().parts()).isEqualTo(1);
+    assertThat(meters.sampler().sampleInterval()).isEqualTo(1);
   }
 
   @Test

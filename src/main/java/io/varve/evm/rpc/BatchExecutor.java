@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the calls of one request in their order. Used by one thread at a time. */
 final class BatchExecutor {
   /*
-   * Neighbors with the same kind of work run in one step, so that a batch pays for few hand-overs
+   * Consecutive calls with the same kind of work run in one step, so that a batch pays for few hand-overs
    * to a pool. A step ends after a time slice, so that requests take turns there.
    *
    * Consecutive transactions are all submitted before the first is awaited, so they share syncs.
@@ -33,7 +33,7 @@ final class BatchExecutor {
 
   private final List<RpcCall> calls;
   private final RpcHost host;
-  private final Semaphore devTurn;
+  private final Semaphore devPermit;
   private final RpcListener listener;
   private final LongSupplier nanoTime;
   private final Duration timeout;
@@ -41,7 +41,7 @@ final class BatchExecutor {
   private final RpcResponseWriter json;
 
   /** One for each call that has run. That of a transaction is provisional until it is confirmed. */
-  private final List<byte[]> answers = new ArrayList<>();
+  private final List<byte[]> responses = new ArrayList<>();
 
   private final List<Unconfirmed> unconfirmed = new ArrayList<>();
 
@@ -49,14 +49,16 @@ final class BatchExecutor {
   private record Unconfirmed(int index, RpcMethod.Submitted transaction, long beganNanos) {}
 
   /**
-   * The parts that all requests share. {@code devTurn} has one permit, for {@link MethodKind#DEV}.
+   * The parts that all requests share. {@code devPermit} has one permit, for {@link
+   * MethodKind#DEV}.
    */
-  record Shared(RpcLimits limits, Semaphore devTurn, LongSupplier nanoTime, RpcListener listener) {}
+  record Shared(
+      RpcLimits limits, Semaphore devPermit, LongSupplier nanoTime, RpcListener listener) {}
 
   BatchExecutor(List<RpcCall> calls, RpcHost host, Shared shared) {
     this.calls = calls;
     this.host = host;
-    this.devTurn = shared.devTurn();
+    this.devPermit = shared.devPermit();
     this.listener = shared.listener();
     this.nanoTime = shared.nanoTime();
     this.timeout = shared.limits().timeout();
@@ -64,16 +66,16 @@ final class BatchExecutor {
     this.json = new RpcResponseWriter(host, shared.limits().maxAnswerBytes());
   }
 
-  /** Returns the answers, without those to notifications. Throws only if no call has run. */
+  /** Returns the responses, without those to notifications. Throws only if no call has run. */
   List<byte[]> run() {
     try {
-      while (answers.size() < calls.size()) {
-        runNeighbors();
+      while (responses.size() < calls.size()) {
+        runConsecutiveOfSameKind();
       }
     } catch (RpcException e) {
       refuseRest(e);
     } catch (StoreException e) {
-      if (answers.isEmpty()) {
+      if (responses.isEmpty()) {
         throw e;
       }
       refuseRest(RpcException.of(e, false));
@@ -81,16 +83,16 @@ final class BatchExecutor {
     List<byte[]> wanted = new ArrayList<>(calls.size());
     for (int i = 0; i < calls.size(); i++) {
       if (!calls.get(i).id().isMissingNode()) {
-        wanted.add(answers.get(i));
+        wanted.add(responses.get(i));
       }
     }
     return wanted;
   }
 
-  private void runNeighbors() {
+  private void runConsecutiveOfSameKind() {
     MethodKind work = nextWork();
     if (work == MethodKind.DEV) {
-      runAlone();
+      runDevCall();
       return;
     }
     try {
@@ -104,20 +106,20 @@ final class BatchExecutor {
   }
 
   /** Runs a call of a dev chain, which chooses its nonce after the one before it is visible. */
-  private void runAlone() {
+  private void runDevCall() {
     try {
-      if (!devTurn.tryAcquire(deadlineNanos - nanoTime.getAsLong(), TimeUnit.NANOSECONDS)) {
-        throw late();
+      if (!devPermit.tryAcquire(deadlineNanos - nanoTime.getAsLong(), TimeUnit.NANOSECONDS)) {
+        throw timedOut();
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
     }
     try {
-      answers.add(host.run(MethodKind.DEV, this::answerNext));
+      responses.add(host.run(MethodKind.DEV, this::executeNext));
       confirm();
     } finally {
-      devTurn.release();
+      devPermit.release();
     }
   }
 
@@ -126,37 +128,37 @@ final class BatchExecutor {
     long beganNanos = nanoTime.getAsLong();
     boolean hasMore;
     do {
-      answers.add(answerNext());
-      hasMore = answers.size() < calls.size() && nextWork() == work;
+      responses.add(executeNext());
+      hasMore = responses.size() < calls.size() && nextWork() == work;
     } while (hasMore && nanoTime.getAsLong() - beganNanos < SLICE_NANOS);
     return hasMore;
   }
 
   private MethodKind nextWork() {
-    MethodKind work = calls.get(answers.size()).method().work();
+    MethodKind work = calls.get(responses.size()).method().kind();
     return work == MethodKind.LOOKUP && calls.size() > MAX_LOOKUPS ? MethodKind.SCAN : work;
   }
 
-  private byte[] answerNext() {
+  private byte[] executeNext() {
     long beganNanos = nanoTime.getAsLong();
     if (beganNanos - deadlineNanos > 0) {
-      throw late();
+      throw timedOut();
     }
-    RpcCall call = calls.get(answers.size());
+    RpcCall call = calls.get(responses.size());
     try {
       Object result = call.method().body().apply(new Params(call.params(), host.caller()));
       if (result instanceof RpcMethod.Submitted submitted) {
-        unconfirmed.add(new Unconfirmed(answers.size(), submitted, beganNanos));
+        unconfirmed.add(new Unconfirmed(responses.size(), submitted, beganNanos));
         return json.result(call.id(), submitted.hash());
       }
-      byte[] answer =
+      byte[] response =
           result instanceof RpcMethod.Consumed consumed
               ? deliver(call, consumed)
               : json.result(call.id(), result);
       report(call, 0, beganNanos);
-      return answer;
+      return response;
     } catch (RuntimeException e) {
-      return fail(call, RpcException.of(e, call.method().work().writes()), beganNanos);
+      return fail(call, RpcException.of(e, call.method().kind().writes()), beganNanos);
     }
   }
 
@@ -179,7 +181,7 @@ final class BatchExecutor {
       hasFailed = hasFailed || !becomesDurable(each.transaction());
       if (hasFailed) {
         RpcException unknown = RpcException.unknownOutcome(each.transaction().hash());
-        answers.set(each.index(), fail(call, unknown, each.beganNanos()));
+        responses.set(each.index(), fail(call, unknown, each.beganNanos()));
       } else {
         report(call, 0, each.beganNanos());
       }
@@ -194,14 +196,17 @@ final class BatchExecutor {
     } catch (StoreException _) {
       return false; // the store logs its own failures
     } catch (RuntimeException e) {
-      log.error("The wait for a transaction failed", e);
+      log.error(
+          "Cannot confirm that a submitted transaction is durable; its client gets an unknown"
+              + " outcome",
+          e);
       return false;
     }
   }
 
   private void refuseRest(RpcException reason) {
-    for (RpcCall call : calls.subList(answers.size(), calls.size())) {
-      answers.add(fail(call, reason, nanoTime.getAsLong()));
+    for (RpcCall call : calls.subList(responses.size(), calls.size())) {
+      responses.add(fail(call, reason, nanoTime.getAsLong()));
     }
   }
 
@@ -211,10 +216,10 @@ final class BatchExecutor {
   }
 
   private void report(RpcCall call, int errorCode, long beganNanos) {
-    listener.answered(call.method().name(), errorCode, nanoTime.getAsLong() - beganNanos);
+    listener.completed(call.method().name(), errorCode, nanoTime.getAsLong() - beganNanos);
   }
 
-  private RpcException late() {
+  private RpcException timedOut() {
     return new RpcException(
         RpcException.LIMIT_EXCEEDED,
         "The request took longer than " + timeout.toMillis() + " ms, so this call was not run.");

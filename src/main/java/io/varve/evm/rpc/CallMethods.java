@@ -19,11 +19,11 @@ import java.util.function.BiFunction;
 /** Runs transactions without changing the chain: calls, estimates, access lists and traces. */
 final class CallMethods {
   private final Chain chain;
-  private final long maxAnswerBytes;
+  private final long maxResponseBytes;
 
-  CallMethods(Chain chain, long maxAnswerBytes) {
+  CallMethods(Chain chain, long maxResponseBytes) {
     this.chain = chain;
-    this.maxAnswerBytes = maxAnswerBytes;
+    this.maxResponseBytes = maxResponseBytes;
   }
 
   List<RpcMethod> methods() {
@@ -114,7 +114,7 @@ final class CallMethods {
         (state, request) ->
             TraceJson.record(
                 options,
-                maxAnswerBytes,
+                maxResponseBytes,
                 tracer -> state.call(request.toSimulate(state), request.from(), tracer)));
   }
 
@@ -127,7 +127,7 @@ final class CallMethods {
             throw new RpcException(RpcException.NOT_FOUND, "transaction not found in any block");
           }
           return TraceJson.record(
-              params.at(1), maxAnswerBytes, tracer -> view.trace(receipt, tracer));
+              params.at(1), maxResponseBytes, tracer -> view.trace(receipt, tracer));
         });
   }
 }

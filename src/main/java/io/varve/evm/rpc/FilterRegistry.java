@@ -18,12 +18,12 @@ final class FilterRegistry {
 
   /** In the order of their last use. */
   @GuardedBy("this")
-  private final SequencedMap<Name, Kept> filters = new LinkedHashMap<>();
+  private final SequencedMap<Name, Installed> filters = new LinkedHashMap<>();
 
   /** The caller is part of the name, so the filters of others do not exist for them. */
   private record Name(String caller, BigInteger id) {}
 
-  private record Kept(PollingFilter filter, long usedNanos) {}
+  private record Installed(PollingFilter filter, long usedNanos) {}
 
   FilterRegistry(RpcLimits limits, LongSupplier nanoTime, RandomGenerator random) {
     this.limits = limits;
@@ -40,13 +40,13 @@ final class FilterRegistry {
     if (filters.size() >= limits.maxFilters() || own >= limits.maxFiltersPerCaller()) {
       throw new RpcException(
           RpcException.LIMIT_EXCEEDED,
-          "There may be %s filters, and %s of one caller. Uninstall one."
+          "Too many filters: the limit is %s in all, and %s for each caller. Remove one with eth_uninstallFilter."
               .formatted(limits.maxFilters(), limits.maxFiltersPerCaller()));
     }
     byte[] bytes = new byte[16];
     random.nextBytes(bytes);
     BigInteger id = new BigInteger(1, bytes);
-    filters.putLast(new Name(caller, id), new Kept(filter, nanoTime.getAsLong()));
+    filters.putLast(new Name(caller, id), new Installed(filter, nanoTime.getAsLong()));
     return id;
   }
 
@@ -54,13 +54,13 @@ final class FilterRegistry {
   synchronized PollingFilter use(String caller, BigInteger id) {
     expire();
     Name name = new Name(caller, id);
-    Kept kept = filters.get(name);
-    if (kept == null) {
+    Installed installed = filters.get(name);
+    if (installed == null) {
       // Clients install their filter again when they get this code with these words.
       throw new RpcException(RpcException.REFUSED, "filter not found");
     }
-    filters.putLast(name, new Kept(kept.filter(), nanoTime.getAsLong()));
-    return kept.filter();
+    filters.putLast(name, new Installed(installed.filter(), nanoTime.getAsLong()));
+    return installed.filter();
   }
 
   /** Removes a filter, and returns whether it existed. */
@@ -72,7 +72,7 @@ final class FilterRegistry {
   @GuardedBy("this")
   private void expire() {
     long oldestNanos = nanoTime.getAsLong() - limits.filterExpiry().toNanos();
-    Iterator<Kept> byAge = filters.values().iterator();
+    Iterator<Installed> byAge = filters.values().iterator();
     while (byAge.hasNext() && byAge.next().usedNanos() - oldestNanos < 0) {
       byAge.remove();
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a JSON object in an answer, in order. {@link RpcResponseWriter} writes their
+ * The members of a JSON object in a response, in order. {@link RpcResponseWriter} writes their
  * values.
  */
 final class JsonObject {

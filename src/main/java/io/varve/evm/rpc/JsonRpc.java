@@ -19,7 +19,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Answers requests of JSON-RPC 2.0 for one chain: single calls and batches. Thread-safe. */
+/** Handles requests of JSON-RPC 2.0 for one chain: single calls and batches. Thread-safe. */
 public final class JsonRpc {
   private static final int MAX_DEPTH = 32;
   private static final int MAX_TOKENS = 250_000;
@@ -96,21 +96,21 @@ public final class JsonRpc {
   /**
    * Runs a request of a caller who may read the chain, and waits until its writes are durable.
    *
-   * @return the JSON of the answer, in parts to be sent in order; empty if all calls are
+   * @return the JSON of the response, in parts to be sent in order; empty if all calls are
    *     notifications
    * @throws StoreException if the host refuses the request; then none of its calls has run
    */
-  public List<byte[]> answer(byte[] body, RpcHost host) {
+  public List<byte[]> handle(byte[] body, RpcHost host) {
     Request request =
         body.length > LARGE_BYTES
             ? host.run(MethodKind.SCAN, () -> read(body, host))
             : read(body, host);
-    if (request.calls().stream().anyMatch(call -> call.method().work().writes())) {
+    if (request.calls().stream().anyMatch(call -> call.method().kind().writes())) {
       host.requireWriter();
     }
     host.hold((long) request.calls().size() * RpcResponseWriter.GRANTED_BYTES);
-    List<byte[]> answers = new BatchExecutor(request.calls(), host, shared).run();
-    return request.isBatch() && !answers.isEmpty() ? asArray(answers) : answers;
+    List<byte[]> responses = new BatchExecutor(request.calls(), host, shared).run();
+    return request.isBatch() && !responses.isEmpty() ? asArray(responses) : responses;
   }
 
   private Request read(byte[] body, RpcHost host) {
@@ -121,7 +121,7 @@ public final class JsonRpc {
     } catch (StreamConstraintsException _) {
       return Request.invalid(
           RpcException.LIMIT_EXCEEDED,
-          "The JSON may have %s levels, %s tokens, and numbers of %s digits."
+          "The request is too complex: its JSON may have at most %s levels, %s tokens, and numbers of %s digits."
               .formatted(MAX_DEPTH, MAX_TOKENS, MAX_DIGITS));
     } catch (JacksonException _) {
       return Request.invalid(RpcException.PARSE_ERROR, "The body is not valid JSON.");
@@ -141,11 +141,11 @@ public final class JsonRpc {
     return new Request(calls.valueStream().map(call -> RpcCall.of(call, methods)).toList(), true);
   }
 
-  private static List<byte[]> asArray(List<byte[]> answers) {
+  private static List<byte[]> asArray(List<byte[]> responses) {
     List<byte[]> parts = new ArrayList<>();
-    for (byte[] answer : answers) {
+    for (byte[] response : responses) {
       parts.add(new byte[] {(byte) (parts.isEmpty() ? '[' : ',')});
-      parts.add(answer);
+      parts.add(response);
     }
     parts.add(new byte[] {']'});
     return parts;

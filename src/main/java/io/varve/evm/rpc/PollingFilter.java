@@ -21,7 +21,7 @@ final class PollingFilter {
    * along the chain. So the new blocks are exactly those above the revision of the position.
    */
 
-  /** Hashes in one answer. The next poll continues after them. */
+  /** Hashes in one response. The next poll continues after them. */
   private static final int MAX_HASHES = 10_000;
 
   private final @Nullable LogQuery query;

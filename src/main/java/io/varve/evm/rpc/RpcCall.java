@@ -8,7 +8,7 @@ import tools.jackson.databind.node.NullNode;
 /**
  * One call of a request. An invalid call has a method that throws its error.
  *
- * @param id the id for the answer; missing for a notification, which gets none
+ * @param id the id for the response; missing for a notification, which gets none
  */
 record RpcCall(JsonNode id, RpcMethod method, JsonNode params) {
   private static final int MAX_ID_LENGTH = 128;

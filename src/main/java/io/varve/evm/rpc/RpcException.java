@@ -54,7 +54,8 @@ final class RpcException extends RuntimeException {
       case StoreException store when store.context().containsKey("outcome") -> unknownOutcome(null);
       case StoreException store when !isFault(store.code()) -> refusal(store);
       default -> {
-        log.error("A call of JSON-RPC failed", failure);
+        log.error(
+            "A JSON-RPC call failed with an internal error; its client gets an error", failure);
         yield writes
             ? unknownOutcome(null)
             : new RpcException(

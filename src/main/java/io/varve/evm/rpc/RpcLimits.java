@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param timeout the age of a request after which none of its calls begins
  * @param maxFilters filters of all callers together
  * @param maxFiltersPerCaller filters of one caller
- * @param filterExpiry how long an unused filter is kept
+ * @param filterExpiry how long an unused filter stays installed
  */
 public record RpcLimits(
     int maxBatch,

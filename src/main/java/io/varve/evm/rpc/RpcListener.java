@@ -6,11 +6,11 @@ public interface RpcListener {
   RpcListener NONE = (_, _, _) -> {};
 
   /**
-   * Reports a call whose answer is final.
+   * Reports a call whose response is final.
    *
    * @param method one of the methods that exist, or "unknown"
    * @param errorCode the code of its error, or 0 for a result
    * @param nanos how long it ran, the wait for durability included
    */
-  void answered(String method, int errorCode, long nanos);
+  void completed(String method, int errorCode, long nanos);
 }

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param body returns a value that {@link RpcResponseWriter} can write, or wraps one in {@link
  *     Submitted} or {@link Consumed}
  */
-record RpcMethod(String name, MethodKind work, int maxParams, Body body) {
+record RpcMethod(String name, MethodKind kind, int maxParams, Body body) {
   /** The code of a method. */
   interface Body {
     @Nullable Object apply(Params params);
   }
 
-  /** A transaction whose hash may be answered once {@code awaitDurable} has returned. */
+  /** A transaction whose hash may be returned once {@code awaitDurable} has returned. */
   record Submitted(Word hash, Runnable awaitDurable) {}
 
-  /** A result that is given out only once. {@code putBack} runs if it does not fit the answer. */
+  /** A result that is given out only once. {@code putBack} runs if it does not fit the response. */
   record Consumed(Object result, Runnable putBack) {}
 }

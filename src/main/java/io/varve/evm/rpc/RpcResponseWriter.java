@@ -16,10 +16,10 @@ import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 
-/** Writes the answers of one request as JSON, within its limit. Used by one thread at a time. */
+/** Writes the responses of one request as JSON, within its limit. Used by one thread at a time. */
 final class RpcResponseWriter {
   /**
-   * Bytes that each answer may have whatever the limit. The hash of a transaction and every error
+   * Bytes that each response may have whatever the limit. The hash of a transaction and every error
    * without revert data fit, so a limit never hides what happened to a write.
    */
   static final int GRANTED_BYTES = 2048;
@@ -42,12 +42,12 @@ final class RpcResponseWriter {
     this.maxBytes = maxBytes;
   }
 
-  /** Returns the answer with a result. Throws if the limit or the host has no room for it. */
+  /** Returns the response with a result. Throws if it exceeds the limit or the memory budget. */
   byte[] result(JsonNode id, @Nullable Object result) {
     return encode(id, "result", result);
   }
 
-  /** Returns the answer with an error, or with the reason why there is no room for that error. */
+  /** Returns the response with an error, or with the reason why that error does not fit. */
   byte[] error(JsonNode id, RpcException error) {
     try {
       return encode(id, "error", error.toJson());
@@ -97,7 +97,7 @@ final class RpcResponseWriter {
     json.writeEndArray();
   }
 
-  /** Collects one answer. A generator passes its bytes on in blocks, never one by one. */
+  /** Collects one response. A generator passes its bytes on in blocks, never one by one. */
   private final class Buffer extends ByteArrayOutputStream {
     @Override
     public synchronized void write(byte[] block, int offset, int length) {
@@ -106,7 +106,7 @@ final class RpcResponseWriter {
         if (bytes > maxBytes) {
           throw new RpcException(
               RpcException.LIMIT_EXCEEDED,
-              "The answer exceeds the limit of " + maxBytes + " bytes. Ask for less at a time.");
+              "The response exceeds the limit of " + maxBytes + " bytes. Ask for less at a time.");
         }
         host.hold(2L * length); // the buffer, and its copy
       }

@@ -21,8 +21,8 @@ final class TraceJson {
 
   /** Runs an execution with the tracer that {@code options} describe, and returns its trace. */
   static JsonObject record(
-      Param options, long maxAnswerBytes, Function<Tracer, ExecutionResult> execution) {
-    long maxBytes = maxAnswerBytes / 2; // hex doubles them
+      Param options, long maxResponseBytes, Function<Tracer, ExecutionResult> execution) {
+    long maxBytes = maxResponseBytes / 2; // hex doubles them
     try {
       return switch (options.get("tracer").orElse(Param::text, "")) {
         case "" -> steps(options, maxBytes, execution);

@@ -86,7 +86,7 @@ final class EvmController {
     caller.require(Action.READ, keys);
     ByteBudget.Share share = ByteBudget.of(request);
     byte[] body = limit.readAll(request.getInputStream(), request.getContentLengthLong(), share);
-    List<byte[]> parts = rpc.answer(body, new Host(caller, share));
+    List<byte[]> parts = rpc.handle(body, new Host(caller, share));
     headers.set(response, stores.visible());
     send(response, parts);
   }

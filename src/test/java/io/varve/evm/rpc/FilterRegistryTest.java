@@ -113,7 +113,7 @@ final class FilterRegistryTest {
   }
 
   @Test
-  void changesThatDoNotFitTheAnswer_areKept() {
+  void changesThatDoNotFitTheResponse_areKept() {
     String id = rpc.text("eth_newFilter", "{}");
     store(1, 8);
     endpoint.host.freeBytes = 4000;
@@ -126,10 +126,10 @@ final class FilterRegistryTest {
   void filters_areBoundedAndExpireUnlessUsed() {
     String used = rpc.text("eth_newBlockFilter");
     String idle = rpc.text("eth_newBlockFilter");
-    rpc.assertError(-32005, "Uninstall", "eth_newBlockFilter");
+    rpc.assertError(-32005, "eth_uninstallFilter", "eth_newBlockFilter");
     endpoint.host.caller = "bob";
     rpc.call("eth_newBlockFilter");
-    rpc.assertError(-32005, "Uninstall", "eth_newBlockFilter");
+    rpc.assertError(-32005, "eth_uninstallFilter", "eth_newBlockFilter");
 
     endpoint.host.caller = "alice";
     for (int i = 0; i < 2; i++) {

@@ -17,7 +17,7 @@ import org.springframework.test.context.ActiveProfiles;
 import org.springframework.test.context.TestPropertySource;
 
 /**
- * Random requests get an answer in time, and never one that reports a fault of the service. Send
+ * Random requests get a response in time, and never one that reports a fault of the service. Send
  * more with {@code -Dvarve.evm.fuzz.requests=100000 -Dvarve.fuzz.seed=7}.
  */
 @VarveServer
@@ -54,11 +54,11 @@ final class JsonRpcFuzzIT {
           .forEach(index -> batch.add(calls.call(rich.get(index))));
       String body = damageSeldom(batch.size() == 1 ? batch.getFirst() : batch.toString());
 
-      HttpResponse<String> answer = TestRpc.http("POST", port, PATH, body);
+      HttpResponse<String> response = TestRpc.http("POST", port, PATH, body);
       String context = "seed " + SEED + ": " + body;
-      assertThat(answer.statusCode()).as(context).isIn(200, 204);
-      assertThat(answer.body()).as(context).doesNotContain("-32603", "-32050");
-      if (answer.body().matches("(?s)\\[?\\{\"jsonrpc\":\"2.0\",\"id\":1,\"result\".*")) {
+      assertThat(response.statusCode()).as(context).isIn(200, 204);
+      assertThat(response.body()).as(context).doesNotContain("-32603", "-32050");
+      if (response.body().matches("(?s)\\[?\\{\"jsonrpc\":\"2.0\",\"id\":1,\"result\".*")) {
         succeeded.add(method);
       }
     }

@@ -66,7 +66,10 @@ final class JsonRpcTest {
   }
 
   private List<Integer> codes(String... calls) {
-    return rpc.batch(calls).valueStream().map(answer -> answer.at("/error/code").asInt(0)).toList();
+    return rpc.batch(calls)
+        .valueStream()
+        .map(response -> response.at("/error/code").asInt(0))
+        .toList();
   }
 
   @ParameterizedTest
@@ -109,7 +112,7 @@ final class JsonRpcTest {
   }
 
   @Test
-  void notification_runsWithoutAnAnswer() {
+  void notification_runsWithoutAResponse() {
     String notification = "{'jsonrpc':'2.0','method':'send'}";
     assertThat(rpc.exchange("[" + notification + "]")).isEmpty();
     assertThat(events).containsExactly("submit", "wait");
@@ -135,7 +138,7 @@ final class JsonRpcTest {
   }
 
   @Test
-  void fullAnswer_stillReportsWrites() {
+  void fullResponse_stillReportsWrites() {
     assertThat(codes(request("text", 6000), request("text", 6000), SEND))
         .containsExactly(0, -32005, 0);
   }

@@ -20,7 +20,7 @@ final class TestHost implements RpcHost {
   TestRpc client(JsonRpc endpoint) {
     return new TestRpc(
         body ->
-            endpoint.answer(body.getBytes(StandardCharsets.UTF_8), this).stream()
+            endpoint.handle(body.getBytes(StandardCharsets.UTF_8), this).stream()
                 .map(part -> new String(part, StandardCharsets.UTF_8))
                 .collect(Collectors.joining()));
   }

@@ -47,13 +47,13 @@ public final class TestRpc {
     this.transport = transport;
   }
 
-  /** Returns a client of a server on this machine, which must answer with 200. */
+  /** Returns a client of a server on this machine, which must respond with 200. */
   public static TestRpc at(int port, String path, String... headers) {
     return new TestRpc(
         body -> {
-          HttpResponse<String> answer = http("POST", port, path, body, headers);
-          assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-          return answer.body();
+          HttpResponse<String> response = http("POST", port, path, body, headers);
+          assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+          return response.body();
         });
   }
 
@@ -107,7 +107,7 @@ public final class TestRpc {
         .sign(DevAccounts.keys().sequencedValues().getFirst());
   }
 
-  /** Sends a body, and returns the text of the answer. */
+  /** Sends a body, and returns the text of the response. */
   public String exchange(String body) {
     return transport.apply(body.replace('\'', '"'));
   }
@@ -122,9 +122,11 @@ public final class TestRpc {
 
   /** Returns the result of a call that must succeed. */
   public JsonNode call(String method, Object... params) {
-    JsonNode answer = send(request(method, params));
-    assertThat(answer.propertyNames()).as("%s", answer).containsExactly("jsonrpc", "id", "result");
-    return answer.get("result");
+    JsonNode response = send(request(method, params));
+    assertThat(response.propertyNames())
+        .as("%s", response)
+        .containsExactly("jsonrpc", "id", "result");
+    return response.get("result");
   }
 
   public String text(String method, Object... params) {
@@ -133,10 +135,10 @@ public final class TestRpc {
 
   /** Asserts that a call fails with this code and these words, and returns its error. */
   public JsonNode assertError(int code, String words, String method, Object... params) {
-    JsonNode answer = send(request(method, params));
-    assertThat(answer.at("/error/code").asInt(0)).as("%s", answer).isEqualTo(code);
-    assertThat(answer.at("/error/message").asString()).contains(words);
-    return answer.get("error");
+    JsonNode response = send(request(method, params));
+    assertThat(response.at("/error/code").asInt(0)).as("%s", response).isEqualTo(code);
+    assertThat(response.at("/error/message").asString()).contains(words);
+    return response.get("error");
   }
 
   /** Returns the next nonce of Alice. */

@@ -85,36 +85,36 @@ final class AdminCommands {
     }
   }
 
-  @Command(name = "status", description = "Shows how the store is.")
-  static void status(@Mixin CommandContext session) {
-    ObjectNode status = (ObjectNode) parse(session.admin().status().json());
-    Printer printer = session.printer();
+  @Command(name = "status", description = "Shows the status of the store.")
+  static void status(@Mixin CommandContext context) {
+    ObjectNode status = (ObjectNode) parse(context.admin().status().json());
+    Printer printer = context.printer();
     if (printer.isText()) {
       status.remove("limits");
     }
     printer.one(CommandOutput.of(status));
   }
 
-  @Command(name = "top", description = "Shows rates, lags and hot keys, again and again.")
+  @Command(name = "top", description = "Shows rates, lags and hot keys, refreshed at an interval.")
   static void top(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Option(
               names = "--interval",
               paramLabel = "DURATION",
               defaultValue = "PT2S",
-              description = "${DEFAULT-VALUE} if left out.")
+              description = "Time between refreshes (default: ${DEFAULT-VALUE}).")
           Duration interval,
-      @Option(names = "--times", paramLabel = "N", description = "End after so many views.")
+      @Option(names = "--times", paramLabel = "N", description = "Exit after N refreshes.")
           @Nullable Long times)
       throws InterruptedException {
-    Printer printer = session.printer();
+    Printer printer = context.printer();
     long views = times == null ? Long.MAX_VALUE : times;
     for (long view = 1; view <= views; view++) {
-      JsonNode status = parse(session.admin().status().json());
+      JsonNode status = parse(context.admin().status().json());
       ObjectNode shown = CommandOutput.object();
       TOP.forEach(pointer -> shown.set(pointer.substring(1).replace('/', '.'), status.at(pointer)));
-      shown.set("conflicts", conflicts(session.admin()));
-      if (printer.isText() && session.shell().showsProgress()) {
+      shown.set("conflicts", conflicts(context.admin()));
+      if (printer.isText() && context.shell().showsProgress()) {
         printer.raw(CLEAR);
       }
       printer.one(CommandOutput.of(shown));
@@ -140,142 +140,161 @@ final class AdminCommands {
   @Command(
       name = "txn",
       description =
-          "Runs a transaction, which is JSON as for POST /v1/txn. Ends with 3 if a"
-              + " condition of it did not hold.")
+          "Runs a transaction in the JSON of POST /v1/txn. Exits with 3 if a condition fails.")
   static ExitCode txn(
-      @Mixin CommandContext session,
-      @Parameters(arity = "0..1", paramLabel = "FILE", description = "Else standard input.")
+      @Mixin CommandContext context,
+      @Parameters(arity = "0..1", paramLabel = "FILE", description = "Default: standard input.")
           @Nullable Path file,
       @Option(
               names = "--idempotency-key",
               paramLabel = "KEY",
-              description = "The server runs the transaction once for a key, however often sent.")
+              description = "Makes retries safe: the server runs it only once for this key.")
           @Nullable String key)
       throws IOException {
-    byte[] json = file == null ? session.shell().in().readAllBytes() : Files.readAllBytes(file);
+    byte[] json = file == null ? context.shell().in().readAllBytes() : Files.readAllBytes(file);
     String transaction = JsonMapper.shared().readTree(json).toString();
-    JsonNode done = parse(session.client().runJson(transaction, key));
-    session.printer().one(new CommandOutput(done, done.toPrettyString()));
+    JsonNode done = parse(context.client().runJson(transaction, key));
+    context.printer().one(new CommandOutput(done, done.toPrettyString()));
     return done.path("succeeded").asBoolean() ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  @Command(name = "checkpoint", description = "Lists, makes and deletes copies of the whole store.")
+  @Command(name = "checkpoint", description = "Lists, creates and deletes checkpoints.")
   static void checkpoint(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Parameters(
               arity = "0..1",
               paramLabel = "ACTION",
               defaultValue = "ls",
-              description = "${COMPLETION-CANDIDATES}; ls if left out.")
+              description = "${COMPLETION-CANDIDATES} (default: ls).")
           Action action,
-      @Parameters(arity = "0..1", paramLabel = "ID", description = "For rm.") @Nullable String id) {
-    VarveAdmin admin = session.admin();
+      @Parameters(arity = "0..1", paramLabel = "ID", description = "Required for rm.")
+          @Nullable String id) {
+    VarveAdmin admin = context.admin();
     switch (action) {
-      case LS -> list(session, admin.checkpoints().stream().map(CheckpointInfo::json));
-      case NEW -> print(session, admin.createCheckpoint().json());
+      case LS -> list(context, admin.checkpoints().stream().map(CheckpointInfo::json));
+      case NEW -> print(context, admin.createCheckpoint().json());
       case RM -> admin.deleteCheckpoint(required(id));
     }
   }
 
   @Command(
       name = "verify",
-      description = "Reads all of a checkpoint. Ends with 3 if it is damaged.")
-  static ExitCode verify(@Mixin CommandContext session, @Parameters(paramLabel = "ID") String id) {
-    VerificationReport report = session.admin().verifyCheckpoint(required(id));
-    print(session, report.json());
+      description = "Verifies the checksums of a checkpoint. Exits with 3 if it is corrupt.")
+  static ExitCode verify(@Mixin CommandContext context, @Parameters(paramLabel = "ID") String id) {
+    VerificationReport report = context.admin().verifyCheckpoint(required(id));
+    print(context, report.json());
     return report.ok() ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  @Command(name = "restore", description = "Puts a checkpoint in the place of the store.")
+  @Command(name = "restore", description = "Replaces the store with a checkpoint.")
   static void restore(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Parameters(paramLabel = "ID") String id,
       @Option(
               names = "--replace",
               paramLabel = "STORE",
-              description = "The id of the store that will be gone; else it is asked for.")
+              description = "The id of the current store, to confirm without a prompt.")
           @Nullable String storeId)
       throws IOException {
     String replaced = storeId;
     if (replaced == null) {
-      String open = session.admin().storeId();
-      session
+      String open = context.admin().storeId();
+      context
           .shell()
           .err()
-          .printf("This replaces store %s and all it holds. Type its id to go on: ", open);
-      session.shell().err().flush();
-      var in = new InputStreamReader(session.shell().in(), StandardCharsets.UTF_8);
+          .printf("This replaces store %s and all its data. Type its id to confirm: ", open);
+      context.shell().err().flush();
+      var in = new InputStreamReader(context.shell().in(), StandardCharsets.UTF_8);
       if (!open.equals(new BufferedReader(in).readLine())) {
-        throw new CommandException(ExitCode.USAGE, "Nothing was done: this is not the id.");
+        throw new CommandException(
+            ExitCode.USAGE, "Nothing was restored: the input does not match the id of the store.");
       }
       replaced = open;
     }
-    print(session, session.admin().restoreCheckpoint(required(id), replaced).json());
+    print(context, context.admin().restoreCheckpoint(required(id), replaced).json());
   }
 
   @Command(
       name = "hold",
-      description = "Lists, makes and ends holds, which keep a revision readable.")
+      description = "Lists, creates and releases holds, which keep a revision readable.")
   static void hold(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Parameters(
               arity = "0..1",
               paramLabel = "ACTION",
               defaultValue = "ls",
-              description = "${COMPLETION-CANDIDATES}; ls if left out.")
+              description = "${COMPLETION-CANDIDATES} (default: ls).")
           Action action,
-      @Parameters(arity = "0..1", paramLabel = "ID", description = "For rm.") @Nullable String id,
+      @Parameters(arity = "0..1", paramLabel = "ID", description = "Required for rm.")
+          @Nullable String id,
       @Option(
               names = "--ttl",
               paramLabel = "DURATION",
               defaultValue = "PT1H",
-              description = "${DEFAULT-VALUE} if left out.")
+              description = "Time until the hold expires (default: ${DEFAULT-VALUE}).")
           Duration ttl,
-      @Option(names = "--revision", paramLabel = "N", description = "Else the newest.")
+      @Option(names = "--revision", paramLabel = "N", description = "Default: the newest revision.")
           @Nullable Long revision,
-      @Option(names = "--label", paramLabel = "TEXT", description = "Tells others what it is for.")
+      @Option(
+              names = "--label",
+              paramLabel = "TEXT",
+              description = "Describes the purpose of the hold.")
           @Nullable String label) {
-    VarveAdmin admin = session.admin();
+    VarveAdmin admin = context.admin();
     switch (action) {
-      case LS -> list(session, admin.holds().stream().map(HoldInfo::json));
-      case NEW -> print(session, admin.createHold(ttl, revision, label).json());
+      case LS -> list(context, admin.holds().stream().map(HoldInfo::json));
+      case NEW -> print(context, admin.createHold(ttl, revision, label).json());
       case RM -> admin.releaseHold(required(id));
     }
   }
 
   @Command(
       name = "mirrors",
-      aliases = "sync",
       description = "Lists and controls the mirrors of ranges of other stores.")
   static void mirrors(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Parameters(
               arity = "0..1",
               paramLabel = "ACTION",
               defaultValue = "ls",
-              description = "${COMPLETION-CANDIDATES}; ls if left out.")
+              description = "${COMPLETION-CANDIDATES} (default: ls).")
           MirrorAction action,
       @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of the mirror.")
           @Nullable String name) {
-    VarveAdmin admin = session.admin();
+    VarveAdmin admin = context.admin();
     switch (action) {
-      case LS -> list(session, admin.mirrors().stream().map(MirrorInfo::json));
+      case LS -> list(context, admin.mirrors().stream().map(MirrorInfo::json));
       case PAUSE -> admin.pauseMirror(required(name));
       case RESUME -> admin.resumeMirror(required(name));
       case RESYNC -> admin.resyncMirror(required(name));
       case DETACH -> admin.detachMirror(required(name));
     }
     if (action != MirrorAction.LS) {
-      session.printer().one(CommandOutput.of(CommandOutput.object()));
+      context.printer().one(CommandOutput.of(CommandOutput.object()));
     }
   }
 
-  private static void print(CommandContext session, String json) {
-    session.printer().one(CommandOutput.of(parse(json)));
+  /** The name of {@link #mirrors} in 0.2.0. */
+  @Command(name = "sync", hidden = true, description = "Deprecated: use mirrors.")
+  static void sync(
+      @Mixin CommandContext context,
+      @Parameters(arity = "0..1", paramLabel = "ACTION", defaultValue = "ls") MirrorAction action,
+      @Parameters(arity = "0..1", paramLabel = "NAME") @Nullable String name) {
+    context
+        .shell()
+        .err()
+        .println(
+            "Warning: 'varve sync' is deprecated and will be removed in the next release. Use"
+                + " 'varve mirrors'.");
+    mirrors(context, action, name);
   }
 
-  private static void list(CommandContext session, Stream<String> elements) {
-    session.printer().all(elements.map(AdminCommands::parse).map(CommandOutput::element));
+  private static void print(CommandContext context, String json) {
+    context.printer().one(CommandOutput.of(parse(json)));
+  }
+
+  private static void list(CommandContext context, Stream<String> elements) {
+    context.printer().all(elements.map(AdminCommands::parse).map(CommandOutput::element));
   }
 
   private static JsonNode parse(String json) {
@@ -284,7 +303,8 @@ final class AdminCommands {
 
   private static String required(@Nullable String id) {
     if (id == null || id.isEmpty()) {
-      throw new CommandException(ExitCode.USAGE, "This action needs an id or a name.");
+      throw new CommandException(
+          ExitCode.USAGE, "This action needs an ID or a NAME as its next argument.");
     }
     return id;
   }

@@ -25,7 +25,7 @@ final class AsOfOptions {
 
   EntryReader of(VarveClient client) {
     if (revision != null && time != null) {
-      throw new CommandException(ExitCode.USAGE, "Give --revision or --at, not both.");
+      throw new CommandException(ExitCode.USAGE, "Specify --revision or --at, not both.");
     }
     return revision != null ? client.at(revision) : time != null ? client.at(time) : client;
   }

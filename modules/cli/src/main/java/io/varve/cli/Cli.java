@@ -39,11 +39,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
     description = "A transactional key-value store that keeps its past.",
     footer = {
       "",
-      "Without a command, the jar starts the server. Its arguments are settings then,",
+      "Without a command, the jar starts the server and takes settings as arguments,",
       "such as --server.port=9090.",
       "",
-      "Exit codes: 0 done, 1 not found, 2 wrong usage, 3 conflict or condition not met,",
-      "4 refused, 5 unavailable."
+      "Exit codes: 0 success, 1 not found, 2 usage error, 3 conflict or failed condition,",
+      "4 access denied, 5 unavailable."
     })
 public final class Cli {
   private static final List<Class<?>> COMMANDS =
@@ -56,11 +56,11 @@ public final class Cli {
 
   private static final Set<String> OPTIONS = Set.of("-h", "--help", "--version");
 
-  private final CommandContext session;
+  private final CommandContext context;
   private final DirectoryCheck check;
 
-  private Cli(CommandContext session, DirectoryCheck check) {
-    this.session = session;
+  private Cli(CommandContext context, DirectoryCheck check) {
+    this.context = context;
     this.check = check;
   }
 
@@ -100,15 +100,15 @@ public final class Cli {
       shell
           .err()
           .println(
-              "An argument is not text in the character set of this shell. Set LC_ALL=C.UTF-8, or"
-                  + " write it as base64: and its bytes.");
+              "An argument is not valid text in the character set of this shell. Set"
+                  + " LC_ALL=C.UTF-8, or pass a key as base64:<encoded bytes>.");
       return ExitCode.USAGE.code;
     }
     String first = arguments.length == 0 ? "--help" : arguments[0];
-    try (CommandContext session = new CommandContext(shell)) {
+    try (CommandContext context = new CommandContext(shell)) {
       // Setting up all commands takes longer than running most of them.
       CommandLine root =
-          commandLine(session, check, name -> first.startsWith("-") || name.equals(first));
+          commandLine(context, check, name -> first.startsWith("-") || name.equals(first));
       root.setOut(new PrintWriter(shell.out(), true, StandardCharsets.UTF_8));
       root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
       root.setCaseInsensitiveEnumValuesAllowed(true);
@@ -121,17 +121,17 @@ public final class Cli {
   }
 
   private static CommandLine commandLine(
-      CommandContext session, DirectoryCheck check, Predicate<String> names) {
+      CommandContext context, DirectoryCheck check, Predicate<String> names) {
     IFactory factory =
         new IFactory() {
           @Override
           public <K> K create(Class<K> type) throws Exception {
             return type == CommandContext.class
-                ? type.cast(session)
+                ? type.cast(context)
                 : CommandLine.defaultFactory().create(type);
           }
         };
-    CommandLine root = withVersion(withHelp(new CommandLine(new Cli(session, check), factory)));
+    CommandLine root = withVersion(withHelp(new CommandLine(new Cli(context, check), factory)));
     for (Class<?> group : COMMANDS) {
       for (Method method : CommandLine.getCommandMethods(group, null)) {
         String name = method.getAnnotation(Command.class).name();
@@ -149,7 +149,7 @@ public final class Cli {
 
   private static CommandLine withHelp(CommandLine command) {
     OptionSpec help =
-        OptionSpec.builder("-h", "--help").usageHelp(true).description("Shows this.").build();
+        OptionSpec.builder("-h", "--help").usageHelp(true).description("Shows this help.").build();
     command.getCommandSpec().addOption(help);
     return command;
   }
@@ -184,7 +184,7 @@ public final class Cli {
     CommandLine command = e.getCommandLine();
     String message =
         e instanceof UnmatchedArgumentException unmatched
-            ? "Unknown: " + unmatched.getUnmatched().getFirst().replaceFirst("=.*", "")
+            ? "Unknown argument: " + unmatched.getUnmatched().getFirst().replaceFirst("=.*", "")
             : e.getMessage();
     command.getErr().println(message);
     command.getErr().println("See: " + command.getCommandSpec().qualifiedName() + " --help");
@@ -213,35 +213,36 @@ public final class Cli {
   ExitCode check(
       @Parameters(paramLabel = "DIR", description = "A data directory, or a checkpoint.")
           Path directory,
-      @Option(names = "--log-dir", paramLabel = "DIR", description = "As varve.log.dir.")
+      @Option(
+              names = "--log-dir",
+              paramLabel = "DIR",
+              description = "The server's varve.log.dir (default: DIR/log).")
           @Nullable Path logs,
       @Option(
               names = "--checkpoint-dir",
               paramLabel = "DIR",
-              description = "As varve.checkpoint.dir.")
+              description = "The server's varve.checkpoint.dir (default: DIR/checkpoints).")
           @Nullable Path checkpoints) {
     boolean isIntact =
         check.run(
             directory,
             logs == null ? directory.resolve("log") : logs,
             checkpoints == null ? directory.resolve("checkpoints") : checkpoints,
-            new PrintStream(session.shell().out(), true, StandardCharsets.UTF_8));
+            new PrintStream(context.shell().out(), true, StandardCharsets.UTF_8));
     return isIntact ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  @Command(
-      name = "completion",
-      description = "Prints the completion for bash, which zsh loads too.")
+  @Command(name = "completion", description = "Prints the completion script for bash and zsh.")
   void completion() {
-    String script = AutoComplete.bash("varve", commandLine(session, check, _ -> true));
-    session.printer().raw(script.getBytes(StandardCharsets.UTF_8));
+    String script = AutoComplete.bash("varve", commandLine(context, check, _ -> true));
+    context.printer().raw(script.getBytes(StandardCharsets.UTF_8));
   }
 
   @Command(
       name = NewTokenCommand.COMMAND,
-      description = "Makes a token, and tells the settings that the server needs.")
+      description = "Generates a token, and prints the settings that the server needs for it.")
   int newToken(@Parameters(arity = "0..*", paramLabel = "ARGUMENT") @Nullable List<String> words) {
-    var out = new PrintStream(session.shell().out(), true, StandardCharsets.UTF_8);
-    return NewTokenCommand.run(words == null ? List.of() : words, out, session.shell().err());
+    var out = new PrintStream(context.shell().out(), true, StandardCharsets.UTF_8);
+    return NewTokenCommand.run(words == null ? List.of() : words, out, context.shell().err());
   }
 }

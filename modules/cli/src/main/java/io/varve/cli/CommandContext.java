@@ -11,26 +11,29 @@ import picocli.CommandLine.Option;
 
 /** The options that all commands have, and the client and the printer that follow from them. */
 final class CommandContext implements AutoCloseable {
-  @Option(names = "--url", paramLabel = "URL", description = "The server; else VARVE_URL.")
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description = "URL of the server (default: VARVE_URL).")
   private @Nullable String url;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "Holds the token to show to the server; else VARVE_TOKEN.")
+      description = "File with the bearer token (default: the token in VARVE_TOKEN).")
   private @Nullable Path tokenFile;
 
   @Option(
       names = "--profile",
       paramLabel = "NAME",
-      description = "Takes both from ~/.config/varve/config.properties.")
+      description = "Read URL and token from this profile in ~/.config/varve/config.properties.")
   private @Nullable String profile;
 
   @Option(
       names = "--output",
-      paramLabel = "FORM",
-      description = "How to print results: ${COMPLETION-CANDIDATES}.")
-  private Printer.Form output = Printer.Form.TEXT;
+      paramLabel = "FORMAT",
+      description = "Output format: ${COMPLETION-CANDIDATES}.")
+  private Printer.Format output = Printer.Format.TEXT;
 
   private final ShellEnvironment shell;
   private @Nullable ConnectionSettings connection;

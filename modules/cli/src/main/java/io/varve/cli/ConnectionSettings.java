@@ -28,7 +28,9 @@ record ConnectionSettings(List<URI> urls, @Nullable String token) {
   ConnectionSettings {
     if (token != null && !TOKEN.matcher(token).matches()) { // HttpRequest's error would quote it
       throw new CommandException(
-          ExitCode.USAGE, "The token must consist of letters, digits and -._~+/ alone.");
+          ExitCode.USAGE,
+          "The token may contain only letters, digits and -._~+/. Check VARVE_TOKEN or the token"
+              + " file.");
     }
   }
 
@@ -56,7 +58,7 @@ record ConnectionSettings(List<URI> urls, @Nullable String token) {
       String named = settings.getProperty(name + ".token-file");
       file = file == null && token == null && named != null ? Path.of(named) : file;
     } else if (profile != null) {
-      throw new CommandException(ExitCode.USAGE, "Give --url or --profile, not both.");
+      throw new CommandException(ExitCode.USAGE, "Specify --url or --profile, not both.");
     }
     return new ConnectionSettings(
         parse(address == null ? DEFAULT_URL : address), file == null ? token : read(file));

@@ -22,7 +22,7 @@ final class FolderLister {
   private final int depth;
   private final @Nullable VarveKey end;
   private @Nullable VarveKey start;
-  private boolean isWhole;
+  private boolean isExhausted;
 
   /**
    * Lists the level below a folder, given with or without its slash. An empty folder is the top
@@ -37,7 +37,7 @@ final class FolderLister {
       path[depth - 1] = SLASH;
     }
     this.start = depth == 0 ? null : VarveKey.of(path);
-    this.end = depth == 0 ? null : behind(path);
+    this.end = depth == 0 ? null : prefixEnd(path);
   }
 
   /** Reads the keys and folders lazily. */
@@ -48,7 +48,7 @@ final class FolderLister {
   /** Reads the next page; an empty one after the last. */
   private Set<VarveKey> nextPage() {
     Set<VarveKey> rows = new LinkedHashSet<>();
-    if (isWhole) {
+    if (isExhausted) {
       return rows;
     }
     List<VarveKey> page = reader.keys(Scan.range(start, end).pageSize(PAGE)).limit(PAGE).toList();
@@ -58,9 +58,11 @@ final class FolderLister {
       VarveKey row = length == 0 ? key : VarveKey.of(Arrays.copyOf(bytes, length));
       rows.add(row);
       start =
-          length == 0 ? VarveKey.of(Arrays.copyOf(bytes, bytes.length + 1)) : behind(row.bytes());
+          length == 0
+              ? VarveKey.of(Arrays.copyOf(bytes, bytes.length + 1))
+              : prefixEnd(row.bytes());
     }
-    isWhole = page.size() < PAGE;
+    isExhausted = page.size() < PAGE;
     return rows;
   }
 
@@ -75,7 +77,7 @@ final class FolderLister {
   }
 
   /** The first possible key after all keys of a folder. */
-  private static VarveKey behind(byte[] folder) {
+  private static VarveKey prefixEnd(byte[] folder) {
     byte[] next = folder.clone();
     next[next.length - 1]++;
     return VarveKey.of(next);

@@ -16,7 +16,7 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position that the import of a file has reached, kept beside the file until the import is
+ * The position that the import of a file has reached, stored beside the file until the import is
  * complete.
  */
 final class ImportResumeFile {
@@ -43,8 +43,8 @@ final class ImportResumeFile {
    * @param target the store and the format
    */
   ImportResumeFile(@Nullable Path imported, String target) throws IOException {
-    boolean canBeKept = imported != null && Files.isWritable(imported.resolveSibling("."));
-    this.file = canBeKept ? Path.of(imported + ".position") : null;
+    boolean canBeStored = imported != null && Files.isWritable(imported.resolveSibling("."));
+    this.file = canBeStored ? Path.of(imported + ".position") : null;
     this.source =
         imported == null
             ? ""
@@ -54,23 +54,23 @@ final class ImportResumeFile {
   /** Returns the number of entries that need not be imported again. */
   long resume(VarveClient client) throws IOException {
     if (file != null && Files.exists(file)) {
-      Properties kept = new Properties();
+      Properties stored = new Properties();
       try (Reader reader = Files.newBufferedReader(file)) {
-        kept.load(reader);
+        stored.load(reader);
       }
-      if (source.equals(kept.getProperty(SOURCE)) && isThere(client, kept)) {
-        entries = Long.parseLong(kept.getProperty(ENTRIES));
+      if (source.equals(stored.getProperty(SOURCE)) && revisionExists(client, stored)) {
+        entries = Long.parseLong(stored.getProperty(ENTRIES));
       }
     }
     return entries;
   }
 
-  private static boolean isThere(VarveClient client, Properties kept) {
+  private static boolean revisionExists(VarveClient client, Properties stored) {
     try {
       var _ =
           client
-              .at(Long.parseLong(kept.getProperty(REVISION)))
-              .get(VarveKey.of(KeyEscaping.read(kept.getProperty(KEY))));
+              .at(Long.parseLong(stored.getProperty(REVISION)))
+              .get(VarveKey.of(KeyEscaping.read(stored.getProperty(KEY))));
       return true;
     } catch (VarveException e) {
       if (ExitCode.ofStatus(e.status()) == ExitCode.UNAVAILABLE) {
@@ -102,7 +102,7 @@ final class ImportResumeFile {
     Path next = Path.of(file + ".new");
     try {
       try (Writer writer = Files.newBufferedWriter(next)) {
-        now.store(writer, "How far the import is. Delete this file to begin anew.");
+        now.store(writer, "The position of an unfinished import. Delete this file to start over.");
       }
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {

@@ -9,10 +9,10 @@ import picocli.CommandLine.Option;
 
 /** The options that name a range of keys by its bounds. */
 final class KeyBoundsOptions {
-  @Option(names = "--start", paramLabel = "KEY", description = "The first key.")
+  @Option(names = "--start", paramLabel = "KEY", description = "Start key (inclusive).")
   private @Nullable VarveKey start;
 
-  @Option(names = "--end", paramLabel = "KEY", description = "The key to stop before.")
+  @Option(names = "--end", paramLabel = "KEY", description = "End key (exclusive).")
   private @Nullable VarveKey end;
 
   /** Returns the scan of these bounds, or else of {@code prefix}; refuses both at once. */
@@ -20,7 +20,8 @@ final class KeyBoundsOptions {
     if (prefix == null) {
       return Scan.range(start, end);
     } else if (start != null || end != null) {
-      throw new CommandException(ExitCode.USAGE, "Give a prefix, or --start and --end, not both.");
+      throw new CommandException(
+          ExitCode.USAGE, "Specify a prefix, or --start and --end, not both.");
     }
     return Scan.prefix(prefix);
   }

@@ -41,11 +41,11 @@ final class KeyCommands {
 
   @Command(name = "get", description = "Prints a value, byte for byte.")
   static void get(
-      @Mixin CommandContext session,
-      @Mixin AsOfOptions moment,
+      @Mixin CommandContext context,
+      @Mixin AsOfOptions asOf,
       @Parameters(paramLabel = "KEY") VarveKey key) {
-    VarveEntry entry = moment.of(session.client()).get(key).orElseThrow(() -> missing(key));
-    Printer printer = session.printer();
+    VarveEntry entry = asOf.of(context.client()).get(key).orElseThrow(() -> missing(key));
+    Printer printer = context.printer();
     if (printer.isText()) {
       printer.raw(entry.value().bytes());
     } else {
@@ -60,30 +60,33 @@ final class KeyCommands {
 
   @Command(name = "put", description = "Writes a key. Without VALUE, reads standard input.")
   static void put(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Parameters(paramLabel = "KEY") VarveKey key,
       @Parameters(arity = "0..1", paramLabel = "VALUE") @Nullable String text,
-      @Option(names = "--file", paramLabel = "FILE", description = "Holds the value.")
+      @Option(names = "--file", paramLabel = "FILE", description = "Read the value from this file.")
           @Nullable Path file,
-      @Option(names = "--content-type", paramLabel = "TYPE", description = "Such as image/png.")
+      @Option(
+              names = "--content-type",
+              paramLabel = "TYPE",
+              description = "Content type, such as image/png.")
           @Nullable String contentType,
       @Option(
               names = "--ttl",
               paramLabel = "DURATION",
-              description = "The store deletes the key after it, such as PT30M.")
+              description = "Time until the key expires, such as PT30M.")
           @Nullable Duration ttl,
-      @Option(names = "--if-absent", description = "Only where there is no such key.")
+      @Option(names = "--if-absent", description = "Only if the key does not exist.")
           boolean ifAbsent,
       @Option(
               names = "--if-revision",
               paramLabel = "N",
-              description = "Only where this revision wrote the key last.")
+              description = "Only if the key was last written at this revision.")
           @Nullable Long ifRevision) {
     if (text != null && file != null) {
-      throw new CommandException(ExitCode.USAGE, "Give VALUE or --file, not both.");
+      throw new CommandException(ExitCode.USAGE, "Specify VALUE or --file, not both.");
     }
     VarveValue value =
-        text != null ? VarveValue.text(text) : VarveValue.of(read(session.shell().in(), file));
+        text != null ? VarveValue.text(text) : VarveValue.of(read(context.shell().in(), file));
     value = contentType == null ? value : value.as(contentType);
     value = ttl == null ? value : value.expiringAfter(ttl);
     List<VarveCondition> conditions = unchanged(key, ifRevision);
@@ -92,32 +95,35 @@ final class KeyCommands {
     }
     long revision =
         conditions.isEmpty()
-            ? session.client().put(key, value).revision()
-            : run(session, conditions, List.of(new VarveOperation.Put(key, value))).revision();
-    session.printer().one(CommandOutput.of(CommandOutput.object().put("revision", revision)));
+            ? context.client().put(key, value).revision()
+            : run(context, conditions, List.of(new VarveOperation.Put(key, value))).revision();
+    context.printer().one(CommandOutput.of(CommandOutput.object().put("revision", revision)));
   }
 
-  @Command(name = "del", description = "Deletes a key, or all that begin with a prefix.")
+  @Command(name = "del", description = "Deletes a key, or all keys with a prefix.")
   static ExitCode del(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Parameters(arity = "0..1", paramLabel = "KEY") @Nullable VarveKey key,
-      @Option(names = "--prefix", paramLabel = "PREFIX", description = "All keys that begin so.")
+      @Option(
+              names = "--prefix",
+              paramLabel = "PREFIX",
+              description = "Delete all keys with this prefix.")
           @Nullable VarveKey prefix,
       @Option(
               names = "--if-revision",
               paramLabel = "N",
-              description = "Only where this revision wrote the key last.")
+              description = "Only if the key was last written at this revision.")
           @Nullable Long ifRevision) {
     if ((key == null) == (prefix == null) || (prefix != null && ifRevision != null)) {
       throw new CommandException(
-          ExitCode.USAGE, "Give a key or --prefix; --if-revision goes with a key.");
+          ExitCode.USAGE, "Specify either KEY or --prefix; --if-revision requires KEY.");
     }
     List<VarveCondition> conditions = key == null ? List.of() : unchanged(key, ifRevision);
     VarveOperation delete =
         key == null
             ? new VarveOperation.DeleteRange(Scan.prefix(Objects.requireNonNull(prefix)))
             : new VarveOperation.Delete(key);
-    ConditionalTransactionResult done = run(session, conditions, List.of(delete));
+    ConditionalTransactionResult done = run(context, conditions, List.of(delete));
     RangeDeleted deleted =
         key == null
             ? done.results().deletedRange(0)
@@ -126,20 +132,23 @@ final class KeyCommands {
         CommandOutput.object().put("revision", done.revision()).put("keys", deleted.keys());
     if (deleted.more()) {
       json.put("more", true);
-      session.shell().err().println("All keys of the range are deleted; not all were counted.");
+      context
+          .shell()
+          .err()
+          .println("All keys with the prefix were deleted; the count is a lower bound.");
     }
-    session.printer().one(CommandOutput.of(json));
+    context.printer().one(CommandOutput.of(json));
     return deleted.keys() == 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
   }
 
   @Command(name = "history", description = "Lists the versions of a key, newest first.")
   static void history(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Parameters(paramLabel = "KEY") VarveKey key,
-      @Option(names = "--limit", paramLabel = "N", description = "Versions at most.")
+      @Option(names = "--limit", paramLabel = "N", description = "Maximum number of versions.")
           @Nullable Integer limit) {
-    KeyHistory history = session.client().history(key, limit);
-    long versions = session.printer().all(history.versions().stream().map(CommandOutput::version));
+    KeyHistory history = context.client().history(key, limit);
+    long versions = context.printer().all(history.versions().stream().map(CommandOutput::version));
     if (versions == 0) {
       throw missing(key);
     }
@@ -155,12 +164,14 @@ final class KeyCommands {
 
   /** Runs a transaction whose conditions must hold. */
   private static ConditionalTransactionResult run(
-      CommandContext session, List<VarveCondition> conditions, List<VarveOperation> operations) {
+      CommandContext context, List<VarveCondition> conditions, List<VarveOperation> operations) {
     ConditionalTransactionResult done =
-        session.client().run(new ConditionalTransaction(conditions, operations, List.of(), null));
+        context.client().run(new ConditionalTransaction(conditions, operations, List.of(), null));
     if (!done.succeeded()) {
       throw new CommandException(
-          ExitCode.CONFLICT, "Nothing was written: the key is not as the condition says.");
+          ExitCode.CONFLICT,
+          "Nothing was written: the condition (--if-absent or --if-revision) does not hold for the"
+              + " key.");
     }
     return done;
   }
@@ -169,7 +180,8 @@ final class KeyCommands {
     try (InputStream in = file == null ? standardInput : Files.newInputStream(file)) {
       byte[] value = in.readNBytes(MAX_VALUE_BYTES + 1);
       if (value.length > MAX_VALUE_BYTES) {
-        throw new CommandException(ExitCode.USAGE, "The value is larger than any server takes.");
+        throw new CommandException(
+            ExitCode.USAGE, "The value exceeds 512 MiB, the most that a server can accept.");
       }
       return value;
     } catch (IOException e) {

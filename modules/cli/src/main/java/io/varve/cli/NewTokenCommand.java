@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command that makes a token. It prints the token once, for its owner, and the settings for the
- * server, which do not reveal the token. Starts no server and opens no store.
+ * The command that generates a token. It prints the token once, for its owner, and the settings for
+ * the server, which do not reveal the token. Starts no server and opens no store.
  */
 final class NewTokenCommand {
   static final String COMMAND = "new-token";
@@ -113,13 +113,13 @@ final class NewTokenCommand {
                 sha256: %s
                 roles: [%s]
 
-        To exchange a token, keep the name and list this hash beside the old one until all clients
+        To rotate a token, keep the name and list this hash beside the old one until all clients
         have the new token:
 
                 sha256: [<old hash>, %s]
         """
             .formatted(token, key(), hash, roleNames.replace(",", ", "), hash);
-    if (!isFitForVariables()) {
+    if (!isValidInVariables()) {
       return settings;
     }
     String variable = "VARVE_SECURITY_TOKENS_" + name.toUpperCase(Locale.ROOT);
@@ -152,7 +152,7 @@ final class NewTokenCommand {
   /**
    * Whether the name can be part of an environment variable, which keeps neither case nor dashes.
    */
-  private boolean isFitForVariables() {
+  private boolean isValidInVariables() {
     return name.matches("[a-z0-9]+");
   }
 

@@ -29,58 +29,66 @@ final class RangeCommands {
 
   @Command(name = "ls", description = "Lists the keys and folders below a folder, one level deep.")
   static void ls(
-      @Mixin CommandContext session,
-      @Mixin AsOfOptions moment,
+      @Mixin CommandContext context,
+      @Mixin AsOfOptions asOf,
       @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "Such as users/.")
           @Nullable String folder) {
     byte[] path = KeyEscaping.read(folder == null ? "" : folder);
-    var level = new FolderLister(moment.of(session.client()), path);
-    long found = session.printer().all(level.read().map(CommandOutput::key));
+    var level = new FolderLister(asOf.of(context.client()), path);
+    long found = context.printer().all(level.read().map(CommandOutput::key));
     if (found == 0) {
-      throw new CommandException(ExitCode.NOT_FOUND, "There is no key here.");
+      throw new CommandException(ExitCode.NOT_FOUND, "There are no keys in this folder.");
     }
   }
 
   @Command(name = "scan", description = "Prints the entries of a range, in the order of keys.")
   static void scan(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Mixin RangeOptions range,
-      @Mixin AsOfOptions moment,
-      @Option(names = "--reverse", description = "The last key first.") boolean reverse,
-      @Option(names = "--limit", paramLabel = "N", description = "Entries at most.")
+      @Mixin AsOfOptions asOf,
+      @Option(names = "--reverse", description = "Descending key order.") boolean reverse,
+      @Option(names = "--limit", paramLabel = "N", description = "Maximum number of entries.")
           @Nullable Integer limit,
-      @Option(names = "--keys-only", description = "Without values.") boolean keysOnly) {
+      @Option(names = "--keys-only", description = "Print keys without their values.")
+          boolean keysOnly) {
     Scan scan = reverse ? range.scan().reversed() : range.scan();
     scan = limit == null ? scan : scan.pageSize(Math.clamp(limit, 1, 10_000));
-    EntryReader reader = moment.of(session.client());
+    EntryReader reader = asOf.of(context.client());
     Stream<CommandOutput> results =
         keysOnly
             ? reader.keys(scan).map(CommandOutput::key)
-            : (limit == null ? entries(session.client(), moment, scan) : reader.scan(scan))
+            : (limit == null ? entries(context.client(), asOf, scan) : reader.scan(scan))
                 .map(CommandOutput::entry);
-    session.printer().all(limit == null ? results : results.limit(limit));
+    context.printer().all(limit == null ? results : results.limit(limit));
   }
 
   /**
    * Reads the entries of a range at one revision. The newest ones come as one stream, those of the
    * past page by page.
    */
-  static Stream<VarveEntry> entries(VarveClient client, AsOfOptions moment, Scan scan) {
-    return moment.isNow() ? client.scanAll(scan) : moment.of(client).scan(scan);
+  static Stream<VarveEntry> entries(VarveClient client, AsOfOptions asOf, Scan scan) {
+    return asOf.isNow() ? client.scanAll(scan) : asOf.of(client).scan(scan);
   }
 
   @Command(name = "diff", description = "Shows what has changed between two revisions.")
   static void diff(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Mixin RangeOptions range,
-      @Option(names = "--from", paramLabel = "N", required = true, description = "The older one.")
+      @Option(
+              names = "--from",
+              paramLabel = "N",
+              required = true,
+              description = "The older revision.")
           long from,
-      @Option(names = "--to", paramLabel = "N", description = "The newer one, else the newest.")
+      @Option(
+              names = "--to",
+              paramLabel = "N",
+              description = "The newer revision (default: the newest).")
           @Nullable Long to) {
-    VarveClient client = session.client();
+    VarveClient client = context.client();
     EntryReader before = client.at(from);
     EntryReader after = to == null ? client : client.at(to);
-    session
+    context
         .printer()
         .all(
             client
@@ -112,20 +120,20 @@ final class RangeCommands {
         : List.of(value, value.declaredContentType(), value.expiresAt());
   }
 
-  @Command(name = "watch", description = "Prints the commits in a range as they come, without end.")
+  @Command(name = "watch", description = "Streams the commits in a range until interrupted.")
   static void watch(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Mixin RangeOptions range,
       @Option(
               names = "--after",
               paramLabel = "REVISION",
-              description = "Begin with the first commit after it; else with the next one.")
+              description = "Start after this revision (default: with the next commit).")
           @Nullable Long after,
-      @Option(names = "--limit", paramLabel = "N", description = "End after so many commits.")
+      @Option(names = "--limit", paramLabel = "N", description = "Exit after N commits.")
           @Nullable Long limit) {
-    Watch watch = session.client().watch(range.scan());
+    Watch watch = context.client().watch(range.scan());
     watch = after == null ? watch : watch.after(after);
-    Printer printer = session.printer();
+    Printer printer = context.printer();
     try (WatchStream events = watch.open()) {
       for (long left = limit == null ? Long.MAX_VALUE : limit; left > 0 && events.hasNext(); ) {
         if (events.next() instanceof WatchEvent.Commit commit) {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 /** The options that name a range of keys. */
 final class RangeOptions {
-  @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys that begin so.")
+  @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only keys with this prefix.")
   private @Nullable String prefix;
 
   @Mixin private KeyBoundsOptions bounds = new KeyBoundsOptions();

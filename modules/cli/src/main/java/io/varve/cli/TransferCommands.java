@@ -51,11 +51,14 @@ final class TransferCommands {
       name = "export",
       description = "Writes the entries of one revision, as *.ndjson or *.csv, also with .gz.")
   static void exportEntries(
-      @Mixin CommandContext session,
-      @Mixin AsOfOptions moment,
-      @Parameters(arity = "0..1", paramLabel = "FILE", description = "Else standard output.")
+      @Mixin CommandContext context,
+      @Mixin AsOfOptions asOf,
+      @Parameters(arity = "0..1", paramLabel = "FILE", description = "Default: standard output.")
           @Nullable Path file,
-      @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys that begin so.")
+      @Option(
+              names = "--prefix",
+              paramLabel = "PREFIX",
+              description = "Only keys with this prefix.")
           @Nullable VarveKey prefix,
       @Mixin KeyBoundsOptions bounds,
       @Option(names = "--format", paramLabel = "FORMAT", description = "ndjson or csv.")
@@ -64,23 +67,24 @@ final class TransferCommands {
     if (chosen == null && file != null && !file.toString().matches(".*\\.(ndjson|csv)(\\.gz)?")) {
       throw new CommandException(
           ExitCode.USAGE,
-          "The name must end with .ndjson or .csv, also with .gz, or give --format.");
+          "The file name must end with .ndjson or .csv, optionally followed by .gz. For another"
+              + " name, specify --format.");
     }
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
     if (format == EntryFormat.ETCD || format == EntryFormat.CONSUL) {
       throw new CommandException(ExitCode.USAGE, "The format must be ndjson or csv.");
     }
     Scan scan = bounds.scan(prefix);
-    try (Stream<VarveEntry> found = RangeCommands.entries(session.client(), moment, scan)) {
+    try (Stream<VarveEntry> found = RangeCommands.entries(context.client(), asOf, scan)) {
       if (file == null) {
-        var _ = write(found.iterator(), format, session.shell().out(), session.shell());
+        var _ = write(found.iterator(), format, context.shell().out(), context.shell());
       } else if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
         try (OutputStream pipe = create(file, isCompressed(file))) {
-          var _ = write(found.iterator(), format, pipe, session.shell());
+          var _ = write(found.iterator(), format, pipe, context.shell());
         }
       } else {
-        long entries = replace(file, found.iterator(), format, session.shell());
-        session.printer().one(CommandOutput.of(CommandOutput.object().put(ENTRIES, entries)));
+        long entries = replace(file, found.iterator(), format, context.shell());
+        context.printer().one(CommandOutput.of(CommandOutput.object().put(ENTRIES, entries)));
       }
     }
   }
@@ -126,16 +130,16 @@ final class TransferCommands {
   @Command(
       name = "import",
       description = {
-        "Puts the entries of a file, or of a running etcd, into the store. Replaces existing keys.",
-        "If the import of a file is stopped, the same command goes on where it was."
+        "Imports the entries of a file or of a running etcd. Overwrites existing keys.",
+        "If the import of a file is interrupted, the same command resumes it."
       })
   static ExitCode importEntries(
-      @Mixin CommandContext session,
+      @Mixin CommandContext context,
       @Parameters(
               arity = "0..1",
               paramLabel = "FILE",
               description =
-                  "Else standard input. With --from etcd also an address: http://host:2379")
+                  "Default: standard input. With --from etcd also a URL: http://host:2379")
           @Nullable String source,
       @Option(
               names = "--from",
@@ -146,7 +150,7 @@ final class TransferCommands {
           @Nullable EntryFormat chosen,
       @Option(
               names = "--no-end-mark",
-              description = "Takes a file without the last line that shows it to be complete.")
+              description = "Accept a file without the end mark, the last line of an export.")
           boolean noEndMark)
       throws IOException {
     boolean isAddress = source != null && source.matches("https?://.*");
@@ -155,56 +159,56 @@ final class TransferCommands {
     }
     Path file = source == null || source.equals("-") || isAddress ? null : Path.of(source);
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
-    NodeLimits limits = session.admin().limits();
-    var misfits = new SkippedEntries(limits.keyBytes(), limits.valueBytes());
+    NodeLimits limits = context.admin().limits();
+    var skipped = new SkippedEntries(limits.keyBytes(), limits.valueBytes());
     Path regular = file != null && Files.isRegularFile(file) ? file.toRealPath() : null;
-    String storeId = session.admin().storeId();
-    String target = storeId + ' ' + format + ' ' + misfits.limits();
+    String storeId = context.admin().storeId();
+    String target = storeId + ' ' + format + ' ' + skipped.limits();
     var position = new ImportResumeFile(regular, target + ' ' + noEndMark);
-    long before = position.resume(session.client());
+    long before = position.resume(context.client());
     long entries;
     if (isAddress) {
-      try (EtcdGateway etcd = new EtcdGateway(URI.create(source), misfits)) {
-        entries = load(session, new CountingEntryIterator(etcd.read()), position);
+      try (EtcdGateway etcd = new EtcdGateway(URI.create(source), skipped)) {
+        entries = load(context, new CountingEntryIterator(etcd.read()), position);
       }
     } else {
       if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
-        try (InputStream in = open(regular, session.shell())) {
-          new CountingEntryIterator(format.read(in, misfits.empty(), !noEndMark).stream())
+        try (InputStream in = open(regular, context.shell())) {
+          new CountingEntryIterator(format.read(in, skipped.empty(), !noEndMark).stream())
               .skip(Long.MAX_VALUE);
         }
       }
-      try (InputStream in = open(file, session.shell())) {
+      try (InputStream in = open(file, context.shell())) {
         entries =
             load(
-                session,
-                new CountingEntryIterator(format.read(in, misfits, !noEndMark).stream()),
+                context,
+                new CountingEntryIterator(format.read(in, skipped, !noEndMark).stream()),
                 position);
       }
     }
-    requireSameStore(session, storeId);
+    requireSameStore(context, storeId);
     position.finish();
-    return report(session, entries, before, misfits);
+    return report(context, entries, before, skipped);
   }
 
   /** A restore between two requests of an import has taken back the earlier ones. */
-  private static void requireSameStore(CommandContext session, String storeId) {
-    if (!session.admin().storeId().equals(storeId)) {
+  private static void requireSameStore(CommandContext context, String storeId) {
+    if (!context.admin().storeId().equals(storeId)) {
       throw new CommandException(
           ExitCode.CONFLICT, "Store " + storeId + " was replaced during the import. Import again.");
     }
   }
 
   private static ExitCode report(
-      CommandContext session, long entries, long before, SkippedEntries misfits) {
-    misfits.report(session.shell().err());
+      CommandContext context, long entries, long before, SkippedEntries skipped) {
+    skipped.report(context.shell().err());
     ObjectNode json =
         CommandOutput.object()
             .put(ENTRIES, entries)
             .put("importedBefore", before)
-            .put("leftOut", misfits.leftOut());
-    session.printer().one(CommandOutput.of(json));
-    return misfits.leftOut() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
+            .put("leftOut", skipped.leftOut());
+    context.printer().one(CommandOutput.of(json));
+    return skipped.leftOut() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   /** Opens a file, a pipe or, for null, standard input; gzip is recognized by its first bytes. */
@@ -220,11 +224,11 @@ final class TransferCommands {
 
   /** Loads the rest of a source, in batches: at the end of each, the server reports what it has. */
   private static long load(
-      CommandContext session, CountingEntryIterator source, ImportResumeFile position) {
-    VarveClient client = session.client();
+      CommandContext context, CountingEntryIterator source, ImportResumeFile position) {
+    VarveClient client = context.client();
     long before = position.entries();
     source.skip(before);
-    try (ProgressMeter progress = new ProgressMeter(session.shell())) {
+    try (ProgressMeter progress = new ProgressMeter(context.shell())) {
       while (source.hasNext()) {
         long start = before + progress.done();
         var rest = Spliterators.spliteratorUnknownSize(source, Spliterator.ORDERED);

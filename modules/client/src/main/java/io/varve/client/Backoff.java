@@ -7,14 +7,14 @@ final class Backoff {
   private static final int MAX_DOUBLINGS = 30;
 
   private final RetryPolicy policy;
-  private final ClientRuntime surroundings;
+  private final ClientRuntime runtime;
   private final long startNanos;
   private int attempts = 1;
 
-  Backoff(RetryPolicy policy, ClientRuntime surroundings) {
+  Backoff(RetryPolicy policy, ClientRuntime runtime) {
     this.policy = policy;
-    this.surroundings = surroundings;
-    this.startNanos = surroundings.nanoTime().getAsLong();
+    this.runtime = runtime;
+    this.startNanos = runtime.nanoTime().getAsLong();
   }
 
   /** The number of the current attempt, from 1. */
@@ -38,7 +38,7 @@ final class Backoff {
     }
     attempts++;
     try {
-      surroundings.sleeper().sleep(pause);
+      runtime.sleeper().sleep(pause);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -51,12 +51,12 @@ final class Backoff {
     if (whole.compareTo(policy.longestPause()) > 0) {
       whole = policy.longestPause();
     }
-    double part = 1 - surroundings.chance().getAsDouble() / 2;
+    double part = 1 - runtime.random().getAsDouble() / 2;
     return Duration.ofNanos(Math.round(whole.toNanos() * part));
   }
 
   private Duration timeLeft() {
-    long usedNanos = surroundings.nanoTime().getAsLong() - startNanos;
+    long usedNanos = runtime.nanoTime().getAsLong() - startNanos;
     return policy.totalTime().minusNanos(usedNanos);
   }
 }

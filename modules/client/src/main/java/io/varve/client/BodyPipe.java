@@ -21,7 +21,7 @@ final class BodyPipe extends InputStream {
   private final BlockingQueue<byte[]> blocks = new LinkedBlockingQueue<>();
 
   /** A permit for each further block that may be added. */
-  private final Semaphore room;
+  private final Semaphore capacity;
 
   private volatile boolean isAbandoned;
 
@@ -31,17 +31,18 @@ final class BodyPipe extends InputStream {
   private int position;
 
   BodyPipe(int maxBlocks) {
-    this.room = new Semaphore(maxBlocks);
+    this.capacity = new Semaphore(maxBlocks);
   }
 
   /**
-   * Adds a block, which must not be empty and must not change any more. Waits for room.
+   * Adds a block, which must not be empty and must not change any more. Waits while the pipe is
+   * full.
    *
    * @return false if the body is no longer read
-   * @throws TimeoutException if the reader has not made room in time
+   * @throws TimeoutException if the reader has not taken a block in time
    */
   boolean put(byte[] added, Duration timeout) throws InterruptedException, TimeoutException {
-    if (!room.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+    if (!capacity.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       throw new TimeoutException("Nothing was read for " + timeout);
     }
     return !isAbandoned && blocks.add(added);
@@ -52,12 +53,12 @@ final class BodyPipe extends InputStream {
     blocks.add(END);
   }
 
-  /** Gives up the body, and releases a writer that waits for room. */
+  /** Gives up the body, and releases a waiting writer. */
   void abandon() {
     isAbandoned = true;
     blocks.clear();
     end();
-    room.release();
+    capacity.release();
   }
 
   @Override
@@ -88,16 +89,16 @@ final class BodyPipe extends InputStream {
       if (next.length == 0) {
         end(); // for the next read
       } else {
-        room.release();
+        capacity.release();
       }
       if (isAbandoned) {
         // An end would make the body look complete.
-        throw new IOException("The request was given up.");
+        throw new IOException("The request was aborted.");
       }
       return next;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The request was given up.");
+      throw new InterruptedIOException("The request was aborted.");
     }
   }
 

@@ -23,12 +23,12 @@ import tools.jackson.databind.JsonNode;
 final class BulkLoader {
   /*
    * The server reports every chunk while it is still reading. Over HTTP/1.1, the JDK's client reads
-   * nothing of an answer before the whole request is sent. If the reports filled the buffers
+   * nothing of a response before the whole request is sent. If the reports filled the buffers
    * between the two, the server would wait for the client and the client for the server. So a load
-   * is sent as several requests, each with an answer of a few hundred lines at most.
+   * is sent as several requests, each with a response of a few hundred lines at most.
    *
    * For the same reason, the size of a request is limited. A server that ends a load early must
-   * read the request to its end: if it closes the connection before, its answer is lost. A refusal
+   * read the request to its end: if it closes the connection before, its response is lost. A refusal
    * at the start arrives at once, since the body is sent only when the server asks for it.
    *
    * Within a request, the operations go through a pipe of a few blocks. The source waits while the
@@ -56,7 +56,7 @@ final class BulkLoader {
     static final PartLimits DEFAULT = new PartLimits(250_000, 64L << 20);
   }
 
-  private final HttpTransport calls;
+  private final HttpTransport transport;
   private final Duration timeout;
   private final PartLimits limits;
   private final Consumer<? super BulkChunk> progress;
@@ -65,9 +65,9 @@ final class BulkLoader {
   /** Operations sent in earlier requests, to be added to the line numbers of this one. */
   private long sentBefore;
 
-  BulkLoader(HttpTransport calls, PartLimits limits, Consumer<? super BulkChunk> progress) {
-    this.calls = calls;
-    this.timeout = calls.requestTimeout();
+  BulkLoader(HttpTransport transport, PartLimits limits, Consumer<? super BulkChunk> progress) {
+    this.transport = transport;
+    this.timeout = transport.requestTimeout();
     this.limits = limits;
     this.progress = progress;
   }
@@ -102,60 +102,61 @@ final class BulkLoader {
 
   /** Sends one request. If the source fails, the operations before the failure are still loaded. */
   private Filled sendPart(Iterator<? extends VarveOperation.Write> source) {
-    CompletableFuture<HttpResponse<byte[]>> answer = null;
+    CompletableFuture<HttpResponse<byte[]>> pending = null;
     try (var pipe = new BodyPipe(MAX_BLOCKS)) {
-      answer = begin(pipe);
-      var unused = answer.whenComplete((response, failure) -> pipe.abandon());
+      pending = begin(pipe);
+      var unused = pending.whenComplete((response, failure) -> pipe.abandon());
       Filled filled = fill(pipe, source);
       pipe.end();
-      HttpResponse<byte[]> response = HttpTransport.await(CALL.name(), answer, timeout);
+      HttpResponse<byte[]> response = HttpTransport.await(CALL.name(), pending, timeout);
       read(new Response(CALL, response, response.body()), filled);
       return filled;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw failed(HttpTransport.interrupted(CALL.name(), e));
     } catch (TimeoutException e) {
-      throw failed(HttpTransport.lost(CALL.name(), e));
+      throw failed(HttpTransport.noResponse(CALL.name(), e));
     } catch (BulkLoadException e) {
       throw e;
     } catch (VarveException e) {
       throw failed(e);
     } finally {
-      if (answer != null) {
-        answer.cancel(true);
+      if (pending != null) {
+        pending.cancel(true);
       }
     }
   }
 
   /**
-   * Begins a request, and returns when the server asks for its body or has answered. A 429 before
+   * Begins a request, and returns when the server asks for its body or has responded. A 429 before
    * that has taken nothing from the source, so the request is sent again.
    */
   private CompletableFuture<HttpResponse<byte[]>> begin(BodyPipe pipe) {
-    Backoff backoff = calls.backoff();
+    Backoff backoff = transport.backoff();
     while (true) {
       var asked = new CompletableFuture<BodyPipe>();
       var unreadable = new CompletableFuture<Response>();
-      CompletableFuture<HttpResponse<byte[]>> answer = request(pipe, asked, unreadable);
+      CompletableFuture<HttpResponse<byte[]>> response = request(pipe, asked, unreadable);
       try {
         HttpTransport.await(
-            CALL.name(), CompletableFuture.anyOf(asked, unreadable, answer), timeout);
+            CALL.name(), CompletableFuture.anyOf(asked, unreadable, response), timeout);
       } catch (VarveException e) {
-        answer.cancel(true);
+        response.cancel(true);
         throw e;
       }
       if (asked.isDone()) {
-        return answer;
+        return response;
       }
       if (unreadable.isDone()) {
-        answer.cancel(true);
+        response.cancel(true);
         if (!pauseAfter(unreadable.join(), backoff)) {
           // An empty load writes nothing, and is refused with a problem that can be read.
-          calls.send(CALL);
+          transport.send(CALL);
           throw VarveException.of(unreadable.join());
         }
-      } else if (!pauseAfter(new Response(CALL, answer.join(), answer.join().body()), backoff)) {
-        return answer;
+      } else if (!pauseAfter(
+          new Response(CALL, response.join(), response.join().body()), backoff)) {
+        return response;
       }
     }
   }
@@ -168,7 +169,7 @@ final class BulkLoader {
    */
   private CompletableFuture<HttpResponse<byte[]>> request(
       BodyPipe pipe, CompletableFuture<BodyPipe> asked, CompletableFuture<Response> unreadable) {
-    return calls.begin(
+    return transport.begin(
         CALL,
         BodyPublishers.ofInputStream(
             () -> {
@@ -225,24 +226,24 @@ final class BulkLoader {
     return new Filled(operations, failure);
   }
 
-  /** Reads the answer to a request: a line for each chunk, and one that confirms the end. */
-  private void read(Response answer, Filled filled) {
-    if (!answer.isSuccess()) {
-      throw failed(VarveException.of(answer));
+  /** Reads the response to a request: a line for each chunk, and one that confirms the end. */
+  private void read(Response response, Filled filled) {
+    if (!response.isSuccess()) {
+      throw failed(VarveException.of(response));
     }
     long before = committed.operations();
     boolean isDone = false;
-    for (String line : new String(answer.body(), StandardCharsets.UTF_8).split("\n", -1)) {
+    for (String line : new String(response.body(), StandardCharsets.UTF_8).split("\n", -1)) {
       if (!line.isBlank()) {
         isDone |= readLine(line);
       }
     }
     if (!isDone || committed.operations() - before != filled.operations()) {
-      throw failed(VarveException.unexpected(answer.status(), CALL.name()));
+      throw failed(VarveException.unexpected(response.status(), CALL.name()));
     }
   }
 
-  /** Reads a line of an answer. Returns whether it is the one that confirms the end. */
+  /** Reads a line of a response. Returns whether it is the one that confirms the end. */
   private boolean readLine(String line) {
     BulkChunk chunk;
     try {
@@ -276,7 +277,8 @@ final class BulkLoader {
 
   private BulkLoadException failed(VarveException cause) {
     // A follower that times out has forwarded lines already, and cannot tell what the leader did.
-    boolean isExact = cause.fate() != FailureKind.UNKNOWN && cause.status() != HTTP_CLIENT_TIMEOUT;
+    boolean isExact =
+        cause.failureKind() != FailureKind.UNKNOWN && cause.status() != HTTP_CLIENT_TIMEOUT;
     return new BulkLoadException(cause.problem(), committed, isExact, 0, cause);
   }
 

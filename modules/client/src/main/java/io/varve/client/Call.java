@@ -76,7 +76,7 @@ record Call(
   }
 
   Call body(VarveValue value) {
-    Call typed = value.isDescribed() ? header("Content-Type", value.contentType()) : this;
+    Call typed = value.hasContentType() ? header("Content-Type", value.contentType()) : this;
     String ttl = value.ttl() == null ? null : value.ttl().toString();
     String expires = value.expiresAt().map(Instant::toString).orElse(ttl);
     Call ending = expires == null ? typed : typed.header(EXPIRES, expires);
@@ -94,12 +94,12 @@ record Call(
     return method.equals("PUT") || method.equals("POST");
   }
 
-  /** Whether any node of a cluster can answer the request, not only the leader. */
+  /** Whether any node of a cluster can serve the request, not only the leader. */
   boolean isForAnyNode() {
     return target.contains("?revision=") || target.startsWith("/v1/watch");
   }
 
-  /** Whether the request is about one node and its files, so that no other can answer it. */
+  /** Whether the request is about one node and its files, so that no other can serve it. */
   boolean isForOneNode() {
     return FOR_ONE_NODE.matcher(target).matches();
   }

@@ -9,17 +9,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The client's sources of time, randomness, names and threads; a test provides its own.
+ * The client's sources of time, randomness, idempotency keys and threads; a test provides its own.
  *
  * @param nanoTime a clock for measuring, in nanoseconds
- * @param chance a random number from 0, inclusive, to 1, exclusive
+ * @param random a random number from 0, inclusive, to 1, exclusive
  * @param background runs tasks that no call waits for
  */
 record ClientRuntime(
     Sleeper sleeper,
     LongSupplier nanoTime,
-    DoubleSupplier chance,
-    Supplier<String> names,
+    DoubleSupplier random,
+    Supplier<String> idempotencyKeys,
     Executor background) {
   /** Waits for a given time. */
   interface Sleeper {

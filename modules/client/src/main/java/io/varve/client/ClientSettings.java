@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param baseUris the base URI of each given node: scheme, host and port, and the path that a proxy
  *     may add; no slash at the end
- * @param requestTimeout the time limit for an answer, connection included
- * @param idleTimeout how long an answer that is read while it arrives may pause
+ * @param requestTimeout the time limit for a response, connection included
+ * @param idleTimeout how long a response that is read while it arrives may pause
  * @param headers additional headers, asked for with each attempt
  */
 record ClientSettings(

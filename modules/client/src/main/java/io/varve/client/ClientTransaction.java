@@ -14,8 +14,7 @@ import tools.jackson.databind.JsonNode;
  */
 public final class ClientTransaction implements TransactionView, AutoCloseable {
   /*
-   * A commit can be sent as often as necessary: the server keeps the outcome, and gives the same
-   * answer. So a lost answer is asked for again, and never guessed.
+   * A commit can be sent as often as necessary: the server stores an idempotency record, and sends the same response. So a lost response is asked for again, and never guessed.
    *
    * A restarted server may no longer know the transaction. Then its state decides, since the
    * outcome of a commit is stored with the commit: a transaction that the server does not know was
@@ -30,7 +29,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
           Problem.TRANSACTION_FINISHED,
           Problem.TRANSACTION_NOT_FOUND);
 
-  private final HttpTransport calls;
+  private final HttpTransport transport;
   private final String id;
   private final long snapshotRevision;
   private final Instant expiresAt;
@@ -38,14 +37,14 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private final HttpEntryReader reads;
 
   /** The failure that ended the transaction, or made its writes uncertain. */
-  private @Nullable VarveException broken;
+  private @Nullable VarveException fatalFailure;
 
   private boolean isOver;
   private boolean isInDoubt;
   private @Nullable CommitOutcome outcome;
 
-  private ClientTransaction(HttpTransport calls, JsonNode begun) {
-    this.calls = calls;
+  private ClientTransaction(HttpTransport transport, JsonNode begun) {
+    this.transport = transport;
     this.id = ResponseJson.text(begun, "id");
     this.snapshotRevision = ResponseJson.number(begun, "snapshotRevision");
     this.expiresAt = Instant.parse(ResponseJson.text(begun, "expiresAt"));
@@ -54,11 +53,11 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   }
 
   /**
-   * Begins a transaction. If the answer is lost, the transaction that it names expires by itself.
+   * Begins a transaction. If the response is lost, the transaction that it names expires by itself.
    */
-  static ClientTransaction begin(HttpTransport calls, ClientTransactionOptions options) {
+  static ClientTransaction begin(HttpTransport transport, ClientTransactionOptions options) {
     Call call = Call.of("POST", PATH, Call.Kind.SAFE).json(RequestJson.of(options));
-    return calls.send(call).read(begun -> new ClientTransaction(calls, begun));
+    return transport.send(call).read(begun -> new ClientTransaction(transport, begun));
   }
 
   /** The id that the server gave the transaction. */
@@ -99,7 +98,7 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   /** Creates a savepoint for {@link #rollbackTo}, and returns its number. */
   public int savepoint() {
     return observed(buffered("POST", path + "/savepoints"))
-        .read(answer -> answer.required("savepoint").intValue());
+        .read(response -> response.required("savepoint").intValue());
   }
 
   /** Discards what was written since a savepoint. The savepoint stays; later ones are removed. */
@@ -120,12 +119,12 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   @Override
   public OperationResults run(List<VarveOperation> operations) {
     Call call = buffered("POST", path + "/operations").json(RequestJson.of(operations));
-    Response answer = observed(call);
-    return answer.read(results -> ResponseJson.results(results, answer.storeId()));
+    Response response = observed(call);
+    return response.read(results -> ResponseJson.results(results, response.storeId()));
   }
 
   /**
-   * Creates a write of this transaction. It is not repeated if its answer is lost, since it might
+   * Creates a write of this transaction. It is not repeated if its response is lost, since it might
    * then arrive after a later write.
    */
   private static Call buffered(String method, String target) {
@@ -135,13 +134,14 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   /** Sends a request within the transaction, and records a failure that breaks the transaction. */
   private Response observed(Call call) {
     try {
-      return calls.send(call);
+      return transport.send(call);
     } catch (VarveException e) {
       boolean hasEnded = ENDED.contains(e.code());
-      boolean isUncertain = call.kind() == Call.Kind.UNKEYED && e.fate() == FailureKind.UNKNOWN;
+      boolean isUncertain =
+          call.kind() == Call.Kind.UNKEYED && e.failureKind() == FailureKind.UNKNOWN;
       if (hasEnded || isUncertain) {
         isOver |= hasEnded;
-        broken = e;
+        fatalFailure = e;
       }
       throw e;
     }
@@ -151,19 +151,19 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
    * The failure after which only a new transaction can help: this one has ended, or its writes are
    * uncertain. Null if there was none.
    */
-  @Nullable VarveException broken() {
-    return broken;
+  @Nullable VarveException fatalFailure() {
+    return fatalFailure;
   }
 
   /**
    * Commits the transaction. Calling this again gives the same outcome.
    *
-   * @throws UnknownOutcomeException if no answer tells whether it is committed; calling this again
-   *     asks the server again
+   * @throws UnknownOutcomeException if no response tells whether it is committed; calling this
+   *     again asks the server again
    * @throws VarveException if the server refuses; the transaction is still open then
    */
   public CommitOutcome commit() {
-    return commit(calls.newKey());
+    return commit(transport.newKey());
   }
 
   CommitOutcome commit(String idempotencyKey) {
@@ -188,21 +188,21 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
     Call call =
         Call.write("POST", path + "/commit", idempotencyKey)
             .expecting(ENDED.toArray(String[]::new));
-    Response answer;
+    Response response;
     try {
-      answer = calls.send(call);
-      if (answer.isSuccess()) {
-        return answer.read(ResponseJson::committed);
+      response = transport.send(call);
+      if (response.isSuccess()) {
+        return response.read(ResponseJson::committed);
       }
     } catch (UnknownOutcomeException e) {
       return outcomeByState(e);
     }
-    Problem problem = answer.problem();
+    Problem problem = response.problem();
     return switch (problem.code()) {
       case Problem.TRANSACTION_CONFLICT ->
-          new CommitOutcome.Conflicted(answer.read(ResponseJson::conflicts), problem);
+          new CommitOutcome.Conflicted(response.read(ResponseJson::conflicts), problem);
       case Problem.TRANSACTION_NOT_FOUND ->
-          outcomeByState(new UnknownOutcomeException(call.name(), VarveException.of(answer)));
+          outcomeByState(new UnknownOutcomeException(call.name(), VarveException.of(response)));
       default -> new CommitOutcome.RolledBack(problem);
     };
   }
@@ -213,31 +213,31 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
    * @param unknown the exception to throw if the state does not tell the outcome either
    */
   private CommitOutcome outcomeByState(UnknownOutcomeException unknown) {
-    Response answer;
+    Response response;
     try {
-      answer = calls.send(Call.read(path).expecting(Problem.TRANSACTION_NOT_FOUND));
+      response = transport.send(Call.read(path).expecting(Problem.TRANSACTION_NOT_FOUND));
     } catch (VarveException e) {
       unknown.addSuppressed(e);
       throw unknown;
     }
-    if (!answer.isSuccess()) {
-      return new CommitOutcome.RolledBack(answer.problem());
+    if (!response.isSuccess()) {
+      return new CommitOutcome.RolledBack(response.problem());
     }
-    ClientTransactionStatus status = answer.read(ResponseJson::status);
+    ClientTransactionStatus status = response.read(ResponseJson::status);
     return switch (status.state()) {
-      case COMMITTED -> committed(status, answer);
+      case COMMITTED -> committed(status, response);
       case CONFLICTED ->
           new CommitOutcome.Conflicted(List.of(), ended(Problem.TRANSACTION_CONFLICT));
       case EXPIRED -> new CommitOutcome.RolledBack(ended(Problem.TRANSACTION_EXPIRED));
       case ROLLED_BACK -> new CommitOutcome.RolledBack(ended(Problem.TRANSACTION_FINISHED));
-      // The commit that got no answer may still arrive.
+      // The commit that got no response may still arrive.
       case ACTIVE -> throw unknown;
     };
   }
 
-  private CommitOutcome committed(ClientTransactionStatus status, Response answer) {
+  private CommitOutcome committed(ClientTransactionStatus status, Response response) {
     long revision = status.revision() == null ? snapshotRevision : status.revision();
-    long durable = answer.header("Varve-Durable-Revision").map(Long::parseLong).orElse(0L);
+    long durable = response.header("Varve-Durable-Revision").map(Long::parseLong).orElse(0L);
     return new CommitOutcome.Committed(revision, durable);
   }
 
@@ -253,14 +253,14 @@ public final class ClientTransaction implements TransactionView, AutoCloseable {
   private void rollback(Call.Kind kind) {
     if (!isOver) {
       Call call = Call.of("POST", path + "/rollback", kind).expecting(ENDED.toArray(String[]::new));
-      calls.send(call);
+      transport.send(call);
       isOver = true;
     }
   }
 
   /** Asks the server for the state of the transaction. */
   public ClientTransactionStatus status() {
-    return calls.send(Call.read(path)).read(ResponseJson::status);
+    return transport.send(Call.read(path)).read(ResponseJson::status);
   }
 
   /**

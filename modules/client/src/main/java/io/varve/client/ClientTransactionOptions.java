@@ -24,7 +24,8 @@ public record ClientTransactionOptions(
 
   public ClientTransactionOptions {
     if (revision != null && !readOnly) {
-      throw new IllegalArgumentException("Only a transaction that only reads can have a revision.");
+      throw new IllegalArgumentException(
+          "Only a read-only transaction can read at a past revision.");
     }
   }
 

@@ -5,7 +5,7 @@ enum FailureKind {
   /** The server did nothing, and would refuse the request again. */
   REFUSED,
   /** The server did nothing, but may do it later. */
-  REFUSED_FOR_NOW,
+  RETRYABLE,
   /** The server may have done it. */
   UNKNOWN;
 
@@ -17,17 +17,17 @@ enum FailureKind {
   /** Returns what a problem reveals about the effect of the request. */
   static FailureKind of(Problem problem) {
     return switch (problem.status()) {
-      case TOO_MANY_REQUESTS -> REFUSED_FOR_NOW;
+      case TOO_MANY_REQUESTS -> RETRYABLE;
       case INSUFFICIENT_STORAGE -> REFUSED;
-      // A proxy's 503 may hide an answer that was lost behind it; the server's own says what it
+      // A proxy's 503 may hide a response that was lost behind it; the server's own says what it
       // means.
       case UNAVAILABLE ->
           problem.code().equals(Problem.UNEXPECTED_RESPONSE) || problem.member("outcome") != null
               ? UNKNOWN
-              : REFUSED_FOR_NOW;
+              : RETRYABLE;
       default ->
           switch (problem.code()) {
-            case Problem.TRANSACTION_BUSY -> REFUSED_FOR_NOW;
+            case Problem.TRANSACTION_BUSY -> RETRYABLE;
             // It is our own earlier request that is in progress, or was done.
             case Problem.IDEMPOTENCY_IN_PROGRESS, Problem.RESPONSE_EXPIRED -> UNKNOWN;
             default -> problem.status() >= SERVER_ERROR ? UNKNOWN : REFUSED;

@@ -31,18 +31,19 @@ final class HttpEntryReader implements EntryReader {
   @Override
   public Optional<VarveEntry> get(VarveKey key) {
     String query = new RequestPaths.Query().addAll(point).toString();
-    Response answer =
+    Response response =
         send.apply(Call.read(RequestPaths.key(base, key) + query).expecting(Problem.KEY_NOT_FOUND));
-    if (!answer.isSuccess()) {
+    if (!response.isSuccess()) {
       return Optional.empty();
     }
-    long revision = answer.header("ETag").map(EntityTag::revisionOf).orElse(0L);
-    return Optional.of(new VarveEntry(key, answer.value(), revision, answer.storeId()));
+    long revision = response.header("ETag").map(EntityTag::revisionOf).orElse(0L);
+    return Optional.of(new VarveEntry(key, response.value(), revision, response.storeId()));
   }
 
   @Override
   public Stream<VarveEntry> scan(Scan scan) {
-    return pages(scan, false, null, (node, answer) -> ResponseJson.entry(node, answer.storeId()));
+    return pages(
+        scan, false, null, (node, response) -> ResponseJson.entry(node, response.storeId()));
   }
 
   @Override
@@ -53,7 +54,7 @@ final class HttpEntryReader implements EntryReader {
   @Override
   public long count(Scan range) {
     return send.apply(Call.read(base + "/count" + RequestPaths.scan(range, point)))
-        .read(answer -> ResponseJson.number(answer, "keys"));
+        .read(response -> ResponseJson.number(response, "keys"));
   }
 
   /** The keys of a range that were put or deleted after {@code revision}, page by page. */
@@ -62,9 +63,9 @@ final class HttpEntryReader implements EntryReader {
         scan, false, "changedSince=" + revision, (node, storeId) -> ResponseJson.changed(node));
   }
 
-  /** Converts an item of an answer to an entry or a key. */
+  /** Converts an item of a response to an entry or a key. */
   private interface Item<T> {
-    T of(JsonNode node, Response answer);
+    T of(JsonNode node, Response response);
   }
 
   /** Returns the items of all pages. {@code filter} is a query parameter of every page, or null. */
@@ -76,8 +77,8 @@ final class HttpEntryReader implements EntryReader {
                   ? RequestPaths.scan(scan, point)
                   : new RequestPaths.Query().add("pageToken", token);
           query.add("limit", scan.pageSize()).addFlag("keysOnly", keysOnly).addAll(filter);
-          Response answer = send.apply(Call.read(base + "/entries" + query));
-          return answer.read(page -> ResponseJson.page(page, node -> item.of(node, answer)));
+          Response response = send.apply(Call.read(base + "/entries" + query));
+          return response.read(page -> ResponseJson.page(page, node -> item.of(node, response)));
         };
     // Each page is fetched when the one before it is used up.
     return Stream.iterate(

@@ -30,7 +30,7 @@ final class HttpTransport {
    * All attempts at a write carry the same idempotency key, so it can be repeated whatever became
    * of the ones before. But once an attempt may have succeeded, the refusal of a later one does not
    * settle the outcome: the server may have been too busy to look, or the token may have expired.
-   * Only an answer that judges the request itself does.
+   * Only a response that judges the request itself does.
    *
    * All of this holds for a cluster as well as for one server, since its nodes know the same keys.
    */
@@ -43,24 +43,24 @@ final class HttpTransport {
   private final HttpClient sender;
 
   private final ClientSettings settings;
-  private final ClientRuntime surroundings;
+  private final ClientRuntime runtime;
   private final NodeSelector nodes;
 
-  HttpTransport(HttpClient http, ClientSettings settings, ClientRuntime surroundings) {
+  HttpTransport(HttpClient http, ClientSettings settings, ClientRuntime runtime) {
     this.http = http;
     this.shutdown = new HttpShutdown(http);
     this.sender = settings.instrumentation().apply(http);
     this.settings = settings;
-    this.surroundings = surroundings;
-    this.nodes = new NodeSelector(settings.baseUris(), surroundings);
+    this.runtime = runtime;
+    this.nodes = new NodeSelector(settings.baseUris(), runtime);
   }
 
   /**
    * Sends a request, and retries it where that is useful and safe.
    *
-   * @return the answer: a success, or a problem that the call expects
+   * @return the response: a success, or a problem that the call expects
    * @throws UnknownOutcomeException if a write may have been done
-   * @throws VarveException if there was no such answer
+   * @throws VarveException if there was no such response
    */
   Response send(Call call) {
     return send(call, settings.requestTimeout());
@@ -76,7 +76,9 @@ final class HttpTransport {
     try {
       return send(call, timeout);
     } catch (VarveException e) {
-      throw e.fate() == FailureKind.UNKNOWN ? new UnknownOutcomeException(call.name(), e) : e;
+      throw e.failureKind() == FailureKind.UNKNOWN
+          ? new UnknownOutcomeException(call.name(), e)
+          : e;
     }
   }
 
@@ -89,15 +91,15 @@ final class HttpTransport {
                   call.name(),
                   start(call, request(call, node), BodyHandlers.ofByteArray()),
                   timeout);
-          Response answer = new Response(call, response, response.body());
-          if (!answer.isSuccess() && !call.expected().contains(answer.problem().code())) {
-            throw VarveException.of(answer);
+          Response received = new Response(call, response, response.body());
+          if (!received.isSuccess() && !call.expected().contains(received.problem().code())) {
+            throw VarveException.of(received);
           }
-          return answer;
+          return received;
         });
   }
 
-  /** Sends a request, and returns its answer as a stream that the caller closes. */
+  /** Sends a request, and returns its response as a stream that the caller closes. */
   HttpResponse<IdleTimeoutBody> open(Call call) {
     return repeat(
         call,
@@ -109,7 +111,7 @@ final class HttpTransport {
   record Endless(String node, HttpResponse<IdleTimeoutBody> response) {}
 
   /**
-   * Sends a request for an answer without an end, and returns it as a stream that the caller
+   * Sends a request for a response without an end, and returns it as a stream that the caller
    * closes.
    *
    * @param silence how long the server may send nothing
@@ -139,7 +141,7 @@ final class HttpTransport {
     try (IdleTimeoutBody problem = response.body()) {
       throw VarveException.of(new Response(call, response, problem.readAllBytes()));
     } catch (IOException e) {
-      throw lost(call.name(), e);
+      throw noResponse(call.name(), e);
     }
   }
 
@@ -151,15 +153,15 @@ final class HttpTransport {
       Call call, BodyPublisher body, BodyHandler<byte[]> handler) {
     String node = nodes.choose(call);
     HttpRequest request = builder(call, node).expectContinue(true).POST(body).build();
-    CompletableFuture<HttpResponse<byte[]>> answer = start(call, request, handler);
+    CompletableFuture<HttpResponse<byte[]>> pending = start(call, request, handler);
     var unused =
-        answer.whenComplete(
+        pending.whenComplete(
             (response, failure) -> {
               if (failure != null) {
-                nodes.failed(node, lost(call.name(), failure));
+                nodes.failed(node, noResponse(call.name(), failure));
               }
             });
-    return answer;
+    return pending;
   }
 
   /** Sends a request. If it is due, also asks the nodes for the leader in the background. */
@@ -200,8 +202,8 @@ final class HttpTransport {
               CLUSTER.name(),
               abortable(http.sendAsync(question, BodyHandlers.ofByteArray())),
               http.connectTimeout().orElseThrow());
-      Response answer = new Response(CLUSTER, response, response.body());
-      return answer.isSuccess() ? answer.read(ResponseJson::cluster) : null;
+      Response received = new Response(CLUSTER, response, response.body());
+      return received.isSuccess() ? received.read(ResponseJson::cluster) : null;
     } catch (VarveException | IllegalArgumentException e) {
       return null;
     }
@@ -209,17 +211,17 @@ final class HttpTransport {
 
   /** Begins the attempts at an operation, as many as the application allows. */
   Backoff backoff() {
-    return new Backoff(settings.retry(), surroundings);
+    return new Backoff(settings.retry(), runtime);
   }
 
   /** Begins the attempts at an operation that is tried without end. */
   Backoff endlessBackoff() {
-    return new Backoff(settings.retry().endless(), surroundings);
+    return new Backoff(settings.retry().endless(), runtime);
   }
 
   /** Creates a unique idempotency key. */
   String newKey() {
-    return surroundings.names().get();
+    return runtime.idempotencyKeys().get();
   }
 
   Duration requestTimeout() {
@@ -245,19 +247,19 @@ final class HttpTransport {
         return attempt.apply(node);
       } catch (VarveException e) {
         nodes.failed(node, e);
-        mayBeDone |= call.kind() == Call.Kind.KEYED && e.fate() == FailureKind.UNKNOWN;
-        if (isClosed() || !mayRepeat(call, e.fate()) || !backoff.pause(e.retryAfter())) {
-          boolean isJudged = e.code().equals(Problem.TRANSACTION_CONFLICT);
-          throw mayBeDone && !isJudged ? new UnknownOutcomeException(call.name(), e) : e;
+        mayBeDone |= call.kind() == Call.Kind.KEYED && e.failureKind() == FailureKind.UNKNOWN;
+        if (isClosed() || !mayRepeat(call, e.failureKind()) || !backoff.pause(e.retryAfter())) {
+          boolean isDefinitive = e.code().equals(Problem.TRANSACTION_CONFLICT);
+          throw mayBeDone && !isDefinitive ? new UnknownOutcomeException(call.name(), e) : e;
         }
       }
     }
   }
 
-  private static boolean mayRepeat(Call call, FailureKind fate) {
+  private static boolean mayRepeat(Call call, FailureKind failureKind) {
     return switch (call.kind()) {
-      case SAFE, KEYED -> fate != FailureKind.REFUSED;
-      case UNKEYED -> fate == FailureKind.REFUSED_FOR_NOW;
+      case SAFE, KEYED -> failureKind != FailureKind.REFUSED;
+      case UNKEYED -> failureKind == FailureKind.RETRYABLE;
       case ONCE -> false;
     };
   }
@@ -299,28 +301,28 @@ final class HttpTransport {
 
   private static VarveException noHeaders(String why, @Nullable RuntimeException cause) {
     Problem problem = Problem.of(0, Problem.NO_HEADERS, "Nothing was sent: " + why, true);
-    return new VarveException(problem, FailureKind.REFUSED_FOR_NOW, cause);
+    return new VarveException(problem, FailureKind.RETRYABLE, cause);
   }
 
   /**
-   * Waits for an answer. The HTTP client's own timeout ends with the headers; this one does not.
+   * Waits for a response. The HTTP client's own timeout ends with the headers; this one does not.
    *
    * @param what the request, for messages
    */
-  static <T> T await(String what, CompletableFuture<T> answer, Duration timeout) {
+  static <T> T await(String what, CompletableFuture<T> response, Duration timeout) {
     try {
-      return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      answer.cancel(true);
-      throw lost(what, e);
+      response.cancel(true);
+      throw noResponse(what, e);
     } catch (InterruptedException e) {
-      answer.cancel(true);
+      response.cancel(true);
       Thread.currentThread().interrupt();
       throw interrupted(what, e);
     } catch (CancellationException e) {
-      throw lost(what, e);
+      throw noResponse(what, e);
     } catch (ExecutionException e) {
-      throw lost(what, e.getCause() == null ? e : e.getCause());
+      throw noResponse(what, e.getCause() == null ? e : e.getCause());
     }
   }
 
@@ -329,20 +331,22 @@ final class HttpTransport {
     return new VarveException(problem, FailureKind.UNKNOWN, cause);
   }
 
-  /** Returns the exception for a request that got no answer. */
-  static VarveException lost(String what, Throwable cause) {
+  /** Returns the exception for a request that got no response. */
+  static VarveException noResponse(String what, Throwable cause) {
     if (cause instanceof SSLHandshakeException) {
-      return strange(what, cause);
+      return tlsFailure(what, cause);
     }
     boolean wasSent =
         !(cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException);
     String detail =
         wasSent
-            ? what + " got no answer, or not in time: the server may have stopped, or be too slow."
+            ? what
+                + " got no response in time: the connection broke, or the server has stopped or is"
+                + " too slow."
             : what + " was not sent: the server cannot be reached.";
     return new VarveException(
         Problem.of(0, Problem.NO_RESPONSE, detail, true),
-        wasSent ? FailureKind.UNKNOWN : FailureKind.REFUSED_FOR_NOW,
+        wasSent ? FailureKind.UNKNOWN : FailureKind.RETRYABLE,
         cause instanceof UncheckedIOException unchecked ? unchecked.getCause() : cause);
   }
 
@@ -350,7 +354,7 @@ final class HttpTransport {
    * Returns the exception for a failed TLS handshake. A server reads no request before it has
    * accepted the client's certificate, so nothing was done, and trying again would change nothing.
    */
-  private static VarveException strange(String what, Throwable cause) {
+  private static VarveException tlsFailure(String what, Throwable cause) {
     String detail =
         what
             + " was not sent: the TLS handshake failed. The certificate of the server or of the"

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of an answer that is read while it arrives. A read throws a {@link VarveException} if
+ * The body of a response that is read while it arrives. A read throws a {@link VarveException} if
  * the connection has failed or was silent for too long. For one reader; any thread may close it.
  */
 final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTimeoutBody> {
@@ -38,10 +38,10 @@ final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTi
   private final BlockingQueue<List<ByteBuffer>> received = new LinkedBlockingQueue<>();
   private volatile Flow.@Nullable Subscription connection;
 
-  /** Whether the end has arrived, of an answer that has one. */
-  private volatile boolean isWhole;
+  /** Whether the end has arrived, of a response that has one. */
+  private volatile boolean isComplete;
 
-  /** Why nothing more arrives, unless the answer is whole. */
+  /** Why nothing more arrives, unless the response is whole. */
   private volatile Throwable failure = new EOFException("The connection was closed.");
 
   /** The buffers that are being read. Only the reader uses them. */
@@ -56,7 +56,7 @@ final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTi
   }
 
   /**
-   * Creates the body of an answer that has an end.
+   * Creates the body of a response that has an end.
    *
    * @param name the request, for messages
    * @param silence how long a read waits
@@ -65,7 +65,7 @@ final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTi
     return new IdleTimeoutBody(name, silence, false);
   }
 
-  /** Creates the body of an answer whose end is a failure; otherwise like {@link #finite}. */
+  /** Creates the body of a response whose end is a failure; otherwise like {@link #finite}. */
   static IdleTimeoutBody endless(String name, Duration silence) {
     return new IdleTimeoutBody(name, silence, true);
   }
@@ -107,7 +107,7 @@ final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTi
   @Override
   public void onComplete() {
     connection = null; // it may serve another request by now, so it must not be cancelled
-    isWhole = !isEndless;
+    isComplete = !isEndless;
     end();
   }
 
@@ -133,7 +133,7 @@ final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTi
     return count;
   }
 
-  /** Waits for a buffer with bytes in it; false at the end of the answer. */
+  /** Waits for a buffer with bytes in it; false at the end of the response. */
   private boolean hasMore() {
     while (!buffer.hasRemaining()) {
       if (!buffers.hasNext()) {
@@ -148,7 +148,7 @@ final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTi
     return true;
   }
 
-  /** Returns the next buffers; none at the end of the answer. */
+  /** Returns the next buffers; none at the end of the response. */
   private List<ByteBuffer> receive() {
     List<ByteBuffer> next;
     try {
@@ -165,8 +165,8 @@ final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTi
       return next;
     }
     received.add(END); // for the next read
-    if (!isWhole) {
-      throw HttpTransport.lost(name, failure);
+    if (!isComplete) {
+      throw HttpTransport.noResponse(name, failure);
     }
     return next;
   }
@@ -174,10 +174,10 @@ final class IdleTimeoutBody extends InputStream implements BodySubscriber<IdleTi
   private VarveException silent() {
     var cause = new HttpTimeoutException("Silent for " + silence);
     if (isEndless) {
-      return HttpTransport.lost(name, cause);
+      return HttpTransport.noResponse(name, cause);
     }
     String detail =
-        "The answer to "
+        "The response to "
             + name
             + " is incomplete: the server has sent nothing for "
             + silence

@@ -3,8 +3,7 @@ package io.varve.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range that the server mirrors from another store, as set in {@code varve.mirrors}. Not to be
- * confused with {@link RangeCache}, the copy of a range in the memory of a client.
+ * A range that the server mirrors from another store, as set in {@code varve.mirrors}.
  *
  * @param name the name in the settings
  * @param state {@code CONNECTING}, {@code COPYING}, {@code FOLLOWING}, {@code PAUSED}, {@code

@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 final class NodeSelector {
   /*
    * Every node accepts every request, and forwards to the leader what only the leader can do. So,
-   * except for requests about a single node, the choice of a node affects how fast an answer comes,
+   * except for requests about a single node, the choice of a node affects how fast a response comes,
    * never what it is. No request waits for a
    * better choice: the nodes are asked in the background who leads. That happens at first, after a
    * node has failed, and at intervals in a cluster, whose leader can change without a failure. A
    * store that is in no cluster is not asked again. For the same reason nothing is locked: threads
    * that overwrite each other's findings cost an extra hop or attempt.
    *
-   * Only nodes that answered are used. So members whose addresses cannot be reached from here, for
+   * Only nodes that responded are used. So members whose addresses cannot be reached from here, for
    * instance behind a load balancer, cost nothing. A leader is recognized by the id in its own
-   * answer, since its address here may differ from the one that the cluster knows.
+   * response, since its address here may differ from the one that the cluster knows.
    */
-  private static final Duration ASK_AGAIN = Duration.ofSeconds(10);
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
 
   /** The reason in the {@code goaway} of a node that may miss commits. */
   private static final String NOT_READY = "NOT_READY";
@@ -38,8 +38,8 @@ final class NodeSelector {
 
   private final List<String> given;
   private final String scheme;
-  private final ClientRuntime surroundings;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final ClientRuntime runtime;
+  private final AtomicInteger roundRobin = new AtomicInteger();
   private final AtomicBoolean isAsking = new AtomicBoolean();
 
   /** The given nodes and the members that were found. */
@@ -49,30 +49,31 @@ final class NodeSelector {
   private volatile List<String> usable;
 
   private volatile boolean isStale = true;
-  private volatile boolean isAlone;
+  private volatile boolean isStandalone;
   private volatile long askedNanos;
 
-  NodeSelector(List<String> given, ClientRuntime surroundings) {
+  NodeSelector(List<String> given, ClientRuntime runtime) {
     this.given = given;
     this.scheme = given.get(0).substring(0, given.get(0).indexOf("://") + 3);
-    this.surroundings = surroundings;
+    this.runtime = runtime;
     this.known = given;
     this.usable = given;
   }
 
   /**
-   * Returns the node to send a request to: the leader, each in turn if any node can answer, and the
-   * first given one if the request is about a single node.
+   * Returns the node to send a request to: the leader, each in turn if any node can serve it, and
+   * the first given one if the request is about a single node.
    */
   String choose(Call call) {
     if (call.isForOneNode()) {
       return given.get(0);
     }
     List<String> nodes = usable;
-    return nodes.get(call.isForAnyNode() ? Math.floorMod(turn.getAndIncrement(), nodes.size()) : 0);
+    return nodes.get(
+        call.isForAnyNode() ? Math.floorMod(roundRobin.getAndIncrement(), nodes.size()) : 0);
   }
 
-  /** Avoids a node after a failure that another node may not have, until it answers again. */
+  /** Avoids a node after a failure that another node may not have, until it responds again. */
   void failed(String node, VarveException reason) {
     if (FAILURES.contains(reason.code())) {
       usable =
@@ -91,12 +92,12 @@ final class NodeSelector {
    * @param ask returns a node's view of the cluster; null if it gave none
    */
   void refresh(Function<String, @Nullable ClusterView> ask) {
-    long now = surroundings.nanoTime().getAsLong();
-    boolean isDue = isStale || (!isAlone && now - askedNanos >= ASK_AGAIN.toNanos());
+    long now = runtime.nanoTime().getAsLong();
+    boolean isDue = isStale || (!isStandalone && now - askedNanos >= REFRESH_INTERVAL.toNanos());
     if (isDue && isAsking.compareAndSet(false, true)) {
       isStale = false;
       askedNanos = now;
-      surroundings
+      runtime
           .background()
           .execute(
               () -> {
@@ -113,7 +114,7 @@ final class NodeSelector {
     List<String> nodes = new ArrayList<>(known);
     List<String> alone = new ArrayList<>();
     Map<String, String> members = new LinkedHashMap<>();
-    ClusterView newest = ClusterView.ALONE;
+    ClusterView newest = ClusterView.STANDALONE;
     for (int i = 0; i < nodes.size(); i++) { // the list grows by the members that are found
       String node = nodes.get(i);
       ClusterView view = ask.apply(node);
@@ -126,8 +127,8 @@ final class NodeSelector {
       }
     }
     members.keySet().retainAll(newest.members().keySet());
-    isAlone = members.isEmpty() && !alone.isEmpty();
-    if (isAlone) {
+    isStandalone = members.isEmpty() && !alone.isEmpty();
+    if (isStandalone) {
       usable = alone;
     } else if (!members.isEmpty()) {
       List<String> all = new ArrayList<>(given);

@@ -5,18 +5,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reason for a failure. The server sends it as {@code application/problem+json} (RFC 9457). If
- * there was no answer, or it could not be understood, the client creates it, with a code of this
+ * there was no response, or it could not be understood, the client creates it, with a code of this
  * class.
  */
 public record Problem(
     int status, String code, String detail, boolean retryable, Map<String, Object> members) {
-  /** No answer came: the server cannot be reached, the connection broke, or it took too long. */
+  /** No response came: the server cannot be reached, the connection broke, or it took too long. */
   public static final String NO_RESPONSE = "NO_RESPONSE";
 
-  /** The thread was interrupted while it waited for the answer. */
+  /** The thread was interrupted while it waited for the response. */
   public static final String INTERRUPTED = "INTERRUPTED";
 
-  /** The answer does not fit this API. The address may belong to another service. */
+  /** The response does not fit this API. The address may belong to another service. */
   public static final String UNEXPECTED_RESPONSE = "UNEXPECTED_RESPONSE";
 
   /** The source of a bulk load threw an exception, which is the cause. */

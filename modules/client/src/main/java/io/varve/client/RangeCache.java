@@ -19,22 +19,22 @@ import org.jspecify.annotations.Nullable;
  * A copy of a range of keys in memory that follows the server, such as a cache of configuration.
  *
  * <pre>{@code
- * try (Mirror config = varve.mirror(Scan.prefix("config/"))) {
+ * try (RangeCache config = varve.cache(Scan.prefix("config/"))) {
  *   config.awaitCurrent(Duration.ofSeconds(10));
  *   Optional<VarveEntry> limit = config.get("config/limit");
  * }
  * }</pre>
  *
  * <p>Readers see each transaction whole or not at all. While the server cannot be reached, the
- * mirror keeps its last state; it tries to connect until it is closed. Any number of threads may
- * use it.
+ * cache keeps its last state; it tries to connect until it is closed. Any number of threads may use
+ * it.
  */
 public final class RangeCache implements AutoCloseable {
-  /** Receives the changes of a mirror. */
+  /** Receives the changes of a cache. */
   @FunctionalInterface
   public interface Listener {
     /**
-     * Called after a transaction or a new snapshot has changed the mirror.
+     * Called after a transaction or a new snapshot has changed the cache.
      *
      * @param changes the new entry of each key that changed; empty for a deleted key
      */
@@ -61,13 +61,13 @@ public final class RangeCache implements AutoCloseable {
   /** Follows a stream that starts with a snapshot, and closes it in the end. */
   RangeCache(WatchStream events) {
     this.events = events;
-    BackgroundThreads.start("varve-mirror", this::follow);
+    BackgroundThreads.start("varve-cache", this::follow);
   }
 
   /**
    * The entry of a key in the range, if there is one.
    *
-   * @throws IllegalStateException before the mirror is complete; see {@link #awaitCurrent}
+   * @throws IllegalStateException before the cache is complete; see {@link #awaitCurrent}
    */
   public Optional<VarveEntry> get(String key) {
     return get(VarveKey.of(key));
@@ -88,7 +88,7 @@ public final class RangeCache implements AutoCloseable {
    * All entries as of one revision. The map never changes. It is copied on the first call after a
    * change.
    *
-   * @throws IllegalStateException before the mirror is complete; see {@link #awaitCurrent}
+   * @throws IllegalStateException before the cache is complete; see {@link #awaitCurrent}
    */
   public NavigableMap<VarveKey, VarveEntry> snapshot() {
     NavigableMap<VarveKey, VarveEntry> newest = copy;
@@ -108,22 +108,22 @@ public final class RangeCache implements AutoCloseable {
 
   private void requireComplete() {
     if (!isComplete) {
-      throw new IllegalStateException("The mirror has no entries yet: call awaitCurrent first.");
+      throw new IllegalStateException("The cache has no entries yet: call awaitCurrent first.");
     }
   }
 
-  /** The revision up to which the mirror has every commit; 0 before it is complete. */
+  /** The revision up to which the cache has every commit; 0 before it is complete. */
   public long revision() {
     return revision;
   }
 
-  /** Whether the mirror is complete and connected. If not, reads return its last state. */
+  /** Whether the cache is complete and connected. If not, reads return its last state. */
   public boolean isCurrent() {
     return isComplete && events.isConnected();
   }
 
   /**
-   * Waits until the mirror {@linkplain #isCurrent is current}.
+   * Waits until the cache {@linkplain #isCurrent is current}.
    *
    * @throws VarveException with {@link Problem#CACHE_BEHIND} if it takes longer than {@code
    *     timeout}; the cause is the failure of the connection, if there is one
@@ -133,9 +133,9 @@ public final class RangeCache implements AutoCloseable {
   }
 
   /**
-   * Waits until the mirror has every commit up to the revision {@code awaited}. With the revision
-   * of a write, this makes sure that the write can be read here. For a write outside of the range,
-   * it can take some seconds.
+   * Waits until the cache has every commit up to the revision {@code awaited}. With the revision of
+   * a write, this makes sure that the write can be read here. For a write outside of the range, it
+   * can take some seconds.
    *
    * @throws VarveException as {@link #awaitCurrent}
    */
@@ -143,37 +143,37 @@ public final class RangeCache implements AutoCloseable {
     await("has not reached revision " + awaited, () -> revision() >= awaited, timeout);
   }
 
-  private void await(String complaint, BooleanSupplier isReached, Duration timeout) {
+  private void await(String unmetCondition, BooleanSupplier isReached, Duration timeout) {
     long left = timeout.toNanos();
     lock.writeLock().lock();
     try {
       while (!isReached.getAsBoolean()) {
         if (left <= 0 || events.isClosed()) {
-          throw behind(complaint);
+          throw behind(unmetCondition);
         }
         left = changed.awaitNanos(left);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw HttpTransport.interrupted("Waiting for the mirror", e);
+      throw HttpTransport.interrupted("Waiting for the cache", e);
     } finally {
       lock.writeLock().unlock();
     }
   }
 
-  private VarveException behind(String complaint) {
+  private VarveException behind(String unmetCondition) {
     VarveException failure = events.failure();
     String reason = failure == null ? "." : ", since its watch failed: " + failure.getMessage();
     return new VarveException(
-        Problem.of(0, Problem.CACHE_BEHIND, "The mirror " + complaint + reason, true),
-        FailureKind.REFUSED_FOR_NOW,
+        Problem.of(0, Problem.CACHE_BEHIND, "The cache " + unmetCondition + reason, true),
+        FailureKind.RETRYABLE,
         failure);
   }
 
   /**
-   * Calls {@code listener} after each later transaction that changes the mirror, and after a new
+   * Calls {@code listener} after each later transaction that changes the cache, and after a new
    * snapshot that differs from it. Listeners run in the thread that follows the server, so they
-   * must not wait for the mirror.
+   * must not wait for the cache.
    */
   public void onChange(Listener listener) {
     listeners.add(listener);
@@ -278,17 +278,17 @@ public final class RangeCache implements AutoCloseable {
       lock.writeLock().unlock();
     }
     if (!changes.isEmpty()) {
-      tell(listening, Collections.unmodifiableNavigableMap(changes));
+      notifyListeners(listening, Collections.unmodifiableNavigableMap(changes));
     }
   }
 
-  private static void tell(
+  private static void notifyListeners(
       Iterator<Listener> listening, NavigableMap<VarveKey, Optional<VarveEntry>> changes) {
     while (listening.hasNext()) {
       try {
         listening.next().changed(changes);
       } catch (RuntimeException e) {
-        // The mirror must go on; the thread's handler prints or logs what a listener throws.
+        // The cache must go on; the thread's handler prints or logs what a listener throws.
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
       }

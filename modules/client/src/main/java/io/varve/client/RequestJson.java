@@ -84,7 +84,7 @@ final class RequestJson {
   /** Writes an operation as a line, with its line end. A put needs no tree: imports have many. */
   static void line(VarveOperation.Write operation, JsonGenerator lines) {
     if (operation instanceof VarveOperation.Put put
-        && !put.value().isDescribed()
+        && !put.value().hasContentType()
         && put.value().ttl() == null
         && put.value().expiresAt().isEmpty()) {
       lines.writeStartObject();
@@ -195,7 +195,7 @@ final class RequestJson {
 
   private static ObjectNode withValue(ObjectNode json, VarveValue value) {
     json.set("value", text(value.array()));
-    if (value.isDescribed()) {
+    if (value.hasContentType()) {
       json.put("contentType", value.contentType());
     }
     return withText(

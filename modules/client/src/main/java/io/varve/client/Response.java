@@ -9,7 +9,7 @@ import java.util.function.Function;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** A complete answer of the server. */
+/** A complete response of the server. */
 final class Response {
   static final int SUCCESS = 200;
   private static final int REDIRECT = 300;
@@ -47,7 +47,7 @@ final class Response {
     return headers.firstValue(name);
   }
 
-  /** The id of the store that answered. */
+  /** The id of the store that responded. */
   String storeId() {
     return header("Varve-Store-Id").orElse("");
   }

@@ -15,12 +15,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads the JSON of the server's answers. Unknown members are ignored, so that the server may add
+ * Reads the JSON of the server's responses. Unknown members are ignored, so that the server may add
  * new ones. All methods throw {@link tools.jackson.core.JacksonException} or {@link
  * IllegalArgumentException} if a member is missing or has another form.
  */
 final class ResponseJson {
-  /** Accepts strings of any length, since the server decides how large an answer may be. */
+  /** Accepts strings of any length, since the server decides how large a response may be. */
   static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -123,18 +123,21 @@ final class ResponseJson {
    *
    * @throws IllegalArgumentException if the node has no view yet
    */
-  static ClusterView cluster(JsonNode answer) {
+  static ClusterView cluster(JsonNode response) {
     Map<String, String> members = new LinkedHashMap<>();
-    for (JsonNode member : answer.required("members")) {
+    for (JsonNode member : response.required("members")) {
       members.put(text(member, "id"), text(member, "http"));
     }
-    if (members.isEmpty() && answer.has("node")) {
+    if (members.isEmpty() && response.has("node")) {
       throw new IllegalArgumentException("The cluster is being formed.");
     }
     return members.isEmpty()
-        ? ClusterView.ALONE
+        ? ClusterView.STANDALONE
         : new ClusterView(
-            text(answer, "node"), number(answer, "term"), textOrNull(answer, "leader"), members);
+            text(response, "node"),
+            number(response, "term"),
+            textOrNull(response, "leader"),
+            members);
   }
 
   /**
@@ -149,13 +152,14 @@ final class ResponseJson {
     return new Page<>(list(page.required("entries"), item), textOrNull(page, "nextPageToken"));
   }
 
-  static PutResult put(JsonNode answer, String storeId) {
+  static PutResult put(JsonNode response, String storeId) {
     return new PutResult(
-        number(answer, REVISION), answer.required("created").booleanValue(), storeId);
+        number(response, REVISION), response.required("created").booleanValue(), storeId);
   }
 
-  static DeleteResult deleted(JsonNode answer) {
-    return new DeleteResult(number(answer, REVISION), answer.required("deleted").booleanValue());
+  static DeleteResult deleted(JsonNode response) {
+    return new DeleteResult(
+        number(response, REVISION), response.required("deleted").booleanValue());
   }
 
   static KeyHistory history(JsonNode history) {
@@ -172,17 +176,17 @@ final class ResponseJson {
         Instant.parse(text(version, "time")));
   }
 
-  static ConditionalTransactionResult oneShot(JsonNode answer, String storeId) {
+  static ConditionalTransactionResult oneShot(JsonNode response, String storeId) {
     return new ConditionalTransactionResult(
-        answer.required("succeeded").booleanValue(),
-        number(answer, REVISION),
-        number(answer, DURABLE_REVISION),
-        results(answer, storeId));
+        response.required("succeeded").booleanValue(),
+        number(response, REVISION),
+        number(response, DURABLE_REVISION),
+        results(response, storeId));
   }
 
-  static OperationResults results(JsonNode answer, String storeId) {
+  static OperationResults results(JsonNode response, String storeId) {
     return new OperationResults(
-        list(answer.required("results"), result -> result(result, storeId)));
+        list(response.required("results"), result -> result(result, storeId)));
   }
 
   private static OperationResult result(JsonNode result, String storeId) {
@@ -221,17 +225,17 @@ final class ResponseJson {
     return new OperationResult.RangeDeleted(number(content, "keys"), isTrue(content, "more"));
   }
 
-  /** Reads an entry of an answer to {@code changedSince}: a key that was put or deleted. */
+  /** Reads an entry of a response to {@code changedSince}: a key that was put or deleted. */
   static ChangedEntry changed(JsonNode entry) {
     return new ChangedEntry(key(entry), valueOrNull(entry), number(entry, REVISION));
   }
 
-  static BatchResult batch(JsonNode answer) {
+  static BatchResult batch(JsonNode response) {
     return new BatchResult(
-        number(answer, REVISION),
-        number(answer, DURABLE_REVISION),
-        number(answer, "operations"),
-        list(answer.path("generatedKeys"), JsonNode::stringValue));
+        number(response, REVISION),
+        number(response, DURABLE_REVISION),
+        number(response, "operations"),
+        list(response.path("generatedKeys"), JsonNode::stringValue));
   }
 
   /** Reads a chunk of a bulk load, of which {@code before} was committed earlier. */
@@ -305,18 +309,18 @@ final class ResponseJson {
         renewals);
   }
 
-  static CommitOutcome.Committed committed(JsonNode answer) {
+  static CommitOutcome.Committed committed(JsonNode response) {
     return new CommitOutcome.Committed(
-        number(answer, REVISION),
-        number(answer, DURABLE_REVISION),
-        list(answer.path("generatedKeys"), JsonNode::stringValue));
+        number(response, REVISION),
+        number(response, DURABLE_REVISION),
+        list(response.path("generatedKeys"), JsonNode::stringValue));
   }
 
-  static ClientTransactionStatus status(JsonNode answer) {
+  static ClientTransactionStatus status(JsonNode response) {
     return new ClientTransactionStatus(
-        text(answer, "id"),
-        ClientTransactionState.valueOf(text(answer, "state")),
-        numberOrNull(answer, REVISION));
+        text(response, "id"),
+        ClientTransactionState.valueOf(text(response, "state")),
+        numberOrNull(response, REVISION));
   }
 
   /** Reads the conflicts of a transaction; empty if the problem names none. */

@@ -14,12 +14,13 @@ final class TransactionRunner {
   private TransactionRunner() {}
 
   static <T extends @Nullable Object, E extends Exception> T run(
-      HttpTransport calls, ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
-    String key = calls.newKey();
-    Backoff backoff = calls.backoff();
+      HttpTransport transport, ClientTransactionOptions options, TransactionWork<T, E> work)
+      throws E {
+    String key = transport.newKey();
+    Backoff backoff = transport.backoff();
     while (true) {
       VarveException failure;
-      try (ClientTransaction transaction = ClientTransaction.begin(calls, options)) {
+      try (ClientTransaction transaction = ClientTransaction.begin(transport, options)) {
         try {
           T result = work.run(transaction);
           failure = commit(transaction, key + '-' + backoff.attempt());
@@ -28,7 +29,7 @@ final class TransactionRunner {
           }
         } catch (Exception e) {
           // Null if the commit has failed. It may be done all the same, so nothing runs again.
-          failure = transaction.broken();
+          failure = transaction.fatalFailure();
           if (failure == null) {
             throw e;
           }
@@ -43,8 +44,8 @@ final class TransactionRunner {
   /** Returns null if the transaction is committed, and otherwise why it never will be. */
   private static @Nullable VarveException commit(ClientTransaction transaction, String key) {
     // The work may have caught the exception that broke the transaction.
-    if (transaction.broken() != null) {
-      return transaction.broken();
+    if (transaction.fatalFailure() != null) {
+      return transaction.fatalFailure();
     }
     CommitOutcome outcome = transaction.commit(key);
     if (outcome instanceof CommitOutcome.Committed) {
@@ -58,6 +59,6 @@ final class TransactionRunner {
   }
 
   private static VarveException failed(Problem problem) {
-    return new VarveException(problem, FailureKind.REFUSED_FOR_NOW, null);
+    return new VarveException(problem, FailureKind.RETRYABLE, null);
   }
 }

@@ -1,8 +1,8 @@
 package io.varve.client;
 
 /**
- * Thrown when it is unknown whether a write was done, or will still be done: no attempt got an
- * answer that tells. To find out, read the data; do not simply write again. The cause is the last
+ * Thrown when it is unknown whether a write was done, or will still be done: no attempt got a
+ * response that tells. To find out, read the data; do not simply write again. The cause is the last
  * failure.
  */
 public final class UnknownOutcomeException extends VarveException {
@@ -13,7 +13,10 @@ public final class UnknownOutcomeException extends VarveException {
         new Problem(
             last.status(),
             last.code(),
-            "Whether " + what + " was done is unknown. " + last.problem().detail(),
+            "The outcome of "
+                + what
+                + " is unknown: it may or may not have taken effect. "
+                + last.problem().detail(),
             false,
             last.problem().members()),
         FailureKind.UNKNOWN,

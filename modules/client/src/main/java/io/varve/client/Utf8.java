@@ -18,7 +18,8 @@ final class Utf8 {
   static byte[] encode(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
-      throw new IllegalArgumentException("The text has half of a surrogate pair.");
+      throw new IllegalArgumentException(
+          "The text contains an unpaired surrogate, which UTF-8 cannot encode.");
     }
     return bytes;
   }

@@ -31,25 +31,25 @@ public final class VarveAdmin {
   private static final Call LIMITS = Call.read("/v1/limits");
   private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
-  private final HttpTransport calls;
+  private final HttpTransport transport;
 
-  VarveAdmin(HttpTransport calls) {
-    this.calls = calls;
+  VarveAdmin(HttpTransport transport) {
+    this.transport = transport;
   }
 
   /** Returns the state of the node. */
   public NodeStatus status() {
-    return calls.send(Call.read("/v1/status")).read(AdminJson::status);
+    return transport.send(Call.read("/v1/status")).read(AdminJson::status);
   }
 
   /** Returns the limits of the node. Needs no particular role. */
   public NodeLimits limits() {
-    return calls.send(LIMITS).read(AdminJson::limits);
+    return transport.send(LIMITS).read(AdminJson::limits);
   }
 
   /** Returns the id of the open store, which changes with a restore. Needs no particular role. */
   public String storeId() {
-    return calls.send(LIMITS).storeId();
+    return transport.send(LIMITS).storeId();
   }
 
   /**
@@ -85,7 +85,9 @@ public final class VarveAdmin {
     return runJob(post(CHECKPOINTS)).read(AdminJson::checkpoint);
   }
 
-  /** Reads all of a checkpoint and compares its checksums. Damage is a result, not an exception. */
+  /**
+   * Reads all of a checkpoint and compares its checksums. Corruption is a result, not an exception.
+   */
   public VerificationReport verifyCheckpoint(String id) {
     return runJob(post(RequestPaths.element(CHECKPOINTS, id) + "/verify"))
         .read(AdminJson::verification);
@@ -166,7 +168,7 @@ public final class VarveAdmin {
 
   /** Returns the members of the cluster and its leader. Needs no particular role. */
   public ClusterInfo cluster() {
-    return calls.send(Call.read("/v1/cluster")).read(AdminJson::cluster);
+    return transport.send(Call.read("/v1/cluster")).read(AdminJson::cluster);
   }
 
   /** Adds a running node to the cluster, and waits until it has a copy of the store. */
@@ -197,17 +199,17 @@ public final class VarveAdmin {
   }
 
   private <T> List<T> list(String target, String member, Function<JsonNode, T> element) {
-    return calls
+    return transport
         .send(Call.read(target))
         .read(json -> ResponseJson.list(json.required(member), element));
   }
 
   private Response change(Call call) {
-    return calls.sendUnkeyed(call, calls.requestTimeout());
+    return transport.sendUnkeyed(call, transport.requestTimeout());
   }
 
   private Response runJob(Call call) {
-    return calls.sendUnkeyed(call, NO_TIMEOUT);
+    return transport.sendUnkeyed(call, NO_TIMEOUT);
   }
 
   private static Call post(String target) {

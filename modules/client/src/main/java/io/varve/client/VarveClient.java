@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
  * }
  * }</pre>
  *
- * <p>A call that gets no answer, or finds the server too busy, is retried according to the {@link
+ * <p>A call that gets no response, or finds the server too busy, is retried according to the {@link
  * RetryPolicy}. That is safe for writes too: each carries its own idempotency key, under which the
  * server does it once. Ordinary outcomes, such as a missing key or a condition that does not hold,
  * are results. Everything else is a {@link VarveException}. A write that may or may not have been
@@ -41,12 +41,12 @@ import tools.jackson.databind.JsonNode;
 public final class VarveClient implements EntryReader, AutoCloseable {
   private static final String BASE = "/v1";
 
-  private final HttpTransport calls;
+  private final HttpTransport transport;
   private final HttpEntryReader newest;
 
-  private VarveClient(HttpClient http, ClientSettings settings, ClientRuntime surroundings) {
-    this.calls = new HttpTransport(http, settings, surroundings);
-    this.newest = new HttpEntryReader(calls::send, BASE, null);
+  private VarveClient(HttpClient http, ClientSettings settings, ClientRuntime runtime) {
+    this.transport = new HttpTransport(http, settings, runtime);
+    this.newest = new HttpEntryReader(transport::send, BASE, null);
   }
 
   /** Creates a client of the server at {@code baseUri}, such as {@code http://localhost:8080}. */
@@ -92,16 +92,16 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Reads the store as it was at {@code revision}. */
   public EntryReader at(long revision) {
-    return new HttpEntryReader(calls::send, BASE, "revision=" + revision);
+    return new HttpEntryReader(transport::send, BASE, "revision=" + revision);
   }
 
   /** Reads the store as it was at {@code time}. */
   public EntryReader at(Instant time) {
-    return new HttpEntryReader(calls::send, BASE, "at=" + time);
+    return new HttpEntryReader(transport::send, BASE, "at=" + time);
   }
 
   /**
-   * The entries of a range, in one answer that is read as it comes. Faster than {@link #scan} for
+   * The entries of a range, in one response that is read as it comes. Faster than {@link #scan} for
    * many entries. The stream must be closed, and read without long pauses. It throws a {@link
    * VarveException} if the response is incomplete, or if the server is silent for longer than
    * {@link Builder#idleTimeout}.
@@ -110,10 +110,10 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     Call call =
         Call.read(BASE + "/entries" + RequestPaths.scan(scan, null))
             .header("Accept", "application/x-ndjson");
-    return EntryStreamReader.stream(calls.open(call));
+    return EntryStreamReader.stream(transport.open(call));
   }
 
-  /** The newest versions of a key, as many as the server gives in one answer. */
+  /** The newest versions of a key, as many as the server gives in one response. */
   public KeyHistory history(String key) {
     return history(VarveKey.of(key), null);
   }
@@ -125,7 +125,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
             .add("encoding", "base64url")
             .addKey("key", key)
             .add("limit", limit);
-    return calls.send(Call.read(BASE + "/history" + query)).read(ResponseJson::history);
+    return transport.send(Call.read(BASE + "/history" + query)).read(ResponseJson::history);
   }
 
   /** Writes a text. */
@@ -140,7 +140,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Writes a value. */
   public PutResult put(VarveKey key, VarveValue value) {
-    return putResult(calls.send(putCall(key, value)));
+    return putResult(transport.send(putCall(key, value)));
   }
 
   /** Writes a text, if the key does not exist. */
@@ -170,7 +170,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Removes a key, if it exists. */
   public DeleteResult delete(VarveKey key) {
-    return deleteResult(calls.send(deleteCall(key)));
+    return deleteResult(transport.send(deleteCall(key)));
   }
 
   /** Removes an entry, if it has not changed since it was read. */
@@ -185,8 +185,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Runs a transaction in one request. The server itself retries it after conflicts. */
   public ConditionalTransactionResult run(ConditionalTransaction transaction) {
-    Response answer = calls.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
-    return answer.read(result -> ResponseJson.oneShot(result, answer.storeId()));
+    Response response =
+        transport.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
+    return response.read(result -> ResponseJson.oneShot(result, response.storeId()));
   }
 
   /**
@@ -199,13 +200,13 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public String runJson(String transaction, @Nullable String idempotencyKey) {
     byte[] body = Utf8.encode(transaction);
-    Response answer =
+    Response response =
         idempotencyKey == null
-            ? calls.sendUnkeyed(
+            ? transport.sendUnkeyed(
                 Call.of("POST", BASE + "/txn", Call.Kind.UNKEYED).json(body),
-                calls.requestTimeout())
-            : calls.send(Call.write("POST", BASE + "/txn", idempotencyKey).json(body));
-    return answer.read(JsonNode::toString);
+                transport.requestTimeout())
+            : transport.send(Call.write("POST", BASE + "/txn", idempotencyKey).json(body));
+    return response.read(JsonNode::toString);
   }
 
   /**
@@ -215,9 +216,10 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @throws IllegalArgumentException if the range has no bound, as with an empty prefix
    */
   public List<VarveEntry> pop(Scan range) {
-    Response answer =
-        calls.send(write("POST", BASE + "/pop").json(RequestJson.of(VarveOperation.pop(range))));
-    return answer.read(popped -> ResponseJson.popped(popped, answer.storeId())).entries();
+    Response response =
+        transport.send(
+            write("POST", BASE + "/pop").json(RequestJson.of(VarveOperation.pop(range))));
+    return response.read(popped -> ResponseJson.popped(popped, response.storeId())).entries();
   }
 
   /**
@@ -239,7 +241,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Runs several writes atomically. */
   public BatchResult batch(List<? extends VarveOperation.Write> writes) {
-    return calls
+    return transport
         .send(write("POST", BASE + "/batch").json(RequestJson.of(writes)))
         .read(ResponseJson::batch);
   }
@@ -251,7 +253,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Begins a transaction. The caller must close it, which rolls it back unless it is committed. */
   public ClientTransaction begin(ClientTransactionOptions options) {
-    return ClientTransaction.begin(calls, options);
+    return ClientTransaction.begin(transport, options);
   }
 
   /**
@@ -275,7 +277,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public <T extends @Nullable Object, E extends Exception> T transact(
       ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
-    return TransactionRunner.run(calls, options, work);
+    return TransactionRunner.run(transport, options, work);
   }
 
   /** Loads many writes; see {@link #bulkLoad(Stream, Consumer)}. */
@@ -301,7 +303,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
       Consumer<? super BulkChunk> progress,
       BulkLoader.PartLimits limits) {
     try (writes) {
-      return new BulkLoader(calls, limits, progress).load(writes.iterator());
+      return new BulkLoader(transport, limits, progress).load(writes.iterator());
     }
   }
 
@@ -310,30 +312,30 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * options.
    */
   public Watch watch(Scan range) {
-    return new Watch(calls, range);
+    return new Watch(transport, range);
   }
 
-  /** Keeps a copy of a range in memory, and follows the server until it is closed. */
+  /** Caches a range in memory, and follows the server until it is closed. */
   public RangeCache cache(Scan range) {
     return watch(range).cache();
   }
 
   /** Returns the calls that operate the server. They share the connections of this client. */
   public VarveAdmin admin() {
-    return new VarveAdmin(calls);
+    return new VarveAdmin(transport);
   }
 
   /**
-   * Aborts the calls that are running, ends all watches and mirrors, and closes all connections.
+   * Aborts the calls that are running, ends all watches and caches, and closes all connections.
    * Later calls fail without being sent.
    */
   @Override
   public void close() {
-    calls.close();
+    transport.close();
   }
 
   private Call write(String method, String target) {
-    return Call.write(method, target, calls.newKey());
+    return Call.write(method, target, transport.newKey());
   }
 
   private Call putCall(VarveKey key, VarveValue value) {
@@ -344,19 +346,19 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return write("DELETE", RequestPaths.key(BASE, key));
   }
 
-  private static PutResult putResult(Response answer) {
-    return answer.read(put -> ResponseJson.put(put, answer.storeId()));
+  private static PutResult putResult(Response response) {
+    return response.read(put -> ResponseJson.put(put, response.storeId()));
   }
 
-  private static DeleteResult deleteResult(Response answer) {
-    return answer.read(ResponseJson::deleted);
+  private static DeleteResult deleteResult(Response response) {
+    return response.read(ResponseJson::deleted);
   }
 
   private <T> Conditional<T> conditionally(Call call, Function<Response, T> result) {
-    Response answer = calls.send(call.expecting(Problem.PRECONDITION_FAILED));
-    return answer.isSuccess()
-        ? new Conditional.Applied<>(result.apply(answer))
-        : new Conditional.Refused<>(answer.header("ETag").orElse(null));
+    Response response = transport.send(call.expecting(Problem.PRECONDITION_FAILED));
+    return response.isSuccess()
+        ? new Conditional.Applied<>(result.apply(response))
+        : new Conditional.Refused<>(response.header("ETag").orElse(null));
   }
 
   /** Builds a {@link VarveClient}. */
@@ -393,8 +395,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     }
 
     /**
-     * Sets how long the server may send nothing within the answer to {@link VarveClient#scanAll}; 1
-     * min by default. Watches have {@link Watch#progress} instead.
+     * Sets how long the server may send nothing within the response to {@link VarveClient#scanAll};
+     * 1 min by default. Watches have {@link Watch#progress} instead.
      */
     public Builder idleTimeout(Duration timeout) {
       idleTimeout = positive("idleTimeout", timeout);
@@ -465,11 +467,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
       return build(ClientRuntime.real());
     }
 
-    VarveClient build(ClientRuntime surroundings) {
+    VarveClient build(ClientRuntime runtime) {
       ClientSettings settings =
           new ClientSettings(
               baseUris, requestTimeout, idleTimeout, token, retry, headers, instrumentation);
-      return new VarveClient(http.build(), settings, surroundings);
+      return new VarveClient(http.build(), settings, runtime);
     }
 
     private static Duration positive(String name, Duration timeout) {

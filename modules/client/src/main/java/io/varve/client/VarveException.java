@@ -14,28 +14,28 @@ public class VarveException extends RuntimeException {
   private static final int FORBIDDEN = 403;
 
   private final transient Problem problem;
-  private final FailureKind fate;
+  private final FailureKind failureKind;
   private final Duration retryAfter;
 
   VarveException(
-      Problem problem, FailureKind fate, Duration retryAfter, @Nullable Throwable cause) {
+      Problem problem, FailureKind failureKind, Duration retryAfter, @Nullable Throwable cause) {
     super(problem.toString(), cause);
     this.problem = problem;
-    this.fate = fate;
+    this.failureKind = failureKind;
     this.retryAfter = retryAfter;
   }
 
-  VarveException(Problem problem, FailureKind fate, @Nullable Throwable cause) {
-    this(problem, fate, Duration.ZERO, cause);
+  VarveException(Problem problem, FailureKind failureKind, @Nullable Throwable cause) {
+    this(problem, failureKind, Duration.ZERO, cause);
   }
 
   /** Creates the exception for a problem that the server reported. */
-  static VarveException of(Response answer) {
-    Problem problem = answer.problem();
+  static VarveException of(Response response) {
+    Problem problem = response.problem();
     return switch (problem.status()) {
       case UNAUTHENTICATED -> new UnauthenticatedException(problem);
       case FORBIDDEN -> new ForbiddenException(problem);
-      default -> new VarveException(problem, FailureKind.of(problem), answer.retryAfter(), null);
+      default -> new VarveException(problem, FailureKind.of(problem), response.retryAfter(), null);
     };
   }
 
@@ -44,7 +44,7 @@ public class VarveException extends RuntimeException {
     return problem;
   }
 
-  /** The HTTP status; 0 where there was no answer. */
+  /** The HTTP status; 0 where there was no response. */
   public int status() {
     return problem.status();
   }
@@ -60,8 +60,8 @@ public class VarveException extends RuntimeException {
   }
 
   /** What is known about the effect of the request. */
-  FailureKind fate() {
-    return fate;
+  FailureKind failureKind() {
+    return failureKind;
   }
 
   /** How long the server asks to wait; zero if it does not ask. */
@@ -70,15 +70,17 @@ public class VarveException extends RuntimeException {
   }
 
   /**
-   * Creates the exception for an answer to {@code what} that cannot be understood. The message
-   * leaves out the answer, which may hold values.
+   * Creates the exception for a response to {@code what} that cannot be understood. The message
+   * leaves out the response, which may hold values.
    */
   static VarveException unexpected(int status, String what) {
     return new VarveException(
         Problem.of(
             status,
             Problem.UNEXPECTED_RESPONSE,
-            what + " got an answer of an unknown form.",
+            what
+                + " got a response that is not of Varve's API. Check the URL, and any proxy in"
+                + " between.",
             false),
         FailureKind.UNKNOWN,
         null);

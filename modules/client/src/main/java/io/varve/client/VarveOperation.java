@@ -137,7 +137,7 @@ public sealed interface VarveOperation {
     public DeleteRange {
       if (range != null && range.isAll()) {
         throw new IllegalArgumentException(
-            "The range has no bound. To delete every key: deleteAll.");
+            "The range has no bound. To delete every key, use VarveOperation.deleteAll().");
       }
     }
   }
@@ -149,7 +149,8 @@ public sealed interface VarveOperation {
         throw new IllegalArgumentException("The range has no bound. Name the prefix of the queue.");
       }
       if (range.reverse()) {
-        throw new IllegalArgumentException("Only the first entries of a range can be taken out.");
+        throw new IllegalArgumentException(
+            "A pop takes the first entries of a range, so its Scan must not be reversed.");
       }
     }
   }

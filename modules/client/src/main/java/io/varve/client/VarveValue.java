@@ -120,7 +120,7 @@ public final class VarveValue {
   }
 
   /** Whether a content type was declared. */
-  boolean isDescribed() {
+  boolean hasContentType() {
     return contentType != null;
   }
 

@@ -28,7 +28,7 @@ public final class Watch {
   private static final Pattern POSITION = Pattern.compile("\\w+-\\d{1,19}");
   private static final long DEFAULT_MAX_COMMIT_BYTES = 64L << 20;
 
-  private final HttpTransport calls;
+  private final HttpTransport transport;
   private final Scan range;
   private @Nullable String after;
   private boolean snapshot;
@@ -38,11 +38,11 @@ public final class Watch {
   private long maxCommitBytes = DEFAULT_MAX_COMMIT_BYTES;
   private @Nullable String mirror;
 
-  Watch(HttpTransport calls, Scan range) {
+  Watch(HttpTransport transport, Scan range) {
     if (range.reverse()) {
-      throw new IllegalArgumentException("A watch has no reverse order.");
+      throw new IllegalArgumentException("A watch cannot use a reversed Scan.");
     }
-    this.calls = calls;
+    this.transport = transport;
     this.range = range;
   }
 
@@ -55,7 +55,8 @@ public final class Watch {
   /** Begins after the {@linkplain WatchEvent.ResumePoint#position position} of an earlier watch. */
   public Watch after(String position) {
     if (!POSITION.matcher(position).matches()) {
-      throw new IllegalArgumentException("This is no position of a watch: " + position);
+      throw new IllegalArgumentException(
+          "Invalid watch position \"" + position + "\". Pass the position() of an earlier event.");
     }
     after = position;
     return this;
@@ -121,7 +122,7 @@ public final class Watch {
 
   /** Connects, and returns the stream of events. */
   public WatchStream open() {
-    WatchStream stream = new WatchStream(calls, request(false));
+    WatchStream stream = new WatchStream(transport, request(false));
     stream.connect();
     return stream;
   }
@@ -130,26 +131,28 @@ public final class Watch {
    * Creates a publisher of the commits. Each subscriber has its own connection and daemon thread (a
    * virtual one from Java 21 on), and gets the commits after its {@code onSubscribe}. The
    * connection is read only as far as the subscriber requests. A slow subscriber falls behind, and
-   * nothing is kept for it in memory.
+   * nothing is buffered for it in memory.
    */
   public Flow.Publisher<WatchEvent.Commit> publisher() {
     if (snapshot) {
-      throw new IllegalStateException("A publisher gives commits only, and no snapshot.");
+      throw new IllegalStateException(
+          "A publisher delivers only commits. For a snapshot, use open().");
     }
     WatchParameters request = request(false);
     return subscriber ->
-        new WatchSubscription(new WatchStream(calls, request), Objects.requireNonNull(subscriber))
+        new WatchSubscription(
+                new WatchStream(transport, request), Objects.requireNonNull(subscriber))
             .start();
   }
 
-  /** Keeps a copy of the range. */
+  /** Creates a cache of the range. */
   RangeCache cache() {
-    return new RangeCache(new WatchStream(calls, snapshot().request(true)));
+    return new RangeCache(new WatchStream(transport, snapshot().request(true)));
   }
 
   private WatchParameters request(boolean persistent) {
     if (snapshot && !values) {
-      throw new IllegalStateException("A snapshot has values.");
+      throw new IllegalStateException("A watch cannot combine snapshot() with values(false).");
     }
     return new WatchParameters(
         range, after, snapshot, values, previous, progress, maxCommitBytes, mirror, persistent);

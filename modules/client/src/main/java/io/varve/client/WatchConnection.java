@@ -10,8 +10,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MappingIterator;
 
 /**
- * One answer of {@code GET /v1/watch}, read event by event. It ends with a {@link VarveException},
- * whatever the reason. For one reader; any thread may close it.
+ * One response of {@code GET /v1/watch}, read event by event. It ends with a {@link
+ * VarveException}, whatever the reason. For one reader; any thread may close it.
  */
 final class WatchConnection implements AutoCloseable {
   private final String name;
@@ -35,28 +35,28 @@ final class WatchConnection implements AutoCloseable {
 
   private WatchConnection(
       Call call, HttpTransport.Endless stream, boolean hasSnapshot, long maxCommitBytes) {
-    HttpResponse<IdleTimeoutBody> answer = stream.response();
+    HttpResponse<IdleTimeoutBody> response = stream.response();
     this.name = call.name();
     this.node = stream.node();
-    this.storeId = answer.headers().firstValue("Varve-Store-Id").orElse("");
+    this.storeId = response.headers().firstValue("Varve-Store-Id").orElse("");
     this.startPosition =
-        storeId + '-' + answer.headers().firstValue("Varve-Durable-Revision").orElse("0");
+        storeId + '-' + response.headers().firstValue("Varve-Durable-Revision").orElse("0");
     this.origins =
-        answer
+        response
             .headers()
             .firstValue("Varve-Origins")
             .map(ids -> List.of(ids.split(", ")))
             .orElse(List.of());
-    this.body = answer.body();
+    this.body = response.body();
     this.isBeforeSnapshot = hasSnapshot;
     this.maxCommitBytes = maxCommitBytes;
   }
 
   /** Requests the events after {@code position}, without retries. */
   static WatchConnection open(
-      HttpTransport calls, WatchParameters request, @Nullable String position) {
+      HttpTransport transport, WatchParameters request, @Nullable String position) {
     Call call = request.call(position);
-    HttpTransport.Endless stream = calls.openEndless(call, request.silence());
+    HttpTransport.Endless stream = transport.openEndless(call, request.silence());
     return new WatchConnection(
         call, stream, request.asksForSnapshot(position), request.maxCommitBytes());
   }
@@ -67,7 +67,7 @@ final class WatchConnection implements AutoCloseable {
   }
 
   /**
-   * The position of the store when it answered: a stream without a start position has missed
+   * The position of the store when it responded: a stream without a start position has missed
    * nothing before it.
    */
   String startPosition() {
@@ -159,9 +159,9 @@ final class WatchConnection implements AutoCloseable {
   }
 
   private VarveException ended(String reason, Duration pause) {
-    String detail = "The server has ended the stream; the client connects again.";
+    String detail = "The server has ended the stream; the client reconnects.";
     return new VarveException(
-        Problem.of(0, reason, detail, true), FailureKind.REFUSED_FOR_NOW, pause, null);
+        Problem.of(0, reason, detail, true), FailureKind.RETRYABLE, pause, null);
   }
 
   private VarveException tooLarge(long revision) {

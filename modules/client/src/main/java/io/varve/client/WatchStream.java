@@ -22,7 +22,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
   /** The pause after a refusal, which ends only when a token or a grant is renewed. */
   private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(10);
 
-  private final HttpTransport calls;
+  private final HttpTransport transport;
   private final WatchParameters request;
 
   private @Nullable String position;
@@ -36,16 +36,16 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
   private volatile boolean isClosed;
 
   /** Creates a stream that is not connected yet. */
-  WatchStream(HttpTransport calls, WatchParameters request) {
-    this.calls = calls;
+  WatchStream(HttpTransport transport, WatchParameters request) {
+    this.transport = transport;
     this.request = request;
     this.position = request.after();
-    this.backoff = calls.endlessBackoff();
+    this.backoff = transport.endlessBackoff();
   }
 
   /** Connects, with the retries of an ordinary call. */
   void connect() {
-    connect(calls.backoff());
+    connect(transport.backoff());
   }
 
   /**
@@ -112,7 +112,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
         current.close();
         connection = null;
         if (!isClosed) {
-          calls.streamEnded(current.node(), e);
+          transport.streamEnded(current.node(), e);
         }
         recover(e, backoff);
       }
@@ -123,7 +123,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
     position = point.position();
     if (failure != null) {
       failure = null;
-      backoff = calls.endlessBackoff();
+      backoff = transport.endlessBackoff();
     }
   }
 
@@ -134,11 +134,11 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
       if (current != null) {
         return current;
       }
-      if (calls.isClosed()) {
+      if (transport.isClosed()) {
         break;
       }
       try {
-        current = WatchConnection.open(calls, request, position);
+        current = WatchConnection.open(transport, request, position);
         if (position == null && !request.snapshot()) {
           position = current.startPosition();
         }
@@ -154,14 +154,14 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
 
   /** Waits until another attempt is due. Throws {@code reason} if none would help. */
   private void recover(VarveException reason, Backoff pauses) {
-    if (isClosed || calls.isClosed()) {
+    if (isClosed || transport.isClosed()) {
       return;
     }
     failure = reason;
     Duration pause = reason.retryAfter();
     if (startsOver(reason)) {
       position = null;
-    } else if (reason.fate() == FailureKind.REFUSED || Response.isSuccess(reason.status())) {
+    } else if (reason.failureKind() == FailureKind.REFUSED || Response.isSuccess(reason.status())) {
       if (!request.persistent()) {
         throw reason;
       }

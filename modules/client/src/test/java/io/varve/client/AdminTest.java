@@ -26,10 +26,10 @@ final class AdminTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final String HOLD = "{'id':'h','revision':3,'expiresAt':'2030-01-01T00:00:00Z'}";
 
-  private final ManualSurroundings time = new ManualSurroundings();
+  private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client =
-      VarveClient.builder(server.uri()).token("secret-token").build(time.surroundings());
+      VarveClient.builder(server.uri()).token("secret-token").build(time.runtime());
   private final VarveAdmin admin = client.admin();
 
   @AfterEach
@@ -97,7 +97,7 @@ final class AdminTest {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var impatient = impatient(URI.create("http://127.0.0.1:" + silent.getLocalPort()))) {
       assertThatThrownBy(() -> impatient.admin().status())
-          .hasMessageStartingWith("NO_RESPONSE: GET /v1/status got no answer, or not in time");
+          .hasMessageStartingWith("NO_RESPONSE: GET /v1/status got no response in time");
     }
   }
 

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 final class BackoffTest {
   private static final Duration NO_LESS = Duration.ZERO;
 
-  private final ManualSurroundings time = new ManualSurroundings();
+  private final ManualClientRuntime time = new ManualClientRuntime();
 
   private Backoff backoff(int attempts, long totalMs) {
     RetryPolicy policy =
         new RetryPolicy(
             attempts, Duration.ofMillis(100), Duration.ofMillis(500), Duration.ofMillis(totalMs));
-    return new Backoff(policy, time.surroundings());
+    return new Backoff(policy, time.runtime());
   }
 
   @Test

@@ -31,7 +31,7 @@ final class BulkLoadTest {
   private final VarveClient client =
       VarveClient.builder(server.uri())
           .requestTimeout(Duration.ofSeconds(20))
-          .build(new ManualSurroundings().surroundings());
+          .build(new ManualClientRuntime().runtime());
   private final List<BulkChunk> chunks = new ArrayList<>();
 
   @AfterEach
@@ -49,7 +49,7 @@ final class BulkLoadTest {
         writes, chunks::add, new BulkLoader.PartLimits(partOperations, Long.MAX_VALUE));
   }
 
-  /** Answers a line for each {@code chunkLines} while it still reads, as the server does. */
+  /** Sends a line for each {@code chunkLines} while it still reads, as the server does. */
   private void duplex(HttpExchange exchange, int chunkLines, String padding) throws IOException {
     exchange.sendResponseHeaders(200, 0);
     var body = new BufferedReader(new InputStreamReader(exchange.getRequestBody(), UTF_8));
@@ -124,8 +124,8 @@ final class BulkLoadTest {
   }
 
   @Test
-  void serverThatAnswersWhileItReads_isNoDeadlock() {
-    // Some 20 MB of answers: more than all buffers between the two would hold.
+  void serverThatResponsesWhileItReads_isNoDeadlock() {
+    // Some 20 MB of responses: more than all buffers between the two would hold.
     String padding = "x".repeat(500);
     for (int part = 0; part < 20; part++) {
       server.then(exchange -> duplex(exchange, 1, padding));
@@ -253,7 +253,7 @@ final class BulkLoadTest {
   }
 
   @Test
-  void lostAnswer_leavesTheCountOpen() {
+  void lostResponse_leavesTheCountOpen() {
     server.lines("{'chunk':1,'operations':2,'revision':5}", "{'done':true}").lose();
     BulkLoadException failure =
         catchThrowableOfType(BulkLoadException.class, () -> load(puts(10), 2));
@@ -274,7 +274,7 @@ final class BulkLoadTest {
   }
 
   @Test
-  void answerWithoutAnEnd_isNoSuccess() {
+  void responseWithoutAnEnd_isNoSuccess() {
     server.lines("{'chunk':1,'operations':2,'revision':5}");
     assertThatThrownBy(() -> load(puts(2), 2)).hasMessageContaining("UNEXPECTED_RESPONSE");
     server.lines("{'chunk':1,'operations':1,'revision':5}", "{'done':true}");

@@ -19,9 +19,7 @@ final class ClientTransactionTest {
 
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client =
-      VarveClient.builder(server.uri())
-          .retry(POLICY)
-          .build(new ManualSurroundings().surroundings());
+      VarveClient.builder(server.uri()).retry(POLICY).build(new ManualClientRuntime().runtime());
 
   @AfterEach
   void stop() {
@@ -99,7 +97,7 @@ final class ClientTransactionTest {
     server.lose();
     assertThatThrownBy(() -> transaction.put("k", "v")).hasMessageContaining("NO_RESPONSE");
     assertThat(server.asked()).hasSize(2);
-    assertThat(transaction.broken()).isNotNull();
+    assertThat(transaction.fatalFailure()).isNotNull();
   }
 
   @Test
@@ -108,7 +106,7 @@ final class ClientTransactionTest {
     server.problem(409, "TRANSACTION_BUSY", "").json(202, "{'buffered':true}");
     transaction.put("k", "v");
     assertThat(server.asked()).hasSize(3);
-    assertThat(transaction.broken()).isNull();
+    assertThat(transaction.fatalFailure()).isNull();
   }
 
   @Test

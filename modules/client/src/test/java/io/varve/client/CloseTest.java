@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Timeout;
 /** What closing a client does to its calls. */
 @Timeout(60)
 final class CloseTest {
-  private final ManualSurroundings time = new ManualSurroundings();
+  private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer server = new ScriptedServer();
-  private final VarveClient client = VarveClient.builder(server.uri()).build(time.surroundings());
+  private final VarveClient client = VarveClient.builder(server.uri()).build(time.runtime());
 
   @AfterEach
   void stop() {

@@ -34,7 +34,7 @@ final class HeadersTest {
     try (VarveClient client =
         builder()
             .headers(() -> Map.of("traceparent", "try-" + asked.incrementAndGet()))
-            .build(new ManualSurroundings().surroundings())) {
+            .build(new ManualClientRuntime().runtime())) {
       client.put("k", "v");
     }
     assertThat(server.requests())
@@ -48,7 +48,7 @@ final class HeadersTest {
     try (VarveClient client =
         builder()
             .headers(() -> Map.of("authorization", "theirs", "idempotency-key", "theirs"))
-            .build(new ManualSurroundings().surroundings())) {
+            .build(new ManualClientRuntime().runtime())) {
       client.put("k", "v");
     }
     ScriptedServer.Request request = server.requests().getFirst();
@@ -63,7 +63,7 @@ final class HeadersTest {
     try (VarveClient client =
         builder()
             .headers(() -> Map.of("traceparent", asked.incrementAndGet() == 1 ? "secret\n" : "two"))
-            .build(new ManualSurroundings().surroundings())) {
+            .build(new ManualClientRuntime().runtime())) {
       assertThat(client.put("k", "v").revision()).isEqualTo(7);
     }
     assertThat(server.requests().getFirst().header("traceparent")).contains("two");
@@ -74,7 +74,7 @@ final class HeadersTest {
     try (VarveClient client =
         builder()
             .headers(() -> Map.of("traceparent", "secret\n"))
-            .build(new ManualSurroundings().surroundings())) {
+            .build(new ManualClientRuntime().runtime())) {
       assertThatThrownBy(() -> client.put("k", "v"))
           .isNotInstanceOf(UnknownOutcomeException.class)
           .hasMessage("NO_HEADERS: Nothing was sent: HTTP does not allow the additional headers.")

@@ -18,20 +18,20 @@ final class IdleTimeoutBodyTest {
   /** Sends buffers for the first requests, as many as it is told. */
   private static final class Connection implements Flow.Subscription {
     private final IdleTimeoutBody body;
-    private final int answered;
+    private final int servedRequests;
     private int requests;
     private boolean isCancelled;
 
-    Connection(IdleTimeoutBody body, int answered) {
+    Connection(IdleTimeoutBody body, int servedRequests) {
       this.body = body;
-      this.answered = answered;
+      this.servedRequests = servedRequests;
     }
 
     @Override
     public void request(long count) {
       assertThat(count).isEqualTo(1);
       requests++;
-      if (requests <= answered) {
+      if (requests <= servedRequests) {
         body.onNext(List.of(ByteBuffer.allocate(0), ByteBuffer.wrap(new byte[] {1, 2, -1})));
       }
     }
@@ -42,8 +42,8 @@ final class IdleTimeoutBodyTest {
     }
   }
 
-  private static Connection connect(IdleTimeoutBody body, int answered) {
-    Connection connection = new Connection(body, answered);
+  private static Connection connect(IdleTimeoutBody body, int servedRequests) {
+    Connection connection = new Connection(body, servedRequests);
     body.onSubscribe(connection);
     return connection;
   }

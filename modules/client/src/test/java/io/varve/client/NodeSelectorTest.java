@@ -24,7 +24,7 @@ final class NodeSelectorTest {
       new RetryPolicy(3, Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(20));
   private static final String PUT = "PUT /v1/kv/k";
 
-  private final ManualSurroundings time = new ManualSurroundings();
+  private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer n1 = new ScriptedServer();
   private final ScriptedServer n2 = new ScriptedServer();
   private final ScriptedServer n3 = new ScriptedServer();
@@ -32,7 +32,7 @@ final class NodeSelectorTest {
   private final VarveClient client = client(n1.uri());
 
   private VarveClient client(URI first, URI... others) {
-    return VarveClient.builder(first, others).retry(POLICY).build(time.surroundings());
+    return VarveClient.builder(first, others).retry(POLICY).build(time.runtime());
   }
 
   @BeforeEach
@@ -177,7 +177,7 @@ final class NodeSelectorTest {
   }
 
   @Test
-  void lostAnswer_isAskedForAtAnotherNodeUnderTheSameKey() {
+  void lostResponse_isAskedForAtAnotherNodeUnderTheSameKey() {
     findCluster();
     n2.lose();
     acceptWrites(n1, 1);
@@ -209,8 +209,8 @@ final class NodeSelectorTest {
 
     n1.json(201, begun);
     n2.lose();
-    ClientTransaction unanswered = client.begin();
-    assertThatThrownBy(() -> unanswered.put("k", "v")).hasMessageContaining("NO_RESPONSE");
+    ClientTransaction interrupted = client.begin();
+    assertThatThrownBy(() -> interrupted.put("k", "v")).hasMessageContaining("NO_RESPONSE");
     assertThat(Stream.of(n1, n2, n3).flatMap(node -> node.asked().stream()))
         .filteredOn(line -> line.startsWith("PUT /v1/transactions"))
         .hasSize(2);

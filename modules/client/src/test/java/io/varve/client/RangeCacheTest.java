@@ -44,7 +44,7 @@ final class RangeCacheTest {
   }
 
   @Test
-  void mirror_followsTheServer() {
+  void cache_followsTheServer() {
     server.stream(
         A1,
         B1,
@@ -52,17 +52,15 @@ final class RangeCacheTest {
         "{'revision':6,'time':'2026-12-18T12:00:00Z','changes':["
             + "{'key':'a','deleted':true},{'key':'b','value':'2'},{'key':'c','value':'1'}]}",
         "{'progress':9}");
-    try (RangeCache mirror = client.cache(Scan.all())) {
-      mirror.await(9, PATIENCE);
-      assertThat(mirror.isCurrent()).isTrue();
-      assertThat(mirror.revision()).isEqualTo(9);
-      assertThat(mirror.get("a")).isEmpty();
-      assertThat(mirror.get("b")).contains(entry("b", "2", 6));
-      assertThat(mirror.snapshot().values())
-          .containsExactly(entry("b", "2", 6), entry("c", "1", 6));
-      assertThat(mirror.snapshot()).isSameAs(mirror.snapshot());
-      assertThatThrownBy(mirror.snapshot()::clear)
-          .isInstanceOf(UnsupportedOperationException.class);
+    try (RangeCache cache = client.cache(Scan.all())) {
+      cache.await(9, PATIENCE);
+      assertThat(cache.isCurrent()).isTrue();
+      assertThat(cache.revision()).isEqualTo(9);
+      assertThat(cache.get("a")).isEmpty();
+      assertThat(cache.get("b")).contains(entry("b", "2", 6));
+      assertThat(cache.snapshot().values()).containsExactly(entry("b", "2", 6), entry("c", "1", 6));
+      assertThat(cache.snapshot()).isSameAs(cache.snapshot());
+      assertThatThrownBy(cache.snapshot()::clear).isInstanceOf(UnsupportedOperationException.class);
     }
   }
 
@@ -72,9 +70,9 @@ final class RangeCacheTest {
         new LinkedBlockingQueue<>();
     CountDownLatch isHalfReplaced = new CountDownLatch(1);
     server.stream(A1, B1, "{'snapshotEnd':5}", "{'goaway':'STORE_REPLACED','retryMs':0}");
-    try (RangeCache mirror = client.cache(Scan.all())) {
-      mirror.await(5, PATIENCE);
-      mirror.onChange(changes::add);
+    try (RangeCache cache = client.cache(Scan.all())) {
+      cache.await(5, PATIENCE);
+      cache.onChange(changes::add);
       server
           .problem(410, "REVISION_LOST", "")
           .brokenStream("{'entry':{'key':'b','value':'2','revision':2}}\n")
@@ -84,9 +82,8 @@ final class RangeCacheTest {
                 exchange.close();
               });
       isHalfReplaced.await();
-      assertThat(mirror.isCurrent()).isFalse();
-      assertThat(mirror.snapshot().values())
-          .containsExactly(entry("a", "1", 1), entry("b", "1", 1));
+      assertThat(cache.isCurrent()).isFalse();
+      assertThat(cache.snapshot().values()).containsExactly(entry("a", "1", 1), entry("b", "1", 1));
 
       server.stream(B1, "{'entry':{'key':'c','value':'1','revision':2}}", "{'snapshotEnd':4}");
       assertThat(changes.take())
@@ -96,29 +93,28 @@ final class RangeCacheTest {
                   Optional.empty(),
                   VarveKey.of("c"),
                   Optional.of(entry("c", "1", 2))));
-      mirror.awaitCurrent(PATIENCE);
-      assertThat(mirror.revision()).isEqualTo(4);
-      assertThat(mirror.snapshot().values())
-          .containsExactly(entry("b", "1", 1), entry("c", "1", 2));
+      cache.awaitCurrent(PATIENCE);
+      assertThat(cache.revision()).isEqualTo(4);
+      assertThat(cache.snapshot().values()).containsExactly(entry("b", "1", 1), entry("c", "1", 2));
     }
   }
 
   @Test
-  void mirrorWithoutServer_saysWhy_andTriesOn() {
+  void cacheWithoutServer_saysWhy_andTriesOn() {
     server.problem(401, "UNAUTHENTICATED", "");
-    try (RangeCache mirror = client.cache(Scan.all())) {
-      assertThatThrownBy(() -> mirror.get("a")).hasMessageContaining("awaitCurrent");
-      assertThatThrownBy(mirror::snapshot).isInstanceOf(IllegalStateException.class);
+    try (RangeCache cache = client.cache(Scan.all())) {
+      assertThatThrownBy(() -> cache.get("a")).hasMessageContaining("awaitCurrent");
+      assertThatThrownBy(cache::snapshot).isInstanceOf(IllegalStateException.class);
       await()
           .atMost(PATIENCE)
           .untilAsserted(
               () ->
-                  assertThatThrownBy(() -> mirror.awaitCurrent(Duration.ZERO))
+                  assertThatThrownBy(() -> cache.awaitCurrent(Duration.ZERO))
                       .hasMessageStartingWith(Problem.CACHE_BEHIND)
                       .hasCauseInstanceOf(VarveException.class));
       server.stream(A1, "{'snapshotEnd':5}");
-      mirror.awaitCurrent(PATIENCE);
-      assertThat(mirror.get("a")).contains(entry("a", "1", 1));
+      cache.awaitCurrent(PATIENCE);
+      assertThat(cache.get("a")).contains(entry("a", "1", 1));
     }
   }
 
@@ -133,18 +129,18 @@ final class RangeCacheTest {
           return Map.of("X-Secret", "known");
         };
     try (VarveClient careful = VarveClient.builder(server.uri()).headers(headers).build(HASTY);
-        RangeCache mirror = careful.cache(Scan.all())) {
+        RangeCache cache = careful.cache(Scan.all())) {
       await()
           .atMost(PATIENCE)
           .untilAsserted(
               () ->
-                  assertThatThrownBy(() -> mirror.awaitCurrent(Duration.ZERO))
+                  assertThatThrownBy(() -> cache.awaitCurrent(Duration.ZERO))
                       .hasMessageContaining(Problem.NO_HEADERS)
                       .hasRootCauseMessage("The vault is closed."));
       server.stream(A1, "{'snapshotEnd':5}");
       isVaultOpen.set(true);
-      mirror.awaitCurrent(PATIENCE);
-      assertThat(mirror.get("a")).contains(entry("a", "1", 1));
+      cache.awaitCurrent(PATIENCE);
+      assertThat(cache.get("a")).contains(entry("a", "1", 1));
     }
     assertThat(server.requests().getFirst().header("X-Secret")).contains("known");
   }
@@ -152,16 +148,16 @@ final class RangeCacheTest {
   @Test
   void listenerThatThrows_stopsNothing() throws InterruptedException {
     BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
-    RangeCache mirror = client.cache(Scan.all());
-    mirror.onChange(
+    RangeCache cache = client.cache(Scan.all());
+    cache.onChange(
         _ -> {
           throw new IllegalStateException("thrown by a listener, as the test wants");
         });
-    mirror.onChange(changes -> sizes.add(changes.size()));
+    cache.onChange(changes -> sizes.add(changes.size()));
     server.stream(A1, B1, "{'snapshotEnd':5}");
     assertThat(sizes.take()).isEqualTo(2);
-    mirror.close();
-    assertThat(mirror.snapshot()).hasSize(2);
-    assertThatThrownBy(() -> mirror.await(6, PATIENCE)).hasMessageContaining("revision 6");
+    cache.close();
+    assertThat(cache.snapshot()).hasSize(2);
+    assertThatThrownBy(() -> cache.await(6, PATIENCE)).hasMessageContaining("revision 6");
   }
 }

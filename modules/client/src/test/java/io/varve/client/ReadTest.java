@@ -12,13 +12,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the client reads out of answers. */
+/** What the client reads out of responses. */
 final class ReadTest {
   private static final String STORE = "00000000000000aa";
 
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client =
-      VarveClient.builder(server.uri()).build(new ManualSurroundings().surroundings());
+      VarveClient.builder(server.uri()).build(new ManualClientRuntime().runtime());
 
   @AfterEach
   void stop() {
@@ -194,7 +194,7 @@ final class ReadTest {
       assertThat(iterator.next()).isEqualTo(entry("a", "x", 1));
       assertThatThrownBy(iterator::hasNext)
           .isInstanceOf(VarveException.class)
-          .hasMessageStartingWith("NO_RESPONSE: The answer to GET /v1/entries is incomplete")
+          .hasMessageStartingWith("NO_RESPONSE: The response to GET /v1/entries is incomplete")
           .hasMessageContaining("idleTimeout");
     }
   }

@@ -65,7 +65,7 @@ final class RequestJsonTest {
     assertJson(
         RequestJson.of(ClientTransactionOptions.readingAt(5)), "{'readOnly':true,'revision':5}");
     assertThatThrownBy(() -> new ClientTransactionOptions(null, false, null, null, 5L))
-        .hasMessageContaining("only reads");
+        .hasMessageContaining("Only a read-only transaction");
   }
 
   @Test

@@ -18,12 +18,12 @@ final class RetryTest {
   private static final RetryPolicy POLICY =
       new RetryPolicy(3, Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(20));
 
-  private final ManualSurroundings time = new ManualSurroundings();
+  private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client = client(server.uri());
 
   private VarveClient client(URI uri) {
-    return VarveClient.builder(uri).token("secret-token").retry(POLICY).build(time.surroundings());
+    return VarveClient.builder(uri).token("secret-token").retry(POLICY).build(time.runtime());
   }
 
   @AfterEach
@@ -33,7 +33,7 @@ final class RetryTest {
   }
 
   @Test
-  void lostAnswer_isAskedForAgainUnderTheSameKey() {
+  void lostResponse_isAskedForAgainUnderTheSameKey() {
     server.lose().json(201, "{'revision':7,'created':true}");
     assertThat(client.put("k", "v")).isEqualTo(new PutResult(7, true, "00000000000000aa"));
     assertThat(server.asked()).containsExactly("PUT /v1/kv/k", "PUT /v1/kv/k");
@@ -89,11 +89,12 @@ final class RetryTest {
     assertThatThrownBy(() -> client.put("k", "v"))
         .isInstanceOf(UnknownOutcomeException.class)
         .hasMessage(
-            "503 SHUTTING_DOWN: Whether PUT /v1/kv/k was done is unknown. Said the server.");
+            "503 SHUTTING_DOWN: The outcome of PUT /v1/kv/k is unknown: it may or may not have"
+                + " taken effect. Said the server.");
   }
 
   @Test
-  void lostAnswer_thenRefusal_isUnknown() {
+  void lostResponse_thenRefusal_isUnknown() {
     server.lose().problem(401, "UNAUTHENTICATED", "");
     assertThatThrownBy(() -> client.delete("k"))
         .isInstanceOf(UnknownOutcomeException.class)
@@ -102,7 +103,7 @@ final class RetryTest {
   }
 
   @Test
-  void lostAnswer_thenConflict_isNotUnknown() {
+  void lostResponse_thenConflict_isNotUnknown() {
     server.lose().problem(409, "TRANSACTION_CONFLICT", "");
     assertThatThrownBy(() -> client.run(ConditionalTransaction.of(VarveOperation.delete("k"))))
         .isInstanceOf(VarveException.class)
@@ -121,7 +122,7 @@ final class RetryTest {
   }
 
   @Test
-  void answerOfAnotherForm_leavesAWriteUnknown() {
+  void responseOfAnotherForm_leavesAWriteUnknown() {
     server.raw("text/html", "<html>secret value</html>");
     assertThatThrownBy(() -> client.put("k", "v"))
         .isInstanceOf(UnknownOutcomeException.class)
@@ -176,7 +177,7 @@ final class RetryTest {
   }
 
   @Test
-  void slowAnswer_isAskedForAgain() {
+  void slowResponse_isAskedForAgain() {
     CountDownLatch asked = new CountDownLatch(1);
     server
         .then(
@@ -195,7 +196,7 @@ final class RetryTest {
         VarveClient.builder(server.uri())
             .requestTimeout(Duration.ofMillis(300))
             .retry(POLICY)
-            .build(time.surroundings())) {
+            .build(time.runtime())) {
       assertThatThrownBy(() -> hasty.delete("k"))
           .isInstanceOf(UnknownOutcomeException.class)
           .hasMessageContaining("got status 404");

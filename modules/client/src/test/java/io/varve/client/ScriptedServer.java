@@ -24,8 +24,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
 /**
- * A server that answers as it is told, in turn, and notes what it was asked. It plays a network and
- * a server that misbehave; it stores nothing.
+ * A server that responds as it is told, in turn, and notes what it was asked. It plays a network
+ * and a server that misbehave; it stores nothing.
  */
 final class ScriptedServer implements AutoCloseable {
   private static final String STORE = "00000000000000aa";
@@ -39,7 +39,7 @@ final class ScriptedServer implements AutoCloseable {
 
   /** What it does with a request whose body is not read yet. */
   interface Step {
-    void answer(HttpExchange exchange) throws IOException;
+    void respond(HttpExchange exchange) throws IOException;
   }
 
   /** What it was asked. */
@@ -111,7 +111,7 @@ final class ScriptedServer implements AutoCloseable {
       send(exchange, 418, "text/plain", "The script has ended.");
       return;
     }
-    step.answer(exchange);
+    step.respond(exchange);
   }
 
   void note(HttpExchange exchange, String body) {
@@ -210,7 +210,7 @@ final class ScriptedServer implements AutoCloseable {
     exchange.getResponseBody().flush();
   }
 
-  /** Next: takes the request, and lets the connection break before it answers. */
+  /** Next: takes the request, and lets the connection break before it responds. */
   ScriptedServer lose() {
     return then(
         exchange -> {

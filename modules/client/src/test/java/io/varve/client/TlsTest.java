@@ -29,7 +29,7 @@ final class TlsTest {
   private static TestIdentity user;
   private static TestIdentity stranger;
 
-  private final ManualSurroundings time = new ManualSurroundings();
+  private final ManualClientRuntime time = new ManualClientRuntime();
 
   @BeforeAll
   static void makeIdentities() throws Exception {
@@ -42,7 +42,7 @@ final class TlsTest {
     return VarveClient.builder(scripted.uri())
         .sslContext(context)
         .retry(POLICY)
-        .build(time.surroundings());
+        .build(time.runtime());
   }
 
   @Test

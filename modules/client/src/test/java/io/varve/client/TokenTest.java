@@ -41,7 +41,7 @@ final class TokenTest {
     return VarveClient.builder(server.uri())
         .token(token)
         .retry(POLICY)
-        .build(new ManualSurroundings().surroundings());
+        .build(new ManualClientRuntime().runtime());
   }
 
   private VarveClient countingClient() {
@@ -104,7 +104,7 @@ final class TokenTest {
 
   /** The first try may have been done, so a second that is not even sent does not tell. */
   @Test
-  void source_thatFailsAfterALostAnswer_leavesTheWriteUnknown() {
+  void source_thatFailsAfterALostResponse_leavesTheWriteUnknown() {
     server.lose();
     try (VarveClient client = client(() -> asked.incrementAndGet() == 1 ? "token" : "")) {
       assertThatThrownBy(() -> client.put("k", "v"))

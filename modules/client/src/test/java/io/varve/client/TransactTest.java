@@ -15,10 +15,10 @@ final class TransactTest {
   private static final RetryPolicy POLICY =
       new RetryPolicy(3, Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(20));
 
-  private final ManualSurroundings time = new ManualSurroundings();
+  private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client =
-      VarveClient.builder(server.uri()).retry(POLICY).build(time.surroundings());
+      VarveClient.builder(server.uri()).retry(POLICY).build(time.runtime());
   private final AtomicInteger runs = new AtomicInteger();
 
   @AfterEach

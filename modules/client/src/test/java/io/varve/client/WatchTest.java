@@ -28,14 +28,14 @@ final class WatchTest {
   private static final String WATCH = "GET /v1/watch?";
   private static final String DEFAULTS = "&progress=PT10S";
 
-  private final ManualSurroundings time = new ManualSurroundings();
+  private final ManualClientRuntime time = new ManualClientRuntime();
   private final ScriptedServer server = new ScriptedServer();
   private final VarveClient client =
       VarveClient.builder(server.uri())
           .retry(
               new RetryPolicy(
                   2, Duration.ofMillis(100), Duration.ofMillis(200), Duration.ofSeconds(20)))
-          .build(time.surroundings());
+          .build(time.runtime());
 
   @AfterEach
   void stop() {

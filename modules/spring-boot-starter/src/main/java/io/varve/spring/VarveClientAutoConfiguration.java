@@ -21,14 +21,14 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Makes a {@link VarveClient} where {@code varve.client.url} is set, with its health, and measured
- * and traced where Micrometer's {@code micrometer-java11} is there.
+ * Creates a {@link VarveClient} and its health indicator if {@code varve.client.url} is set. The
+ * client has metrics and traces if {@code micrometer-java11} is on the class path.
  */
 @AutoConfiguration
 @ConditionalOnProperty("varve.client.url")
 @EnableConfigurationProperties(VarveClientProperties.class)
 public final class VarveClientAutoConfiguration {
-  /** The client; another one in the application takes its place. */
+  /** Creates the client, unless the application defines its own. */
   @Bean
   @ConditionalOnMissingBean
   VarveClient varveClient(
@@ -51,8 +51,8 @@ public final class VarveClientAutoConfiguration {
   }
 
   @ConditionalOnClass(MicrometerHttpClient.class)
-  static final class Observed {
-    /** Keys are no part of it: there would be a meter for each. */
+  static final class ObservationConfiguration {
+    /** The {@code uri} tag leaves out keys, which would each get a meter. */
     private static final Pattern CALL = Pattern.compile("/v1/[^/]+");
 
     @Bean
@@ -66,7 +66,7 @@ public final class VarveClientAutoConfiguration {
                           MicrometerHttpClient.instrumentationBuilder(http, registry)
                               .observationRegistry(
                                   observations.getIfAvailable(() -> ObservationRegistry.NOOP))
-                              .uriMapper(Observed::call)
+                              .uriMapper(ObservationConfiguration::call)
                               .build()));
     }
 
@@ -77,7 +77,7 @@ public final class VarveClientAutoConfiguration {
   }
 
   @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
-  static final class Healthy {
+  static final class HealthConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "varveHealthIndicator")
     @ConditionalOnEnabledHealthIndicator("varve")

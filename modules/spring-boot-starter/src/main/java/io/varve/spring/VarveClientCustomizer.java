@@ -2,9 +2,9 @@ package io.varve.spring;
 
 import io.varve.client.VarveClient;
 
-/** A bean that sets what has no property, such as the retries. They are called in their order. */
+/** Sets options of the client that have no property, such as retries. Beans apply in order. */
 @FunctionalInterface
 public interface VarveClientCustomizer {
-  /** Changes the client that is about to be made. */
+  /** Customizes the builder before the client is created. */
   void customize(VarveClient.Builder client);
 }

@@ -11,10 +11,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The client for a Varve server, or for a cluster of them.
  *
  * @param url where the server listens; for a cluster one of its nodes or more, separated by commas
- * @param token shown with every call; none where the server asks for none
- * @param sslBundle whose certificates to trust, and what to show to a server that asks
- * @param connectTimeout for a connection to be made
- * @param requestTimeout for one try of a call
+ * @param token the bearer token for every request; omit it if the server requires none
+ * @param sslBundle the SSL bundle with the trusted certificates and, optionally, a client
+ *     certificate
+ * @param connectTimeout the time limit for connecting
+ * @param requestTimeout the time limit for one attempt at a call
  */
 @ConfigurationProperties("varve.client")
 public record VarveClientProperties(

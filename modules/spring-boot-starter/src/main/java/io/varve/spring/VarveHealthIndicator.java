@@ -5,14 +5,14 @@ import io.varve.client.VarveClient;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Whether the server answers reads, and knows the token. */
+/** Reports whether the server serves reads and accepts the token. */
 final class VarveHealthIndicator extends AbstractHealthIndicator {
   private static final String KEY = "health";
 
   private final VarveClient client;
 
   VarveHealthIndicator(VarveClient client) {
-    super("Varve does not answer");
+    super("Varve health check failed");
     this.client = client;
   }
 
@@ -21,7 +21,7 @@ final class VarveHealthIndicator extends AbstractHealthIndicator {
     try {
       client.get(KEY);
     } catch (ForbiddenException e) {
-      // It has looked at the token, which is for other keys.
+      // The token is valid, but for other keys.
     }
     health.up();
   }

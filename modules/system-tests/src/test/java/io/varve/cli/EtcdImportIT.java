@@ -149,7 +149,7 @@ final class EtcdImportIT {
     Ended ended = shell.run("import", "--from", "etcd", address, "--output", "json");
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.out()).contains("\"entries\":302", "\"leftOut\":0");
-    assertThat(ended.err()).contains("the time that is left is kept: 1, first leased");
+    assertThat(ended.err()).contains("remaining time becomes their TTL: 1, first leased");
     assertThat(imported()).isEqualTo(values);
     assertThat(client.get(LEASED).orElseThrow().value().expiresAt().orElseThrow())
         .isBetween(Instant.now().plusSeconds(800), Instant.now().plusSeconds(1000));

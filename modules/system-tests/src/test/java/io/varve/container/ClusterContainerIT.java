@@ -128,10 +128,10 @@ final class ClusterContainerIT {
   /** All that this node has. */
   private static Map<String, String> entries(Api api) {
     Map<String, String> entries = new TreeMap<>();
-    Api.Response answer =
+    Api.Response response =
         api.get("/v1/entries?prefix=&consistency=local", "Accept", "application/x-ndjson");
-    assertThat(answer.body()).contains("{\"done\":true,");
-    for (String line : answer.body().lines().toList()) {
+    assertThat(response.body()).contains("{\"done\":true,");
+    for (String line : response.body().lines().toList()) {
       JsonNode entry = JsonMapper.shared().readTree(line);
       if (entry.has("key")) {
         entries.put(entry.get("key").asString(), entry.get("value").asString());

@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Three containers that hold the same store, with the settings of {@code
  * docker/compose-cluster.yml}. They talk to each other on a network of their own. Clients reach
- * them by another network, so a node that is cut off from the cluster still answers.
+ * them by another network, so a node that is cut off from the cluster still responds.
  */
 final class ContainerCluster implements AutoCloseable {
   private static final Path COMPOSE_FILE = Path.of("docker", "compose-cluster.yml");

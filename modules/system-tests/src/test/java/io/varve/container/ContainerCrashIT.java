@@ -72,7 +72,7 @@ final class ContainerCrashIT {
     }
   }
 
-  /** Writes until nobody answers any more; what the last call came to is not known. */
+  /** Writes until nobody responds any more; what the last call came to is not known. */
   private void write(HardenedContainer varve, String prefix) {
     try (VarveClient client = VarveClient.builder(varve.uri()).retry(RetryPolicy.NONE).build()) {
       for (int i = 0; ; i++) {

@@ -104,16 +104,16 @@ final class PersistentWriters implements AutoCloseable {
             .header("Idempotency-Key", key)
             .POST(BodyPublishers.ofString(writes))
             .build();
-    HttpResponse<String> answer;
+    HttpResponse<String> response;
     try {
-      answer = client.send(request, BodyHandlers.ofString());
+      response = client.send(request, BodyHandlers.ofString());
     } catch (IOException _) {
       return false; // the node is gone or silent, and may have written
     }
-    if (answer.statusCode() != OK) {
-      assertThat(answer.statusCode()).as(answer.body()).isIn(WORTH_A_RETRY);
+    if (response.statusCode() != OK) {
+      assertThat(response.statusCode()).as(response.body()).isIn(WORTH_A_RETRY);
     }
-    return answer.statusCode() == OK;
+    return response.statusCode() == OK;
   }
 
   private static String counter(String key) {

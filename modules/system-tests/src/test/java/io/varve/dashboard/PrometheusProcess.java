@@ -143,13 +143,13 @@ public final class PrometheusProcess implements AutoCloseable {
 
   /** What a query came to each second between two moments. */
   List<Line> queryRange(String expression, Instant from, Instant to) {
-    JsonNode answer =
+    JsonNode response =
         post(
             "/api/v1/query_range",
             Map.of(
                 "query", expression, "start", from.toString(), "end", to.toString(), "step", "1"));
     List<Line> lines = new ArrayList<>();
-    for (JsonNode each : answer.get("data").get("result")) {
+    for (JsonNode each : response.get("data").get("result")) {
       Map<Instant, Double> points = new LinkedHashMap<>();
       for (JsonNode point : each.get("values")) {
         Instant time = Instant.ofEpochMilli(Math.round(point.get(0).asDouble() * 1000));
@@ -186,13 +186,13 @@ public final class PrometheusProcess implements AutoCloseable {
             .POST(BodyPublishers.ofString(body))
             .build();
     try {
-      JsonNode answer = JSON.readTree(CLIENT.send(request, BodyHandlers.ofByteArray()).body());
-      assertThat(answer.get("status").asString())
-          .as("%s says %s", form, answer)
+      JsonNode response = JSON.readTree(CLIENT.send(request, BodyHandlers.ofByteArray()).body());
+      assertThat(response.get("status").asString())
+          .as("%s says %s", form, response)
           .isEqualTo("success");
-      return answer;
+      return response;
     } catch (IOException e) {
-      throw new AssertionError("no answer from Prometheus", e);
+      throw new AssertionError("no response from Prometheus", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError(e);

@@ -68,8 +68,8 @@ final class WatchedLoad {
   }
 
   private void put(String key) {
-    Response answer = api.put("/v1/kv/load/" + key, VALUE);
-    assertThat(answer.status()).isIn(200, 201);
+    Response response = api.put("/v1/kv/load/" + key, VALUE);
+    assertThat(response.status()).isIn(200, 201);
     puts.incrementAndGet();
     committed.incrementAndGet();
   }
@@ -101,9 +101,9 @@ final class WatchedLoad {
 
   /** Begins a transaction; its id. */
   String begin() {
-    Response answer = api.post("/v1/transactions", "{\"timeout\":\"PT5M\"}");
-    assertStatus(201, answer);
-    return answer.json().get("id").asString();
+    Response response = api.post("/v1/transactions", "{\"timeout\":\"PT5M\"}");
+    assertStatus(201, response);
+    return response.json().get("id").asString();
   }
 
   private Response commit(String id) {
@@ -142,7 +142,7 @@ final class WatchedLoad {
     assertStatus(201, api.post("/v1/admin/holds", "{\"ttl\":\"PT10M\"}"));
   }
 
-  private static void assertStatus(int status, Response answer) {
-    assertThat(answer.status()).as(answer.body()).isEqualTo(status);
+  private static void assertStatus(int status, Response response) {
+    assertThat(response.status()).as(response.body()).isEqualTo(status);
   }
 }

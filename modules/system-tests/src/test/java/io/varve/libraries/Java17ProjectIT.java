@@ -125,7 +125,7 @@ final class Java17ProjectIT {
             watch after the client's close: false
             call after the client's close: UnknownOutcomeException
             threads of closed clients: ended
-            mirror: Ada Lovelace
+            cache: Ada Lovelace
             """);
   }
 

@@ -201,7 +201,7 @@ final class Browser implements AutoCloseable {
                 """));
   }
 
-  /** What the browser had to say since the last call, other than that an answer was an error. */
+  /** What the browser had to say since the last call, other than that a response was an error. */
   List<String> complaints() {
     return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
         .map(LogEntry::getMessage)

@@ -75,7 +75,7 @@ final class ConsoleChainIT {
     browser.awaitText("0x4d2 1,234");
     browser.click("Previous block");
     browser.awaitText("0x4b0 1,200");
-    assertThat(browser.text()).contains("You see the past");
+    assertThat(browser.text()).contains("Viewing the past");
     browser.depict("chain");
 
     browser.reload();
@@ -98,7 +98,7 @@ final class ConsoleChainIT {
     search(failed.transaction().hash(), "Failed");
     search(block.hash(), "Block " + block.number());
     search(0, "Block 0");
-    search(early.hash(), "Waits in the mempool");
+    search(early.hash(), "Pending in the mempool");
     assertThat(browser.text()).contains("100.00000000000000001 ether");
     search(TestChain.account(9), "10000 ether");
     search(1_000_000, "There is no such block.");
@@ -132,7 +132,7 @@ final class ConsoleChainIT {
     transfer(token, 1, 1_000);
     open("#chain?block=" + held);
     browser.click("Hold this block");
-    browser.awaitText("The state of block " + held + " is kept until");
+    browser.awaitText("The state of block " + held + " is held until");
     Api api = new Api(port);
     assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
     assertThat(api.post("/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}").status())

@@ -87,7 +87,7 @@ final class ConsoleIT {
     awaitValue("users/ada", "Ada Lovelace");
 
     browser.click("Delete");
-    browser.awaitText("users/ada is deleted.");
+    browser.awaitText("users/ada was deleted.");
     assertThat(api.get("/v1/kv/users/ada").status()).isEqualTo(404);
     browser.click("Undo");
     awaitValue("users/ada", "Ada Lovelace");
@@ -100,7 +100,7 @@ final class ConsoleIT {
     browser.write("Key", "note");
     browser.write("Value", "mine");
     browser.click("Save");
-    browser.awaitText("There is such a key already.");
+    browser.awaitText("The key already exists.");
     assertThat(api.get("/v1/kv/note").body()).isEqualTo("first\nsame\n");
     browser.write("Key", "note/2");
     browser.click("Save");
@@ -185,7 +185,7 @@ final class ConsoleIT {
     long before = api.get("/v1/kv/note").revision();
     api.delete("/v1/kv/note");
     open("#keys?key=note&travel=1&revision=" + before);
-    browser.awaitText("You see the past: revision " + before);
+    browser.awaitText("Viewing the past: revision " + before);
     browser.awaitText("first\nsame");
     assertThat(browser.text()).doesNotContain("Edit", "Delete", "New key");
     browser.depict("time-travel");
@@ -196,8 +196,8 @@ final class ConsoleIT {
   @Test
   void transaction_isTriedAndThenRun() throws IOException {
     open("#transaction");
-    browser.click("Try without writing");
-    browser.awaitText("Tried, and nothing was written");
+    browser.click("Dry run");
+    browser.awaitText("Dry run: nothing was written");
     assertThat(api.get("/v1/kv/stock").status()).isEqualTo(404);
     browser.click("Run");
     browser.awaitText("A comparison did not hold: failure ran.");
@@ -223,26 +223,26 @@ final class ConsoleIT {
     browser.click("Pause");
     api.put("/v1/kv/users/ada", "meanwhile", "Content-Type", "text/plain");
     browser.awaitText("Paused");
-    browser.click("Go on");
+    browser.click("Resume");
     browser.awaitText("users/ada = meanwhile");
   }
 
   @Test
   void checkpoint_isMadeAndRestoredOnceItsStoreIsNamed() throws IOException {
     open("#operate");
-    browser.click("Make a checkpoint");
-    browser.awaitText("Make a checkpoint: done.");
+    browser.click("Create checkpoint");
+    browser.awaitText("Create checkpoint: done.");
     browser.find(".uplot canvas");
     browser.depict("operate");
     api.put("/v1/kv/note", "made later");
     browser.click("Restore …");
-    browser.write("Id of the store", "0000000000000000");
+    browser.write("Store ID", "0000000000000000");
     browser.find(".danger .main").click();
     browser.awaitText("PRECONDITION_FAILED");
     assertThat(api.get("/v1/kv/note").body()).isEqualTo("made later");
-    browser.write("Id of the store", api.get("/v1/status").json().get("storeId").asString());
+    browser.write("Store ID", api.get("/v1/status").json().get("storeId").asString());
     browser.find(".danger .main").click();
-    browser.awaitText("The store is as it was at revision");
+    browser.awaitText("The store was restored to revision");
     assertThat(api.get("/v1/kv/note").body()).isEqualTo("first\nsame\n");
   }
 

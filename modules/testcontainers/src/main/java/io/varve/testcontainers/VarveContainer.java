@@ -5,7 +5,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
-/** A server with an empty store, which asks for no token and is gone when the test is over. */
+/** A throwaway Varve server for tests, with an empty store and no authentication. */
 public final class VarveContainer extends GenericContainer<VarveContainer> {
   private static final int PORT = 8080;
 

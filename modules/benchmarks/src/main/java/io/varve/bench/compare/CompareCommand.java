@@ -89,7 +89,7 @@ public final class CompareCommand implements Callable<Integer> {
       description = "Write one line per round here as well.")
   private @Nullable Path csv;
 
-  private final ProcessSuspender freezer = ProcessSuspender.takingTurns();
+  private final ProcessSuspender suspender = ProcessSuspender.takingTurns();
   private final List<Comparison> comparisons = new ArrayList<>();
   private final List<DurabilityCheck.Result> checks = new ArrayList<>();
 
@@ -146,7 +146,7 @@ public final class CompareCommand implements Callable<Integer> {
     int counted = rounds == null ? workload.defaultRounds() : rounds;
     var plan =
         new WorkloadRun.Plan(competitors, counted, seconds, threads, entries, options.jvmOptions());
-    Comparison comparison = WorkloadRun.run(workload, plan, directory, freezer);
+    Comparison comparison = WorkloadRun.run(workload, plan, directory, suspender);
     comparisons.add(comparison);
     new CompareTable(System.out).print(comparison);
   }
@@ -178,7 +178,7 @@ public final class CompareCommand implements Callable<Integer> {
             options.commandLine(),
             machine,
             options.jvmOptions(),
-            freezer.works(),
+            suspender.works(),
             comparisons,
             checks));
     if (csv != null) {

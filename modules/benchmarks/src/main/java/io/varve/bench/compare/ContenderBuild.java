@@ -25,8 +25,8 @@ record ContenderBuild(String label, ContenderKind kind, String classPath) {
     return new ContenderBuild("varve-earlier", ContenderKind.VARVE, jar.toString());
   }
 
-  WorkerProcess start(List<String> jvmOptions, ProcessSuspender freezer) throws IOException {
-    return WorkerProcess.start(classPath, jvmOptions, freezer);
+  WorkerProcess start(List<String> jvmOptions, ProcessSuspender suspender) throws IOException {
+    return WorkerProcess.start(classPath, jvmOptions, suspender);
   }
 
   @Override

@@ -50,11 +50,11 @@ final class WorkloadRun implements AutoCloseable {
   }
 
   static Comparison run(
-      Workload workload, Plan plan, RunDirectory directory, ProcessSuspender freezer)
+      Workload workload, Plan plan, RunDirectory directory, ProcessSuspender suspender)
       throws IOException {
     try (WorkloadRun run = new WorkloadRun(workload, plan, directory)) {
       for (ContenderBuild system : plan.systems()) {
-        run.join(system, freezer);
+        run.join(system, suspender);
       }
       for (int round = -workload.warmUpRounds(); round < plan.rounds(); round++) {
         run.round(round);
@@ -63,8 +63,8 @@ final class WorkloadRun implements AutoCloseable {
     }
   }
 
-  private void join(ContenderBuild system, ProcessSuspender freezer) throws IOException {
-    WorkerProcess worker = system.start(plan.jvmOptions(), freezer);
+  private void join(ContenderBuild system, ProcessSuspender suspender) throws IOException {
+    WorkerProcess worker = system.start(plan.jvmOptions(), suspender);
     boolean increments = workload.shape == Workload.Shape.INCREMENTS;
     List<Integer> threads =
         increments && !plan.threads().isEmpty() ? plan.threads() : workload.threads(system.kind());

@@ -37,7 +37,7 @@ final class AlternatingRounds {
   @Option(names = "--seconds", defaultValue = "2", description = "Approximate length of a round.")
   private double seconds;
 
-  private final ProcessSuspender freezer = ProcessSuspender.takingTurns();
+  private final ProcessSuspender suspender = ProcessSuspender.takingTurns();
   private final List<ChainServer> chains = new ArrayList<>();
 
   /** Starts Varve and the rivals, and returns them in that order. */
@@ -52,17 +52,17 @@ final class AlternatingRounds {
   /** Prints the rate of each chain, in which a unit of work counts as {@code unitSize}. */
   void measure(String title, double unitSize, Load load) throws Exception {
     double[][] unitsPerSecond = new double[chains.size()][warmup + rounds];
-    chains.forEach(chain -> freezer.freeze(chain.process().pid()));
+    chains.forEach(chain -> suspender.freeze(chain.process().pid()));
     for (int round = 0; round < warmup + rounds; round++) {
       for (int i = 0; i < chains.size(); i++) {
         ChainServer chain = chains.get(i);
         int units = round == 0 ? 1 : (int) Math.ceil(unitsPerSecond[i][round - 1] * seconds);
-        freezer.thaw(chain.process().pid());
+        suspender.thaw(chain.process().pid());
         unitsPerSecond[i][round] = units * 1e9 / load.run(chain, units);
-        freezer.freeze(chain.process().pid());
+        suspender.freeze(chain.process().pid());
       }
     }
-    chains.forEach(chain -> freezer.thaw(chain.process().pid()));
+    chains.forEach(chain -> suspender.thaw(chain.process().pid()));
     print(
         title,
         Stream.of(unitsPerSecond)

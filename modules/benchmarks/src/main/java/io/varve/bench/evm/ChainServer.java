@@ -15,7 +15,7 @@ record ChainServer(String name, URI url, Process process) {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** Starts Varve with its default settings, so each transaction is synced before its answer. */
+  /** Starts Varve with its default settings, so each transaction is synced before its response. */
   static ChainServer varve(Path jar, Path directory) throws IOException, InterruptedException {
     int port = FreePorts.find(1).getFirst();
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

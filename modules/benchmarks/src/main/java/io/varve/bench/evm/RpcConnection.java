@@ -39,7 +39,7 @@ final class RpcConnection implements AutoCloseable {
     return JsonMapper.shared().readTree(post(request(1, method, parameters))).required("result");
   }
 
-  /** Sends a request or a batch and returns the answer; fails if that has an error. */
+  /** Sends a request or a batch and returns the response; fails if that has an error. */
   String post(String body) throws IOException {
     String request =
         "POST "
@@ -57,15 +57,15 @@ final class RpcConnection implements AutoCloseable {
       headers.put(parts[0], parts[1].strip());
     }
     String length = headers.get("content-length");
-    String answer = length == null ? readChunks() : read(Integer.parseInt(length));
-    if (!status.contains(" 200") || answer.contains("\"error\"")) {
-      throw new IOException(url + " answered " + status + ": " + answer);
+    String response = length == null ? readChunks() : read(Integer.parseInt(length));
+    if (!status.contains(" 200") || response.contains("\"error\"")) {
+      throw new IOException(url + " responded with " + status + ": " + response);
     }
     if ("close".equals(headers.get("connection"))) {
       socket.close();
       connect();
     }
-    return answer;
+    return response;
   }
 
   private void connect() throws IOException {

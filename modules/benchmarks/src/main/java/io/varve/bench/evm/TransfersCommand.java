@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Sends ERC-20 transfers that were signed before the round. Each client has an account and a
- * connection, and waits for each answer. A round ends with a check of the balances.
+ * connection, and waits for each response. A round ends with a check of the balances.
  */
 @Command(
     name = "transfers",

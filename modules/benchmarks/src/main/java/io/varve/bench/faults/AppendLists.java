@@ -67,21 +67,21 @@ final class AppendLists {
     } else {
       put.header("If-Match", before.headers().firstValue("ETag").orElseThrow());
     }
-    HttpResponse<String> answer;
+    HttpResponse<String> response;
     try {
-      answer = client.send(put, path(id));
+      response = client.send(put, path(id));
     } catch (IOException e) {
-      client.noAnswer(e);
+      client.noResponse(e);
       throw e;
     }
-    Matcher revision = REVISION.matcher(answer.body());
-    if ((answer.statusCode() == OK || answer.statusCode() == CREATED) && revision.find()) {
+    Matcher revision = REVISION.matcher(response.body());
+    if ((response.statusCode() == OK || response.statusCode() == CREATED) && revision.find()) {
       acknowledged.put(id, Long.parseLong(revision.group(1)));
       recent.addLast(id);
       if (recent.size() > RECENT) {
         recent.removeFirst();
       }
-    } else if (answer.body().contains("\"outcome\":\"unknown\"")) {
+    } else if (response.body().contains("\"outcome\":\"unknown\"")) {
       client.unknownOutcome();
     }
   }
@@ -103,10 +103,10 @@ final class AppendLists {
     }
     Long revision = acknowledged.get(id);
     String how = isLinearizable ? "" : "?atLeast=" + revision;
-    HttpResponse<String> answer = client.get(path(id) + how);
-    if (answer.statusCode() == OK && has(answer.body(), id)) {
+    HttpResponse<String> response = client.get(path(id) + how);
+    if (response.statusCode() == OK && has(response.body(), id)) {
       reads.incrementAndGet();
-    } else if (answer.statusCode() == OK || answer.statusCode() == NOT_FOUND) {
+    } else if (response.statusCode() == OK || response.statusCode() == NOT_FOUND) {
       client.wrong("A read" + how + " missed id " + id + " of revision " + revision + ".");
     }
   }
@@ -129,12 +129,12 @@ final class AppendLists {
     for (int id = 0; id <= ids.get(); id++) {
       String path = path(id);
       if (!found.containsKey(path)) {
-        HttpResponse<String> answer = client.get(path);
-        if (answer.statusCode() != OK && answer.statusCode() != NOT_FOUND) {
-          client.wrong(path + " cannot be read, so the lists are not checked: " + answer.body());
+        HttpResponse<String> response = client.get(path);
+        if (response.statusCode() != OK && response.statusCode() != NOT_FOUND) {
+          client.wrong(path + " cannot be read, so the lists are not checked: " + response.body());
           return;
         }
-        found.put(path, answer.statusCode() == OK ? ids(answer.body()) : List.of());
+        found.put(path, response.statusCode() == OK ? ids(response.body()) : List.of());
       }
     }
     acknowledged.forEach(

@@ -64,10 +64,10 @@ final class Bank {
     for (int account : accounts) {
       gets.add("{\"get\":{" + key(account) + "}}");
     }
-    HttpResponse<String> answer =
+    HttpResponse<String> response =
         client.post("/v1/txn", "{\"success\":[" + String.join(",", gets) + "]}");
     List<Account> found = new ArrayList<>();
-    Matcher entries = ENTRY.matcher(answer.statusCode() == OK ? answer.body() : "");
+    Matcher entries = ENTRY.matcher(response.statusCode() == OK ? response.body() : "");
     while (entries.find()) {
       found.add(new Account(Integer.parseInt(entries.group(1)), Long.parseLong(entries.group(2))));
     }
@@ -93,14 +93,14 @@ final class Bank {
             + ","
             + put(to, before.getLast().amount + amount)
             + "]}";
-    HttpResponse<String> answer;
+    HttpResponse<String> response;
     try {
-      answer = client.post("/v1/txn", body);
+      response = client.post("/v1/txn", body);
     } catch (IOException e) {
-      client.noAnswer(e);
+      client.noResponse(e);
       throw e;
     }
-    if (answer.statusCode() == OK && answer.body().contains("\"succeeded\":true")) {
+    if (response.statusCode() == OK && response.body().contains("\"succeeded\":true")) {
       transfers.incrementAndGet();
     }
   }

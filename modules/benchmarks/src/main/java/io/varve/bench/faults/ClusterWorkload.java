@@ -109,8 +109,8 @@ final class ClusterWorkload implements AutoCloseable {
       return send(Http.postOf(json), path);
     }
 
-    /** Notes a write that was not answered. */
-    void noAnswer(IOException cause) {
+    /** Notes a write that was not acknowledged. */
+    void noResponse(IOException cause) {
       if (!(cause instanceof ConnectException)) { // else it was not even sent
         unknownOutcome();
       }

@@ -27,7 +27,7 @@ final class Counter {
     return results.size();
   }
 
-  /** Returns the number of increments that were sent more than once before they were answered. */
+  /** Returns the number of increments that were sent more than once before they got a response. */
   long retried() {
     return retried.get();
   }

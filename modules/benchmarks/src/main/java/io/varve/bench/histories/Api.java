@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Calls the HTTP API of one node. It never retries, unlike the Java client, so a history shows what
- * the server answered.
+ * the server responded.
  *
  * @param token a bearer token, or empty
  */
@@ -78,10 +78,10 @@ record Api(HttpClient client, URI node, String token, Duration timeout) {
       request.header("Authorization", "Bearer " + token);
     }
     try {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           client.send(request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofString());
-      ObjectNode body = body(answer.statusCode(), answer.body()).asObject();
-      answer.headers().firstValueAsLong(REVISION).ifPresent(value -> body.put(REVISION, value));
+      ObjectNode body = body(response.statusCode(), response.body()).asObject();
+      response.headers().firstValueAsLong(REVISION).ifPresent(value -> body.put(REVISION, value));
       return body;
     } catch (ConnectException _) {
       throw new Failure("NOT_CONNECTED", false);
@@ -100,7 +100,7 @@ record Api(HttpClient client, URI node, String token, Duration timeout) {
     if ((status >= OK && status < REDIRECT) || code.equals("KEY_NOT_FOUND")) {
       return body;
     }
-    if (code.isEmpty()) { // the answer of a proxy
+    if (code.isEmpty()) { // the response of a proxy
       throw new Failure("HTTP_" + status, true);
     }
     throw new Failure(code, status == SERVER_ERROR || body.has("outcome"));

@@ -51,7 +51,7 @@ final class Attempt {
 
   Completion run(Via via, String isolation) {
     try {
-      JsonNode answer =
+      JsonNode response =
           switch (via) {
             case GET -> get(steps.getFirst());
             case ONE_SHOT -> oneShot();
@@ -63,7 +63,7 @@ final class Attempt {
             }
           };
       String revision = via == Via.GET ? Api.REVISION : "revision"; // an entry has its own
-      details.put(Edn.keyword("revision"), answer.required(revision).asLong());
+      details.put(Edn.keyword("revision"), response.required(revision).asLong());
       return new Completion(Outcome.OK, completed, details);
     } catch (Failure failure) {
       boolean isUnknown = isCommitSent && failure.mayHaveRun() && Step.writes(steps);
@@ -74,7 +74,7 @@ final class Attempt {
 
   private JsonNode get(Step step) throws Failure {
     String range = "?start=" + keys.name(step.key()) + "&end=" + keys.name(step.end());
-    JsonNode answer =
+    JsonNode response =
         switch (step.kind()) {
           case SCAN -> api.get("/v1/entries" + range);
           case COUNT -> api.get("/v1/count" + range);
@@ -83,11 +83,11 @@ final class Attempt {
     completed.add(
         step.withValue(
             switch (step.kind()) {
-              case SCAN -> keys.values(answer);
-              case COUNT -> answer.required("keys").asLong();
-              default -> Keys.value(answer);
+              case SCAN -> keys.values(response);
+              case COUNT -> response.required("keys").asLong();
+              default -> Keys.value(response);
             }));
-    return answer;
+    return response;
   }
 
   /** An append reads its list first, and the transaction requires the list to be unchanged. */
@@ -109,14 +109,14 @@ final class Attempt {
       operations.add(marker);
     }
     isCommitSent = true;
-    JsonNode answer = api.post("/v1/txn", Map.of("compare", conditions, "success", operations));
-    if (!answer.required("succeeded").asBoolean()) {
+    JsonNode response = api.post("/v1/txn", Map.of("compare", conditions, "success", operations));
+    if (!response.required("succeeded").asBoolean()) {
       throw new Failure("COMPARE_FAILED", false);
     }
     for (int i = 0; i < steps.size(); i++) {
-      completed.add(keys.completed(steps.get(i), answer.path("results").required(i)));
+      completed.add(keys.completed(steps.get(i), response.path("results").required(i)));
     }
-    return answer;
+    return response;
   }
 
   private Object readAndCompare(Step step, List<Object> conditions) throws Failure {
@@ -151,8 +151,8 @@ final class Attempt {
   }
 
   private JsonNode call(String path, Map<String, ?> operation) throws Failure {
-    JsonNode answer = api.post(path + "/operations", Map.of("operations", List.of(operation)));
-    return answer.path("results").required(0);
+    JsonNode response = api.post(path + "/operations", Map.of("operations", List.of(operation)));
+    return response.path("results").required(0);
   }
 
   private JsonNode commit(String path) throws Failure {

@@ -112,7 +112,7 @@ final class History {
     return txns;
   }
 
-  /** Returns the answers that a correct server never gives to a valid request. */
+  /** Returns the responses that a correct server never gives to a valid request. */
   List<Anomaly> serverErrors() {
     return serverErrors;
   }

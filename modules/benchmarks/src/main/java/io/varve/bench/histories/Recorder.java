@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * Writes the file of a history. Clients record an invocation before they send it, and a completion
- * after its answer, so the order of the lines respects real time. Thread-safe.
+ * after its response, so the order of the lines respects real time. Thread-safe.
  */
 final class Recorder implements AutoCloseable {
   private final long began = System.nanoTime();

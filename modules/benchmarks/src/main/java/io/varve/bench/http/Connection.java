@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection with one request at a time: the next is sent when the answer to the last has come.
- * Used by one thread.
+ * One connection with one request at a time: the next is sent when the response to the last has
+ * come. Used by one thread.
  */
 final class Connection implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 5_000;
@@ -81,7 +81,7 @@ final class Connection implements AutoCloseable {
     return !unsent.hasRemaining();
   }
 
-  /** Takes in what has come; true when the answer is complete. Then it has been judged. */
+  /** Takes in what has come; true when the response is complete. Then it has been judged. */
   boolean receive() throws IOException {
     if (!response.readFrom(open())) {
       return false;
@@ -115,7 +115,7 @@ final class Connection implements AutoCloseable {
     close();
   }
 
-  /** Whether a request was sent, and its answer is not complete. */
+  /** Whether a request was sent, and its response is not complete. */
   boolean isWaiting() {
     return waiting;
   }

@@ -11,10 +11,10 @@ final class ConnectionStatistics {
 
   private final MeasurementWindow window;
 
-  /** Service times of good answers, in nanoseconds. */
+  /** Service times of good responses, in nanoseconds. */
   private final Histogram serviceTimes = newHistogram();
 
-  /** Answers that were not good, and how often, by what was wrong with them. */
+  /** Responses that were not good, and how often, by what was wrong with them. */
   private final Map<String, Long> failures = new TreeMap<>();
 
   private long goodInTime;
@@ -30,8 +30,8 @@ final class ConnectionStatistics {
   }
 
   /**
-   * Counts a good answer. All requests sent in the window go into the percentiles, also those whose
-   * answer came after it; only those answered within it count for the throughput.
+   * Counts a good response. All requests sent in the window go into the percentiles, also those
+   * whose response came after it; only those completed within it count for the throughput.
    */
   void good(long sentNanos, long receivedNanos) {
     if (window.hasBegun(sentNanos)) {
@@ -53,7 +53,7 @@ final class ConnectionStatistics {
     failures.merge(how, 1L, Long::sum);
   }
 
-  /** The server ended the connection after an answer, so the next request needs a new one. */
+  /** The server ended the connection after a response, so the next request needs a new one. */
   void closed(long nowNanos) {
     if (window.hasBegun(nowNanos)) {
       closedByServer++;

@@ -17,7 +17,7 @@ final class EventLoop {
    * server showed a p99 several times as long.
    */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long LAST_ANSWERS_SECONDS = 10;
+  private static final long LAST_RESPONSES_SECONDS = 10;
   private static final long SELECT_MS = 20;
 
   private final Selector selector;
@@ -35,14 +35,14 @@ final class EventLoop {
     this.window = window;
   }
 
-  /** Runs until the last answer has come, or ten seconds passed without it; then closes all. */
+  /** Runs until the last response has come, or ten seconds passed without it; then closes all. */
   static void run(List<Connection> connections, MeasurementWindow window) throws IOException {
     try (Selector selector = Selector.open()) {
       new EventLoop(selector, connections, window).run();
     } finally {
       for (Connection connection : connections) {
         if (connection.isWaiting()) {
-          connection.fail("no answer within " + LAST_ANSWERS_SECONDS + " s of the end");
+          connection.fail("no response within " + LAST_RESPONSES_SECONDS + " s of the end");
         }
         connection.close();
       }
@@ -53,7 +53,7 @@ final class EventLoop {
     for (Connection connection : connections) {
       open(connection);
     }
-    long giveUpNanos = window.endNanos() + TimeUnit.SECONDS.toNanos(LAST_ANSWERS_SECONDS);
+    long giveUpNanos = window.endNanos() + TimeUnit.SECONDS.toNanos(LAST_RESPONSES_SECONDS);
     while (!window.isOver(System.nanoTime())
         || (connections.stream().anyMatch(Connection::isWaiting)
             && System.nanoTime() - giveUpNanos < 0)) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the body of a good answer looks like. A check for plain errors that costs next to nothing,
+ * What the body of a good response looks like. A check for plain errors that costs next to nothing,
  * not a parser.
  */
 final class ExpectedResponse {

@@ -28,12 +28,12 @@ import tools.jackson.databind.json.JsonMapper;
     sortOptions = false,
     showDefaultValues = true,
     description = {
-      "Loads a running server over HTTP in a closed loop and checks every answer.",
+      "Loads a running server over HTTP in a closed loop and checks every response.",
       "A bearer token for it may be in the environment variable VARVE_TOKEN."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:every answer was good or a conflict",
+      "0:every response was good or a conflict",
       "1:something else came, or the run could not be made",
       "2:the arguments are wrong"
     })

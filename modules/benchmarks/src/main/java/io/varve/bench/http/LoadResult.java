@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param connections connections that were busy
  * @param round counts from 1
  * @param seconds length of the window that was measured
- * @param requestsPerSecond good answers a second
+ * @param requestsPerSecond good responses a second
  * @param entriesPerSecond the same times the entries of a request
- * @param conflicts answers with status 409
- * @param failures other answers that were not good, and failures of connections, by kind
- * @param closedByServer connections that the server ended after an answer
- * @param service from sending a request to its whole answer, good ones only, in ms
+ * @param conflicts responses with status 409
+ * @param failures other responses that were not good, and failures of connections, by kind
+ * @param closedByServer connections that the server ended after a response
+ * @param service from sending a request to its whole response, good ones only, in ms
  * @param corrected the same, corrected for coordinated omission
  * @param clientCpuSeconds what this program used in the window
  * @param serverCpuSeconds what the server used in it; null where its process was not named
@@ -36,10 +36,10 @@ record LoadResult(
     double clientCpuSeconds,
     @Nullable Double serverCpuSeconds) {
   /*
-   * Coordinated omission: a connection that waits for a slow answer does not send what users who do
+   * Coordinated omission: a connection that waits for a slow response does not send what users who do
    * not wait would have sent, so a stall of a second is one slow request where they would have seen
-   * many. The service times say what they say; the corrected ones add, for each answer that took
-   * longer than the mean interval between the answers of its connection, those that would have been
+   * many. The service times say what they say; the corrected ones add, for each response that took
+   * longer than the mean interval between the responses of its connection, those that would have been
    * due meanwhile.
    */
 

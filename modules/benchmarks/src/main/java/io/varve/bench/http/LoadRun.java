@@ -93,7 +93,7 @@ final class LoadRun {
     return new Connection(
         address,
         new Request(template, entries, random),
-        target.answer(workload, entries.valueBytes()),
+        target.expectedResponse(workload, entries.valueBytes()),
         tally);
   }
 

@@ -77,7 +77,7 @@ final class LoadTable {
     if (result.closedByServer() > 0) {
       out.printf(
           Locale.ROOT,
-          "%11s the server closed %,d connections after an answer%n",
+          "%11s the server closed %,d connections after a response%n",
           "",
           result.closedByServer());
     }
@@ -87,11 +87,11 @@ final class LoadTable {
     out.print(
         """
 
-        Times are those of a closed loop: each connection sends the next request when the answer to the
-        last has come. "service" is from sending a request to its whole answer; while the server is slow,
+        Times are those of a closed loop: each connection sends the next request when the response to the
+        last has come. "service" is from sending a request to its whole response; while the server is slow,
         few requests are sent, so stalls count for less than users would feel. "corrected" adds the
         requests that a sender at the connection's mean interval would have sent meanwhile (HdrHistogram's
-        correction for coordinated omission). Times and rates are of good answers; failures include the
+        correction for coordinated omission). Times and rates are of good responses; failures include the
         warm-up. Connecting again is not in the times. CPU is in seconds, over the time measured.
         """);
   }

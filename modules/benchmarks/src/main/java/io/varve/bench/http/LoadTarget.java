@@ -2,7 +2,7 @@ package io.varve.bench.http;
 
 import java.util.Collections;
 
-/** The servers that can be asked: how, and what a good answer is. */
+/** The servers that can be asked: how, and what a good response is. */
 enum LoadTarget {
   /** Varve. */
   VARVE("varve", FieldEncoding.PLAIN) {
@@ -21,7 +21,7 @@ enum LoadTarget {
     }
 
     @Override
-    ExpectedResponse answer(LoadWorkload workload, int valueBytes) {
+    ExpectedResponse expectedResponse(LoadWorkload workload, int valueBytes) {
       String begin = "{\"succeeded\":true,\"revision\":";
       String put = "{\"put\":{\"revision\":";
       return switch (workload) {
@@ -53,7 +53,7 @@ enum LoadTarget {
     }
 
     @Override
-    ExpectedResponse answer(LoadWorkload workload, int valueBytes) {
+    ExpectedResponse expectedResponse(LoadWorkload workload, int valueBytes) {
       String succeeded = "\"succeeded\":true";
       String found = "\"kvs\":[{\"key\":\"";
       String put = "\"response_put\":";
@@ -81,10 +81,10 @@ enum LoadTarget {
   /** The request of a workload; {@code batchEntries} is for bulk. */
   abstract RequestText request(LoadWorkload workload, int batchEntries);
 
-  /** What the body of a good answer to it looks like. */
-  abstract ExpectedResponse answer(LoadWorkload workload, int valueBytes);
+  /** What the body of a good response to it looks like. */
+  abstract ExpectedResponse expectedResponse(LoadWorkload workload, int valueBytes);
 
-  /** How keys and values stand in requests and answers. */
+  /** How keys and values stand in requests and responses. */
   FieldEncoding encoding() {
     return encoding;
   }

@@ -1,7 +1,7 @@
 package io.varve.bench.http;
 
 /**
- * The time that is measured. Before it the server warms up; after it the last answers come.
+ * The time that is measured. Before it the server warms up; after it the last responses come.
  *
  * @param startNanos as {@link System#nanoTime} tells it
  * @param endNanos as {@link System#nanoTime} tells it

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Writes all keys in batches, one after the other, before anything is measured. */
 final class Preload {
-  private static final long ANSWER_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(60);
+  private static final long RESPONSE_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(60);
 
   private final Connection connection;
   private final ConnectionStatistics tally;
@@ -47,8 +47,8 @@ final class Preload {
         key.interestOps(operation);
       }
     }
-    if (selector.select(_ -> {}, ANSWER_TIMEOUT_MS) == 0) {
-      throw new SocketTimeoutException("no answer in " + ANSWER_TIMEOUT_MS + " ms");
+    if (selector.select(_ -> {}, RESPONSE_TIMEOUT_MS) == 0) {
+      throw new SocketTimeoutException("no response in " + RESPONSE_TIMEOUT_MS + " ms");
     }
   }
 }

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Reads one answer after the other from a connection, as far as RFC 9112 lets a server write them:
- * a body of known length, in chunks, or up to the end of the connection. Used by one thread.
+ * Reads one response after the other from a connection, as far as RFC 9112 lets a server write
+ * them: a body of known length, in chunks, or up to the end of the connection. Used by one thread.
  */
 final class ResponseReader {
   /*
-   * Everything of one answer is collected in one array and read there, a line or a piece of body at
+   * Everything of one response is collected in one array and read there, a line or a piece of body at
    * a time; what has not arrived whole is looked at again when more has come. The pieces of a
    * chunked body are moved together in place, so that the body is always bodyStart to bodyEnd.
    */
@@ -58,7 +58,7 @@ final class ResponseReader {
   /** Bytes of the body, or of its chunk, that have not been read. */
   private long left;
 
-  /** Forgets what was read; the next answer begins. */
+  /** Forgets what was read; the next response begins. */
   void reset() {
     part = Part.STATUS_LINE;
     received.clear();
@@ -72,7 +72,7 @@ final class ResponseReader {
     closes = false;
   }
 
-  /** Reads what the channel has, at most once; true when the answer is complete. */
+  /** Reads what the channel has, at most once; true when the response is complete. */
   boolean readFrom(ReadableByteChannel channel) throws IOException {
     if (!received.hasRemaining()) {
       grow();
@@ -85,14 +85,14 @@ final class ResponseReader {
       // One line or piece of body after the other.
     }
     if (part == Part.COMPLETE && position < received.position()) {
-      throw new ProtocolException("there are bytes past the end of an answer");
+      throw new ProtocolException("there are bytes past the end of a response");
     }
     return part == Part.COMPLETE;
   }
 
   private boolean endOfConnection() throws IOException {
     if (part != Part.BODY_TO_THE_END) {
-      throw new EOFException("the server closed the connection before its answer was complete");
+      throw new EOFException("the server closed the connection before its response was complete");
     }
     closes = true;
     part = Part.COMPLETE;
@@ -101,7 +101,7 @@ final class ResponseReader {
 
   private void grow() throws ProtocolException {
     if (bytes.length >= MAX_BYTES) {
-      throw new ProtocolException("an answer is larger than " + MAX_BYTES + " bytes");
+      throw new ProtocolException("a response is larger than " + MAX_BYTES + " bytes");
     }
     bytes = Arrays.copyOf(bytes, bytes.length * 2);
     received = ByteBuffer.wrap(bytes).position(received.position());
@@ -154,13 +154,13 @@ final class ResponseReader {
 
   private void readStatusLine() throws ProtocolException {
     require(
-        lineEnd - lineStart >= STATUS_END && startsWith(HTTP_1), "an answer has no status line");
+        lineEnd - lineStart >= STATUS_END && startsWith(HTTP_1), "a response has no status line");
     closes = bytes[lineStart + HTTP_1.length] == '0';
     status = 0;
     for (int i = lineStart + STATUS_START; i < lineStart + STATUS_END; i++) {
       status = 10 * status + bytes[i] - '0';
     }
-    require(status >= 100 && status <= MAX_STATUS, "an answer has no status between 100 and 999");
+    require(status >= 100 && status <= MAX_STATUS, "a response has no status between 100 and 999");
     part = Part.HEADERS;
   }
 
@@ -202,7 +202,7 @@ final class ResponseReader {
     bodyStart = position;
     bodyEnd = position;
     if (status < 200) {
-      // Interim: the answer proper follows.
+      // Interim: the response proper follows.
       part = Part.STATUS_LINE;
       beginHead();
     } else if (status == 204 || status == 304) {
@@ -262,7 +262,7 @@ final class ResponseReader {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** The status of the answer. */
+  /** The status of the response. */
   int status() {
     return status;
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param startedOverPerSecond attempts a second that had to start over
  * @param flushedPerSecond for bulk: entries a second until all are where they stay
  * @param latency from the beginning of a transaction to its acknowledgement, or null for bulk
- * @param cost null in the answer of a worker, and where the system does not report it
+ * @param cost null in the response of a worker, and where the system does not report it
  */
 public record RoundResult(
     double seconds,

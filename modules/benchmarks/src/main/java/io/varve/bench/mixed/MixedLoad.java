@@ -113,13 +113,13 @@ final class MixedLoad {
   private void read() {
     byte[] buffer = new byte[BUFFER_BYTES];
     while (!ended) {
-      try (InputStream answer = kind.open(target, batch)) {
-        int read = answer.read(buffer);
+      try (InputStream response = kind.open(target, batch)) {
+        int read = response.read(buffer);
         String tail = "";
         while (read >= 0 && !ended) {
           bytes.addAndGet(counts ? read : 0);
           tail = tail(tail, buffer, read);
-          read = answer.read(buffer);
+          read = response.read(buffer);
         }
         if (read < 0 && kind == MixedReader.STREAM && !tail.contains("{\"done\":true,")) {
           throw new IOException("The stream ended without its end mark.");

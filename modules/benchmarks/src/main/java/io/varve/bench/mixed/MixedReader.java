@@ -33,12 +33,12 @@ enum MixedReader {
     this.path = path;
   }
 
-  /** Whether what counts is the calls, and not the bytes of the answers. */
+  /** Whether what counts is the calls, and not the bytes of the responses. */
   boolean countsCalls() {
     return this == DELETED || this == BATCH;
   }
 
-  /** Sends the request; the answer is to be read. */
+  /** Sends the request; the response is to be read. */
   InputStream open(MixedTarget target, byte[] batch) throws IOException {
     HttpURLConnection connection = target.connect(path == null ? "/livez" : path);
     if (this == STREAM) {

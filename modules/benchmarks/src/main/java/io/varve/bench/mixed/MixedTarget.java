@@ -129,9 +129,9 @@ final class MixedTarget implements AutoCloseable {
             new OutputStreamWriter(connection.getOutputStream(), StandardCharsets.US_ASCII))) {
       lines.to(out);
     }
-    String answer = new String(readAll(connection), StandardCharsets.UTF_8);
-    if (!answer.contains("\"done\":true")) {
-      throw new IOException("the load failed: " + answer);
+    String response = new String(readAll(connection), StandardCharsets.UTF_8);
+    if (!response.contains("\"done\":true")) {
+      throw new IOException("the load failed: " + response);
     }
   }
 
@@ -156,7 +156,7 @@ final class MixedTarget implements AutoCloseable {
     HttpURLConnection connection = connect(managementPort, path);
     var _ = readAll(connection);
     if (connection.getResponseCode() != OK) {
-      throw new IOException(path + " is answered with " + connection.getResponseCode());
+      throw new IOException(path + " got status " + connection.getResponseCode());
     }
   }
 

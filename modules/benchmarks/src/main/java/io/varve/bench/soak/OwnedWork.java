@@ -28,7 +28,7 @@ final class OwnedWork {
   private static final String FILLER = ".".repeat(100);
 
   /** A commit is acknowledged some time after it is made, and commit times are whole seconds. */
-  private static final long PROMISE_SLACK_NANOS = 5_000_000_000L;
+  private static final long RETENTION_SLACK_NANOS = 5_000_000_000L;
 
   private final SoakTarget target;
   private final RevisionOrder order;
@@ -140,7 +140,7 @@ final class OwnedWork {
     int known = keys.past(key).size();
     if (known > 0) {
       List<Version> found = target.store().history(key, known);
-      keys.checkHistory(key, found, target.promise().versions(), this::isPromised);
+      keys.checkHistory(key, found, target.retention().versions(), this::isPromised);
     }
   }
 
@@ -165,7 +165,7 @@ final class OwnedWork {
   /** Whether what was the newest at this time must still be readable. */
   boolean isPromised(long nanos) {
     long age = nanoTime.getAsLong() - nanos;
-    return age < target.promise().age().toNanos() - PROMISE_SLACK_NANOS;
+    return age < target.retention().age().toNanos() - RETENTION_SLACK_NANOS;
   }
 
   void bulk() {

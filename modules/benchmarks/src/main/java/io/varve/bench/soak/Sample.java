@@ -10,7 +10,7 @@ import io.varve.bench.soak.store.ResourceUsage;
  * @param operations that were done
  * @param conflicts transactions that met others
  * @param errors calls that failed and must not
- * @param wrongAnswers that were proven
+ * @param wrongResponses that were proven
  * @param latency of all calls but bulk loads
  * @param figures of the process, at its end
  */
@@ -20,7 +20,7 @@ record Sample(
     long operations,
     long conflicts,
     long errors,
-    long wrongAnswers,
+    long wrongResponses,
     Latency latency,
     ResourceUsage figures) {
   /** This sample in a run that began earlier. */
@@ -31,7 +31,7 @@ record Sample(
         operations,
         conflicts,
         errors,
-        wrongAnswers,
+        wrongResponses,
         latency,
         figures);
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The samples of a run as CSV. A cell is empty where nothing told the number. */
 final class SampleCsv {
   private static final String HEADER =
-      "elapsed_seconds,seconds,operations,operations_per_second,conflicts,errors,wrong_answers,"
+      "elapsed_seconds,seconds,operations,operations_per_second,conflicts,errors,wrong_responses,"
           + "p50_micros,p99_micros,p999_micros,max_micros,heap_used_bytes,rss_bytes,"
           + "file_descriptors,native_handles,sst_bytes,revision\n";
 
@@ -31,7 +31,7 @@ final class SampleCsv {
         sample.perSecond(),
         sample.conflicts(),
         sample.errors(),
-        sample.wrongAnswers(),
+        sample.wrongResponses(),
         latency.p50Micros(),
         latency.p99Micros(),
         latency.p999Micros(),

@@ -23,12 +23,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** Works on a store for as long as one likes, and knows every right answer. */
+/** Works on a store for as long as one likes, and knows every right response. */
 @CommandLine.Command(
     name = "soak",
     sortOptions = false,
     description = {
-      "Works on a store for as long as one likes, and knows every right answer.",
+      "Works on a store for as long as one likes, and knows every right response.",
       "",
       "The store is in this process, and is closed and opened again under load; or it is that of a"
           + " running service. A run ends with soak-report.md, soak-report.csv and charts.",
@@ -38,7 +38,7 @@ import picocli.CommandLine;
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:PASS: no wrong answer, no error but conflicts, and all within the limits",
+      "0:PASS: no wrong response, no error but conflicts, and all within the limits",
       "1:FAIL",
       "2:an option that makes no sense"
     })

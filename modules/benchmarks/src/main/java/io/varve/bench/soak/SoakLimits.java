@@ -9,7 +9,7 @@ package io.varve.bench.soak;
 record SoakLimits(double rssSlopeMbPerHour, double p99DriftPercent) {
   static final SoakLimits DEFAULTS = new SoakLimits(5, 20);
 
-  /** Judges answers and errors alone, on a machine that does other things as well. */
+  /** Judges responses and errors alone, on a machine that does other things as well. */
   static final SoakLimits ONLY_CORRECTNESS =
       new SoakLimits(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 }

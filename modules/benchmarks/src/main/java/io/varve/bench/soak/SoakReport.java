@@ -76,7 +76,7 @@ final class SoakReport {
   private void appendSum(List<SoakPart> parts) {
     add(
         "| Part | Time | Of it compressed | Operations | Kills | Restarts | Flushes | Prunes |"
-            + " Wrong answers | Errors |\n"
+            + " Wrong responses | Errors |\n"
             + "|---|%s\n",
         "---:|".repeat(9));
     for (int i = 0; i < parts.size(); i++) {
@@ -100,7 +100,7 @@ final class SoakReport {
             SoakResult::restarts,
             each -> each.maintenance().flushes(),
             each -> each.maintenance().prunes(),
-            SoakResult::wrongAnswers,
+            SoakResult::wrongResponses,
             SoakResult::errorCount);
     for (ToLongFunction<SoakResult> column : columns) {
       add(" %s |", number(parts.stream().map(SoakPart::result).mapToLong(column).sum()));
@@ -121,7 +121,7 @@ final class SoakReport {
     appendWork(result);
     appendMaintenance(result);
     appendMemory(result.samples());
-    appendDetails("Wrong answers", result.wrongAnswers(), result.wrongDetails());
+    appendDetails("Wrong responses", result.wrongResponses(), result.wrongDetails());
     appendDetails("Errors", result.errorCount(), result.errorDetails());
   }
 

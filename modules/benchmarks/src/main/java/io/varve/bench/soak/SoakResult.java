@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusals calls that a store did not take while it was restarted
  * @param errors by code
  * @param errorDetails the first of them
- * @param wrongAnswers how many were proven
+ * @param wrongResponses how many were proven
  * @param wrongDetails the first of them
  * @param restarts of the store under load
  * @param maintenance what the store did beside
@@ -36,7 +36,7 @@ record SoakResult(
     long refusals,
     SortedMap<String, Long> errors,
     List<String> errorDetails,
-    long wrongAnswers,
+    long wrongResponses,
     List<String> wrongDetails,
     long restarts,
     MaintenanceCounts maintenance,
@@ -60,11 +60,11 @@ record SoakResult(
 
   List<Finding> findings() {
     return SoakVerdict.judge(
-        new SoakVerdict.Evidence(samples, wrongAnswers, errorCount()), settings.limits());
+        new SoakVerdict.Evidence(samples, wrongResponses, errorCount()), settings.limits());
   }
 
   /** A run that was killed before its first sample has only checked what earlier runs left. */
   boolean isPassed() {
-    return (samples.isEmpty() && !ended) ? wrongAnswers == 0 : SoakVerdict.isPassed(findings());
+    return (samples.isEmpty() && !ended) ? wrongResponses == 0 : SoakVerdict.isPassed(findings());
   }
 }

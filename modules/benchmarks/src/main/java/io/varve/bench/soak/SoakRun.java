@@ -216,7 +216,7 @@ final class SoakRun {
     progress.accept(
         String.format(
             Locale.ROOT,
-            "%s  %,8.0f op/s  p99 %6.1f ms  conflicts %d  errors %d  wrong answers %d  left %s",
+            "%s  %,8.0f op/s  p99 %6.1f ms  conflicts %d  errors %d  wrong responses %d  left %s",
             SoakReport.clock(Duration.ofNanos(now - startedNanos)),
             last == null ? 0 : last.perSecond(),
             last == null ? 0 : last.latency().p99Micros() / 1e3,

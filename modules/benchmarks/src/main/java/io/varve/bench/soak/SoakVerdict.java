@@ -39,15 +39,15 @@ final class SoakVerdict {
    * What is judged.
    *
    * @param samples in order
-   * @param wrongAnswers that were proven
+   * @param wrongResponses that were proven
    * @param errors that must not be
    */
-  record Evidence(List<Sample> samples, long wrongAnswers, long errors) {}
+  record Evidence(List<Sample> samples, long wrongResponses, long errors) {}
 
   static List<Finding> judge(Evidence evidence, SoakLimits limits) {
     List<Sample> steady = afterWarmUp(evidence.samples());
     return List.of(
-        none("wrong answers", evidence.wrongAnswers()),
+        none("wrong responses", evidence.wrongResponses()),
         none("errors other than conflicts", evidence.errors()),
         progress(evidence.samples()),
         rssSlope(evidence.samples(), limits.rssSlopeMbPerHour()),
@@ -78,7 +78,7 @@ final class SoakVerdict {
         name, Long.toString(count), "0", count == 0 ? Judgement.PASS : Judgement.FAIL, "");
   }
 
-  /** A store that answers nothing gives no wrong answer either. */
+  /** A store that never responds gives no wrong response either. */
   private static Finding progress(List<Sample> samples) {
     long idle = samples.stream().filter(sample -> sample.operations() == 0).count();
     long operations = samples.stream().mapToLong(Sample::operations).sum();

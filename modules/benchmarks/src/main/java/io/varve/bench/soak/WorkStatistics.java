@@ -59,7 +59,7 @@ final class WorkStatistics {
     return Objects.requireNonNull(timers.get(kind));
   }
 
-  /** Where wrong answers go. */
+  /** Where wrong responses go. */
   WrongResponses wrong() {
     return wrong;
   }

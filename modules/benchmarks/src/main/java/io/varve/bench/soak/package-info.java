@@ -1,5 +1,5 @@
 /**
- * The soak test: hours of mixed work on one store, by workers that know every right answer. It is
+ * The soak test: hours of mixed work on one store, by workers that know every right response. It is
  * compiled with the tests, since a minute of it runs in every build; {@code benchmarks.jar} holds
  * it as well.
  */

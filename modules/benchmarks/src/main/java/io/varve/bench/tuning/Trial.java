@@ -60,7 +60,7 @@ final class Trial implements AutoCloseable {
   /**
    * What a round gave.
    *
-   * @param perSecond operations a second, up to the last answer
+   * @param perSecond operations a second, up to the last response
    * @param cpuMicros processor time of the process for one operation, with its maintenance
    * @param compactedBytes bytes that compactions wrote for one operation
    */

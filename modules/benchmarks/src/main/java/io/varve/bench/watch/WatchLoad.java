@@ -106,10 +106,10 @@ public final class WatchLoad implements Callable<Integer> {
       }
       String key = (isIdle ? "other" : "watched") + ThreadLocalRandom.current().nextInt(keys);
       long sent = System.nanoTime();
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           client.send(target.put(url, key, written), BodyHandlers.ofString());
-      if (answer.statusCode() >= 300) {
-        throw new IOException("A write was answered with " + answer.statusCode() + ".");
+      if (response.statusCode() >= 300) {
+        throw new IOException("A write got status " + response.statusCode() + ".");
       }
       long acknowledged = System.nanoTime();
       commits.set(written++, acknowledged);

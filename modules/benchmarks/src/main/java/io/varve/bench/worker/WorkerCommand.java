@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import picocli.CommandLine;
 
 /**
- * A worker: does what its standard input says, one command a line, and answers on its standard
+ * A worker: does what its standard input says, one command a line, and responds on its standard
  * output. It ends when its input does, in the middle of a command too: nobody waits for it then.
  */
 @CommandLine.Command(name = "worker", hidden = true)
@@ -25,15 +25,15 @@ public final class WorkerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     ParentProcessMonitor.killsThisProcess();
-    // Whatever else prints must not come between the answers.
-    PrintStream answers = System.out;
+    // Whatever else prints must not come between the responses.
+    PrintStream responses = System.out;
     System.setOut(System.err);
     Thread.ofPlatform().name("bench-commands").daemon().start(this::read);
     WorkerRequestHandler duties = new WorkerRequestHandler();
     while (true) {
       WorkerRequest command = ReportJson.LINES.readValue(lines.take(), WorkerRequest.class);
-      answers.println(ReportJson.LINES.writeValueAsString(perform(duties, command)));
-      answers.flush();
+      responses.println(ReportJson.LINES.writeValueAsString(perform(duties, command)));
+      responses.flush();
     }
   }
 

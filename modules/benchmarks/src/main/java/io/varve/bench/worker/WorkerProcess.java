@@ -31,26 +31,26 @@ public final class WorkerProcess implements AutoCloseable {
   private static final int CLOSE_SECONDS = 60;
 
   private final Process process;
-  private final ProcessSuspender freezer;
+  private final ProcessSuspender suspender;
   private final BufferedWriter commands;
-  private final BufferedReader answers;
+  private final BufferedReader responses;
 
-  private WorkerProcess(Process process, ProcessSuspender freezer) {
+  private WorkerProcess(Process process, ProcessSuspender suspender) {
     this.process = process;
-    this.freezer = freezer;
+    this.suspender = suspender;
     this.commands = process.outputWriter(StandardCharsets.UTF_8);
-    this.answers = process.inputReader(StandardCharsets.UTF_8);
+    this.responses = process.inputReader(StandardCharsets.UTF_8);
   }
 
   /** Starts a JVM with these options on the class path of this one. */
-  public static WorkerProcess start(List<String> jvmOptions, ProcessSuspender freezer)
+  public static WorkerProcess start(List<String> jvmOptions, ProcessSuspender suspender)
       throws IOException {
-    return start(System.getProperty("java.class.path"), jvmOptions, freezer);
+    return start(System.getProperty("java.class.path"), jvmOptions, suspender);
   }
 
   /** Starts a JVM with these options on the class path of any build. */
   public static WorkerProcess start(
-      String classPath, List<String> jvmOptions, ProcessSuspender freezer) throws IOException {
+      String classPath, List<String> jvmOptions, ProcessSuspender suspender) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("--enable-native-access=ALL-UNNAMED");
@@ -61,26 +61,26 @@ public final class WorkerProcess implements AutoCloseable {
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-    return new WorkerProcess(process, freezer);
+    return new WorkerProcess(process, suspender);
   }
 
   /** Continues the process, has it do {@code command}, and freezes it. */
-  public <T> T ask(WorkerRequest command, Class<T> answer) throws IOException {
-    freezer.thaw(process.pid());
+  public <T> T ask(WorkerRequest command, Class<T> response) throws IOException {
+    suspender.thaw(process.pid());
     commands.write(ReportJson.LINES.writeValueAsString(command));
     commands.newLine();
     commands.flush();
-    String line = answers.readLine();
+    String line = responses.readLine();
     if (line == null) {
       throw new IllegalStateException("a worker ended in the middle of " + command);
     }
-    freezer.freeze(process.pid());
+    suspender.freeze(process.pid());
     WorkerResponse given = ReportJson.LINES.readValue(line, WorkerResponse.class);
     JsonNode result = given.result();
     if (result == null) {
       throw new IllegalStateException("a worker failed at " + command + ": " + given.error());
     }
-    return ReportJson.LINES.treeToValue(result, answer);
+    return ReportJson.LINES.treeToValue(result, response);
   }
 
   /** Runs a round in the worker and adds its {@link ResourceCost}. */
@@ -139,7 +139,7 @@ public final class WorkerProcess implements AutoCloseable {
   /** Ends the process by ending its input. Stores that are still open are not closed. */
   @Override
   public void close() {
-    freezer.thaw(process.pid());
+    suspender.thaw(process.pid());
     try {
       commands.close();
     } catch (IOException _) {

@@ -7,7 +7,7 @@ import io.varve.bench.stores.ContenderKind;
 import io.varve.model.Durability;
 import java.nio.file.Path;
 
-/** What a worker is told to do: one line of JSON each, answered by one line. */
+/** What a worker is told to do: one line of JSON each, with a response of one line. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = WorkerRequest.Open.class, name = "open"),
@@ -24,21 +24,21 @@ import java.nio.file.Path;
   @JsonSubTypes.Type(value = WorkerRequest.TimeOpening.class, name = "time-opening")
 })
 public sealed interface WorkerRequest {
-  /** Opens a store, which all that follows works on. Answered by {@link WorkerResponse.Opened}. */
+  /** Opens a store, which all that follows works on. Responded by {@link WorkerResponse.Opened}. */
   record Open(ContenderKind kind, Path directory, Durability durability) implements WorkerRequest {}
 
-  /** Writes keys {@code from} to {@code to - 1}. Answered by {@link WorkerResponse.Done}. */
+  /** Writes keys {@code from} to {@code to - 1}. Responded by {@link WorkerResponse.Done}. */
   record Load(int from, int to) implements WorkerRequest {}
 
   /**
-   * Runs a round of increments and counts afterwards what the store holds. Answered by {@link
+   * Runs a round of increments and counts afterwards what the store holds. Responded by {@link
    * RoundResult}.
    */
   record Increment(KeyDistribution keys, int threads, int seconds, long seed)
       implements WorkerRequest {}
 
   /**
-   * Begins to increment and never ends. Answered by {@link WorkerResponse.Done} as soon as it has
+   * Begins to increment and never ends. Responded by {@link WorkerResponse.Done} as soon as it has
    * begun.
    */
   record IncrementUntilKilled(KeyDistribution keys, int threads, Path ledger)
@@ -46,7 +46,7 @@ public sealed interface WorkerRequest {
 
   /**
    * Writes entries into a new store, and again into the next one until so many seconds are over.
-   * The stores are closed and removed. Answered by {@link RoundResult}.
+   * The stores are closed and removed. Responded by {@link RoundResult}.
    *
    * @param load whether the keys are in no order and compaction is waited for
    */
@@ -59,13 +59,13 @@ public sealed interface WorkerRequest {
       int seconds)
       implements WorkerRequest {}
 
-  /** Counts what the store holds. Answered by {@link WorkerResponse.Total}. */
+  /** Counts what the store holds. Responded by {@link WorkerResponse.Total}. */
   record Sum(int keys) implements WorkerRequest {}
 
-  /** Answered by {@link WorkerResponse.Figures}. */
+  /** Responded by {@link WorkerResponse.Figures}. */
   record Figures() implements WorkerRequest {}
 
-  /** Closes the store. Answered by {@link WorkerResponse.Done}. */
+  /** Closes the store. Responded by {@link WorkerResponse.Done}. */
   record Close() implements WorkerRequest {}
 
   /**
@@ -75,6 +75,6 @@ public sealed interface WorkerRequest {
    */
   record FillLog(Path directory, int records, boolean flush) implements WorkerRequest {}
 
-  /** Opens a Varve store and leaves it open. Answered by {@link OpeningTime}. */
+  /** Opens a Varve store and leaves it open. Responded by {@link OpeningTime}. */
   record TimeOpening(Path directory) implements WorkerRequest {}
 }

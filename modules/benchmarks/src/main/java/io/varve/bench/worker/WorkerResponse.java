@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a worker answers.
+ * The response of a worker to a {@link WorkerRequest}.
  *
  * @param result what the command promises, or null if it failed
  * @param error why it failed, or null

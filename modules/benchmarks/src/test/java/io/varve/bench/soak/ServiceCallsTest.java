@@ -50,7 +50,7 @@ final class ServiceCallsTest {
     server.stop(0);
   }
 
-  private void answer(String path, int status, String body) {
+  private void respond(String path, int status, String body) {
     server.createContext(
         path,
         exchange -> {
@@ -76,14 +76,14 @@ final class ServiceCallsTest {
 
   @Test
   void status_isANumberOfTheService() {
-    answer("/v1/status", 200, "{\"sstBytes\":77,\"state\":\"OPEN\"}");
+    respond("/v1/status", 200, "{\"sstBytes\":77,\"state\":\"OPEN\"}");
     assertThat(calls.status("sstBytes")).isEqualTo(77);
     assertThat(calls.status("state")).isNull();
   }
 
   @Test
   void maintenance_isWhatTheServiceCounts() {
-    answer(
+    respond(
         "/v1/status",
         200,
         """
@@ -96,9 +96,9 @@ final class ServiceCallsTest {
 
   @Test
   void checkpoint_isCreatedVerifiedAndDeleted() {
-    answer("/v1/admin/checkpoints", 201, "{\"id\":\"c1\",\"revision\":7}");
-    answer("/v1/admin/checkpoints/c1/verify", 200, "{\"ok\":true}");
-    answer("/v1/admin/checkpoints/c1", 200, "");
+    respond("/v1/admin/checkpoints", 201, "{\"id\":\"c1\",\"revision\":7}");
+    respond("/v1/admin/checkpoints/c1/verify", 200, "{\"ok\":true}");
+    respond("/v1/admin/checkpoints/c1", 200, "");
     WrongResponses wrong = new WrongResponses();
     CheckpointRotation keeper = new CheckpointRotation(calls, wrong);
     List<String> expected = new ArrayList<>();
@@ -114,9 +114,9 @@ final class ServiceCallsTest {
   }
 
   @Test
-  void damagedCheckpoint_isAWrongAnswer() {
-    answer("/v1/admin/checkpoints", 201, "{\"id\":\"c1\",\"revision\":7}");
-    answer("/v1/admin/checkpoints/c1/verify", 200, "{\"ok\":false}");
+  void damagedCheckpoint_isAWrongResponse() {
+    respond("/v1/admin/checkpoints", 201, "{\"id\":\"c1\",\"revision\":7}");
+    respond("/v1/admin/checkpoints/c1/verify", 200, "{\"ok\":false}");
     WrongResponses wrong = new WrongResponses();
     CheckpointRotation keeper = new CheckpointRotation(calls, wrong);
     keeper.runOnce();
@@ -126,15 +126,15 @@ final class ServiceCallsTest {
 
   @Test
   void refusal_hasTheServicesCode() {
-    answer("/v1/admin/checkpoints", 507, "{\"code\":\"DISK_FULL\"}");
+    respond("/v1/admin/checkpoints", 507, "{\"code\":\"DISK_FULL\"}");
     assertThatThrownBy(calls::create)
         .isInstanceOfSatisfying(
             ServiceCalls.RefusedException.class, e -> assertThat(e.code()).isEqualTo("DISK_FULL"));
   }
 
   @Test
-  void serviceWithoutCheckpoints_isToldByItsAnswer() {
-    answer("/v1/admin/checkpoints", 404, "{\"code\":\"NOT_FOUND\"}");
+  void serviceWithoutCheckpoints_isToldByItsResponse() {
+    respond("/v1/admin/checkpoints", 404, "{\"code\":\"NOT_FOUND\"}");
     assertThat(calls.hasCheckpoints()).isFalse();
   }
 }

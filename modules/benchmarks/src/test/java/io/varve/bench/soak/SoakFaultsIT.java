@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A soak test that cannot fail proves nothing: between the workers and a right store stands
- * something that spoils one kind of answer, and the run must fail and say why.
+ * something that spoils one kind of response, and the run must fail and say why.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class SoakFaultsIT {
@@ -38,7 +38,7 @@ final class SoakFaultsIT {
 
   @TempDir Path directory;
 
-  /** The first answer of each kind. */
+  /** The first response of each kind. */
   private final Map<String, Object> earlier = new ConcurrentHashMap<>();
 
   /** What is spoilt, and the rule that it breaks. */
@@ -57,35 +57,35 @@ final class SoakFaultsIT {
     },
     STALE_READ("revision of a key went back") {
       @Override
-      @Nullable Object spoiltAnswer(@Nullable Object answer, @Nullable Object before) {
+      @Nullable Object corruptedResponse(@Nullable Object response, @Nullable Object before) {
         return before instanceof StoredEntry old
-                && answer instanceof StoredEntry now
+                && response instanceof StoredEntry now
                 && old.key().equals(now.key())
             ? old
-            : answer;
+            : response;
       }
     },
     STALE_SNAPSHOT("stale read") {
       @Override
-      @Nullable Object spoiltAnswer(@Nullable Object answer, @Nullable Object before) {
-        return answer instanceof Snapshot && before instanceof Snapshot ? before : answer;
+      @Nullable Object corruptedResponse(@Nullable Object response, @Nullable Object before) {
+        return response instanceof Snapshot && before instanceof Snapshot ? before : response;
       }
     },
     REVISION_BACK("revision of a key went back") {
       @Override
-      @Nullable Object spoiltAnswer(@Nullable Object answer, @Nullable Object before) {
-        return answer instanceof StoredEntry now && now.key().contains("/blind/")
+      @Nullable Object corruptedResponse(@Nullable Object response, @Nullable Object before) {
+        return response instanceof StoredEntry now && now.key().contains("/blind/")
             ? new StoredEntry(now.key(), now.value(), 1)
-            : answer;
+            : response;
       }
     },
     LOST_ACKNOWLEDGED_WRITE("own write not read") {
       @Override
-      @Nullable Object spoiltAnswer(@Nullable Object answer, @Nullable Object before) {
-        return answer instanceof Snapshot all
+      @Nullable Object corruptedResponse(@Nullable Object response, @Nullable Object before) {
+        return response instanceof Snapshot all
             ? new Snapshot(
                 all.revision(), all.entries().stream().filter(entry -> !isLost(entry)).toList())
-            : answer;
+            : response;
       }
 
       private static boolean isLost(StoredEntry entry) {
@@ -103,9 +103,9 @@ final class SoakFaultsIT {
       return arguments;
     }
 
-    /** {@code before} is an earlier answer of the same method, if there is one. */
-    @Nullable Object spoiltAnswer(@Nullable Object answer, @Nullable Object before) {
-      return answer;
+    /** {@code before} is an earlier result of the same method, if there is one. */
+    @Nullable Object corruptedResponse(@Nullable Object response, @Nullable Object before) {
+      return response;
     }
 
     @SuppressWarnings("unchecked") // the only argument of execute
@@ -147,7 +147,7 @@ final class SoakFaultsIT {
       result = SoakRun.run(settings, spoilt(target, fault), List.of(), _ -> {}, _ -> {});
     }
     assertThat(result.isPassed()).isFalse();
-    assertThat(result.wrongAnswers()).isPositive();
+    assertThat(result.wrongResponses()).isPositive();
     assertThat(result.wrongDetails()).anyMatch(each -> each.startsWith(fault.rule));
   }
 
@@ -155,8 +155,8 @@ final class SoakFaultsIT {
     return proxy(
         SoakTarget.class,
         (_, method, arguments) -> {
-          Object answer = invoke(target, method, arguments);
-          return answer instanceof SoakStore store ? spoilt(store, fault) : answer;
+          Object response = invoke(target, method, arguments);
+          return response instanceof SoakStore store ? spoilt(store, fault) : response;
         });
   }
 
@@ -164,18 +164,18 @@ final class SoakFaultsIT {
     return proxy(
         SoakStore.class,
         (_, method, arguments) -> {
-          Object answer = invoke(store, method, fault.spoiltRequest(method, arguments));
-          return switch (answer) {
-            case StoredEntry entry -> fault.spoiltAnswer(entry, first(entry.key(), entry));
+          Object response = invoke(store, method, fault.spoiltRequest(method, arguments));
+          return switch (response) {
+            case StoredEntry entry -> fault.corruptedResponse(entry, first(entry.key(), entry));
             case Snapshot snapshot ->
-                fault.spoiltAnswer(snapshot, first(spanOf(snapshot), snapshot));
-            case null, default -> answer;
+                fault.corruptedResponse(snapshot, first(spanOf(snapshot), snapshot));
+            case null, default -> response;
           };
         });
   }
 
-  private Object first(String what, Object answer) {
-    return Objects.requireNonNull(earlier.computeIfAbsent(what, _ -> answer));
+  private Object first(String what, Object response) {
+    return Objects.requireNonNull(earlier.computeIfAbsent(what, _ -> response));
   }
 
   /** Snapshots of the same keys begin with the same one. */

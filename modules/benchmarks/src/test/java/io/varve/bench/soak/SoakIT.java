@@ -33,7 +33,7 @@ final class SoakIT {
   @TempDir Path directory;
 
   @Test
-  void aMinuteOfEverything_givesNoWrongAnswer() throws Exception {
+  void aMinuteOfEverything_givesNoWrongResponse() throws Exception {
     SoakPlan plan = SoakPlan.of(DURATION);
     SoakSettings settings =
         new SoakSettings(
@@ -98,7 +98,7 @@ final class SoakIT {
   }
 
   @Test
-  void copyThatLacksAKey_isAWrongAnswer() {
+  void copyThatLacksAKey_isAWrongResponse() {
     try (SoakTarget target =
         EmbeddedTarget.open(directory, Durability.SYNC_ON_COMMIT, SoakPlan.of(DURATION))) {
       WorkStatistics tally = new WorkStatistics();

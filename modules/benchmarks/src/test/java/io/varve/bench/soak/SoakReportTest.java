@@ -74,14 +74,14 @@ final class SoakReportTest {
         .contains(
             "| duration | 00:00:02 |", "| maintenance | compressed", "| audits of mirror 1 | 6 |")
         .contains("| block cache | | 0.5 | | 0.5 |", "allocator | | 1.5 | | 1.5 |")
-        .contains("| wrong answers | 0 | 0 | PASS |")
+        .contains("| wrong responses | 0 | 0 | PASS |")
         .contains("| RSS slope | 0.00 MB/h | none | NOT JUDGED |")
         .contains("| java | 25 |")
         .contains("1 000 operations, 500 a second; 12 conflicts.")
         .contains("| blind put | 1 000 | 0.100 | 2.000 | 30.000 | 40.0 |")
         .contains("| checkpoints | skipped: this target makes none |")
         .contains("![soak-memory](soak-memory.svg)")
-        .doesNotContain("## Wrong answers");
+        .doesNotContain("## Wrong responses");
   }
 
   @Test
@@ -89,7 +89,7 @@ final class SoakReportTest {
     String report = SoakReport.markdown(List.of(part(List.of("bank total: 99"), true)), List.of());
     assertThat(report)
         .startsWith("# Soak test: FAIL\n")
-        .contains("## Wrong answers\n\n1; the first of them:\n\n- `bank total: 99`");
+        .contains("## Wrong responses\n\n1; the first of them:\n\n- `bank total: 99`");
   }
 
   @Test

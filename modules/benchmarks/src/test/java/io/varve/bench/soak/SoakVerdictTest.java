@@ -50,7 +50,7 @@ final class SoakVerdictTest {
   }
 
   @Test
-  void oneWrongAnswer_fails() {
+  void oneWrongResponse_fails() {
     var evidence = new SoakVerdict.Evidence(steady(MINUTES), 1, 0);
     assertThat(SoakVerdict.isPassed(SoakVerdict.judge(evidence, SoakLimits.DEFAULTS))).isFalse();
   }

@@ -15,11 +15,11 @@ final class ConsulExportReader implements EntrySource {
   private static final List<String> FIELDS = List.of("key", "flags", "value");
 
   private final JsonParser parser;
-  private final SkippedEntries misfits;
+  private final SkippedEntries skipped;
 
-  ConsulExportReader(InputStream in, SkippedEntries misfits) {
+  ConsulExportReader(InputStream in, SkippedEntries skipped) {
     this.parser = StrictJsonReader.open(in);
-    this.misfits = misfits;
+    this.skipped = skipped;
     StrictJsonReader.require(
         StrictJsonReader.skip(parser, JsonToken.START_ARRAY),
         "The input is not a JSON array. Use the output of 'consul kv export'.");
@@ -31,10 +31,10 @@ final class ConsulExportReader implements EntrySource {
       JsonNode kv = StrictJsonReader.object(StrictJsonReader.take(parser), FIELDS);
       byte[] key = VarveValue.text(StrictJsonReader.text(kv, "key")).bytes();
       if (StrictJsonReader.isSet(kv, "flags")) {
-        misfits.changed("With flags, which are not kept", key);
+        skipped.changed("With flags, which are dropped", key);
       }
       var put =
-          misfits.fitting(key, Base64.getDecoder().decode(StrictJsonReader.text(kv, "value")));
+          skipped.putOrSkip(key, Base64.getDecoder().decode(StrictJsonReader.text(kv, "value")));
       if (put != null) {
         return put;
       }

@@ -77,7 +77,7 @@ final class CsvEntries implements EntrySource {
       }
       if (row.size() != columns.size()) {
         throw new IllegalArgumentException(
-            "A line has " + row.size() + " cells and should have " + columns.size() + '.');
+            "The row has " + row.size() + " cells, but the header has " + columns.size() + '.');
       }
       Matcher end = MARK.matcher(cell(row, VALUE));
       if (!cell(row, KEY).isEmpty() || !end.matches()) {

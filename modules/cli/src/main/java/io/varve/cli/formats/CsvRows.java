@@ -15,7 +15,7 @@ final class CsvRows {
 
   private final PushbackReader reader;
 
-  /** Begins to read, behind a byte-order mark. */
+  /** Creates a reader that skips a byte-order mark. */
   CsvRows(Reader reader) throws IOException {
     this.reader = new PushbackReader(reader);
     int first = reader.read();
@@ -69,7 +69,7 @@ final class CsvRows {
       }
     }
     if (next != ',' && next != '\n' && next != END) {
-      throw new IllegalArgumentException("A cell goes on behind its closing quote.");
+      throw new IllegalArgumentException("A cell has characters after its closing quote.");
     }
     return next;
   }
@@ -78,7 +78,7 @@ final class CsvRows {
     while (true) {
       int next = reader.read();
       if (next == END) {
-        throw new IllegalArgumentException("The file ends within quotes.");
+        throw new IllegalArgumentException("The file ends inside a quoted cell.");
       } else if (next != '"') {
         cell.append((char) next);
       } else {

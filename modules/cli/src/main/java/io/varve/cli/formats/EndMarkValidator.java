@@ -34,7 +34,8 @@ final class EndMarkValidator {
   }
 
   void onEnd() {
-    require(isSeen, "The input has no end mark after " + entries + " entries: it may be cut off.");
+    require(
+        isSeen, "The input has no end mark after " + entries + " entries: it may be truncated.");
   }
 
   private void require(boolean holds, String fact) {

@@ -44,17 +44,17 @@ public enum EntryFormat {
   }
 
   /**
-   * Begins to read the entries of a file, and reports to {@code misfits} what does not fit.
+   * Opens the entries of a file, and reports to {@code skipped} those that are skipped or changed.
    *
    * @param hasEndMark whether an export must end with its mark
    */
-  public EntrySource read(InputStream in, SkippedEntries misfits, boolean hasEndMark)
+  public EntrySource read(InputStream in, SkippedEntries skipped, boolean hasEndMark)
       throws IOException {
     return switch (this) {
       case NDJSON -> new JsonEntries(in, new EndMarkValidator(hasEndMark));
       case CSV -> new CsvEntries(in, new EndMarkValidator(hasEndMark));
-      case ETCD -> new EtcdDumpReader(in, misfits);
-      case CONSUL -> new ConsulExportReader(in, misfits);
+      case ETCD -> new EtcdDumpReader(in, skipped);
+      case CONSUL -> new ConsulExportReader(in, skipped);
     };
   }
 }

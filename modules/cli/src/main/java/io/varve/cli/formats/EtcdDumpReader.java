@@ -24,7 +24,7 @@ final class EtcdDumpReader implements EntrySource {
   private static final String REMEDY = " Use the output of: etcdctl get --prefix '' -w json";
 
   private final JsonParser parser;
-  private final SkippedEntries misfits;
+  private final SkippedEntries skipped;
 
   /** The fields of the dump besides its entries. They may come before or after them. */
   private final ObjectNode summary = CommandOutput.object();
@@ -36,9 +36,9 @@ final class EtcdDumpReader implements EntrySource {
   private long entries;
   private boolean hasValues;
 
-  EtcdDumpReader(InputStream in, SkippedEntries misfits) {
+  EtcdDumpReader(InputStream in, SkippedEntries skipped) {
     this.parser = StrictJsonReader.open(in);
-    this.misfits = misfits;
+    this.skipped = skipped;
     require(
         StrictJsonReader.skip(parser, JsonToken.START_OBJECT), "The input is not a JSON object.");
     isInEntries = readSummary();
@@ -84,9 +84,9 @@ final class EtcdDumpReader implements EntrySource {
     entries++;
     hasValues |= value != null;
     if (StrictJsonReader.isSet(kv, "lease")) {
-      misfits.changed("With a lease, which the file does not describe, so they do not expire", key);
+      skipped.changed("With a lease, which the file does not describe, so they do not expire", key);
     }
-    return misfits.fitting(key, Base64.getDecoder().decode(value == null ? "" : value));
+    return skipped.putOrSkip(key, Base64.getDecoder().decode(value == null ? "" : value));
   }
 
   private void requireComplete() {

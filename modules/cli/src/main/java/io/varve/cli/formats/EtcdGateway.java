@@ -43,7 +43,7 @@ public final class EtcdGateway implements AutoCloseable {
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(5))
           .build();
-  private final SkippedEntries misfits;
+  private final SkippedEntries skipped;
 
   /** The time that each lease had left when it was first seen, by its id. */
   private final Map<String, Duration> leases = new HashMap<>();
@@ -53,15 +53,15 @@ public final class EtcdGateway implements AutoCloseable {
   private int limit = 16;
   private boolean isLast;
 
-  public EtcdGateway(URI url, SkippedEntries misfits) {
-    this(url, misfits, Duration.ofMinutes(1));
+  public EtcdGateway(URI url, SkippedEntries skipped) {
+    this(url, skipped, Duration.ofMinutes(1));
   }
 
   /** Creates a gateway whose requests may each take {@code timeout}. */
-  EtcdGateway(URI url, SkippedEntries misfits, Duration timeout) {
+  EtcdGateway(URI url, SkippedEntries skipped, Duration timeout) {
     this.base = url.toString().replaceFirst("/$", "");
     this.timeout = timeout;
-    this.misfits = misfits;
+    this.skipped = skipped;
   }
 
   /** Reads all keys at one revision, lazily. */
@@ -84,15 +84,15 @@ public final class EtcdGateway implements AutoCloseable {
             .put("range_end", NO_END)
             .put("limit", limit)
             .put("revision", revision);
-    JsonNode answer = post("/v3/kv/range", range);
-    if (revision == 0 && !answer.has("header")) {
+    JsonNode response = post("/v3/kv/range", range);
+    if (revision == 0 && !response.has("header")) {
       throw new CommandException(
           ExitCode.UNAVAILABLE, "The response is not a range of keys. Is " + base + " etcd?");
     }
-    revision = revision == 0 ? answer.path("header").path("revision").asLong() : revision;
-    isLast = !answer.path("more").asBoolean(false);
-    limit = answer.toString().length() < PAGE_CHARS ? limit * 2 : Math.max(1, limit / 2);
-    JsonNode page = answer.path("kvs");
+    revision = revision == 0 ? response.path("header").path("revision").asLong() : revision;
+    isLast = !response.path("more").asBoolean(false);
+    limit = response.toString().length() < PAGE_CHARS ? limit * 2 : Math.max(1, limit / 2);
+    JsonNode page = response.path("kvs");
     byte[] last = KeyEscaping.ofBase64(page.path(page.size() - 1).path("key"));
     next = Arrays.copyOf(last, last.length + 1); // the first key after it
     return page;
@@ -100,19 +100,19 @@ public final class EtcdGateway implements AutoCloseable {
 
   private VarveOperation.@Nullable Put put(JsonNode kv) {
     byte[] key = KeyEscaping.ofBase64(kv.path("key"));
-    VarveOperation.Put put = misfits.fitting(key, KeyEscaping.ofBase64(kv.path("value")));
+    VarveOperation.Put put = skipped.putOrSkip(key, KeyEscaping.ofBase64(kv.path("value")));
     String lease = kv.path("lease").asString("");
     if (put == null || lease.isEmpty()) {
       return put;
     }
-    misfits.changed("With a lease, of which the time that is left is kept", key);
+    skipped.changed("With a lease, whose remaining time becomes their TTL", key);
     VarveValue value = put.value().expiringAfter(leases.computeIfAbsent(lease, this::left));
     return new VarveOperation.Put(put.key(), value);
   }
 
   private Duration left(String lease) {
-    JsonNode answer = post("/v3/lease/timetolive", CommandOutput.object().put("ID", lease));
-    return Duration.ofSeconds(Math.max(1, answer.path("TTL").asLong()));
+    JsonNode response = post("/v3/lease/timetolive", CommandOutput.object().put("ID", lease));
+    return Duration.ofSeconds(Math.max(1, response.path("TTL").asLong()));
   }
 
   /**
@@ -144,7 +144,7 @@ public final class EtcdGateway implements AutoCloseable {
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(body.toString()))
             .build();
-    String unanswered = "POST " + path + " got no answer from " + base;
+    String noResponse = "POST " + path + " got no response from " + base;
     try {
       // The timeout of a request ends with the headers; this one covers the whole response.
       return http.sendAsync(request, BodyHandlers.ofString())
@@ -153,9 +153,9 @@ public final class EtcdGateway implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new CommandException(ExitCode.UNAVAILABLE, "POST " + path + " was interrupted.");
     } catch (ExecutionException _) {
-      throw new CommandException(ExitCode.UNAVAILABLE, unanswered + '.');
+      throw new CommandException(ExitCode.UNAVAILABLE, noResponse + '.');
     } catch (TimeoutException _) {
-      throw new CommandException(ExitCode.UNAVAILABLE, unanswered + " within " + timeout + '.');
+      throw new CommandException(ExitCode.UNAVAILABLE, noResponse + " within " + timeout + '.');
     }
   }
 

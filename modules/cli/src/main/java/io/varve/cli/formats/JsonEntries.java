@@ -51,7 +51,8 @@ final class JsonEntries implements EntrySource {
       }
       JsonNode count =
           StrictJsonReader.required(StrictJsonReader.object(line, List.of(DONE, ENTRIES)), ENTRIES);
-      StrictJsonReader.require(line.get(DONE).booleanValue(), "The export did not finish.");
+      StrictJsonReader.require(
+          line.get(DONE).booleanValue(), "The export did not finish. Export again.");
       mark.onMark(count.longValue());
     }
     StrictJsonReader.requireEnd(parser);

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** Counts the entries of another store that an import leaves out or changes. */
 public final class SkippedEntries {
   /** Entries with one problem: their number, and the key of the first. */
-  private record Group(long entries, String first) {}
+  private record Finding(long entries, String first) {}
 
   private final long maxKeyBytes;
   private final long maxValueBytes;
-  private final Map<String, Group> groups = new TreeMap<>();
+  private final Map<String, Finding> findings = new TreeMap<>();
   private long leftOut;
 
   public SkippedEntries(long maxKeyBytes, long maxValueBytes) {
@@ -25,24 +25,24 @@ public final class SkippedEntries {
   }
 
   void changed(String how, byte[] key) {
-    groups.merge(
+    findings.merge(
         how,
-        new Group(1, KeyEscaping.writeLine(key)),
-        (before, _) -> new Group(before.entries + 1, before.first));
+        new Finding(1, KeyEscaping.writeLine(key)),
+        (before, _) -> new Finding(before.entries + 1, before.first));
   }
 
   /** Returns the operation that writes this entry, or null if the server would refuse it. */
-  VarveOperation.@Nullable Put fitting(byte[] key, byte[] value) {
+  VarveOperation.@Nullable Put putOrSkip(byte[] key, byte[] value) {
     if (key.length > 0 && key.length <= maxKeyBytes && value.length <= maxValueBytes) {
       return new VarveOperation.Put(VarveKey.of(key), VarveValue.of(value));
     }
     leftOut++;
     changed(
         key.length == 0
-            ? "Left out, since the key is empty"
+            ? "Skipped because the key is empty"
             : key.length > maxKeyBytes
-                ? "Left out, since the key has more than " + maxKeyBytes + " bytes"
-                : "Left out, since the value has more than " + maxValueBytes + " bytes",
+                ? "Skipped because the key has more than " + maxKeyBytes + " bytes"
+                : "Skipped because the value has more than " + maxValueBytes + " bytes",
         key);
     return null;
   }
@@ -62,7 +62,7 @@ public final class SkippedEntries {
   }
 
   public void report(PrintStream err) {
-    groups.forEach(
-        (how, group) -> err.println(how + ": " + group.entries + ", first " + group.first));
+    findings.forEach(
+        (how, finding) -> err.println(how + ": " + finding.entries + ", first " + finding.first));
   }
 }

@@ -30,7 +30,7 @@ final class StrictJsonReader {
 
   private StrictJsonReader() {}
 
-  /** Returns a parser at the first token of {@code in}, behind a byte-order mark. */
+  /** Returns a parser at the first token of {@code in}, after a byte-order mark. */
   static JsonParser open(InputStream in) {
     JsonParser parser = MAPPER.createParser(in);
     parser.nextToken();
@@ -65,7 +65,7 @@ final class StrictJsonReader {
 
   /** Returns {@code json} if it is an object with no other fields than {@code known}. */
   static JsonNode object(JsonNode json, List<String> known) {
-    require(json.isObject(), "This must be a JSON object.");
+    require(json.isObject(), "Expected a JSON object.");
     json.propertyNames().forEach(name -> requireKnown(name, known));
     return json;
   }
@@ -73,7 +73,7 @@ final class StrictJsonReader {
   static void requireKnown(String name, List<String> known) {
     if (!known.contains(name)) {
       throw new IllegalArgumentException(
-          "The field " + name + " is unknown; known are " + String.join(", ", known) + '.');
+          "The field " + name + " is unknown; valid fields are " + String.join(", ", known) + '.');
     }
   }
 

@@ -20,7 +20,7 @@ public enum ExitCode {
     this.code = code;
   }
 
-  /** The exit code for an HTTP status; 0 stands for no answer. */
+  /** The exit code for an HTTP status; 0 stands for no response. */
   public static ExitCode ofStatus(int status) {
     return switch (status) {
       case 404, 410 -> NOT_FOUND;
@@ -37,7 +37,7 @@ public enum ExitCode {
       case CommandException own -> own.exitCode();
       case VarveException e when e.code().equals(Problem.NO_TOKEN) -> USAGE;
       case VarveException e -> ofStatus(e.status());
-      // No answer of a server is an IOException here: these are about files and the output.
+      // No response of a server is an IOException here: these are about files and the output.
       case IllegalArgumentException _, IOException _, JacksonException _ -> USAGE;
       default -> UNAVAILABLE;
     };

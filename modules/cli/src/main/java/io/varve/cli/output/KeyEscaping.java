@@ -80,7 +80,8 @@ public final class KeyEscaping {
     } else if (base64.isString() && json.size() == 1) {
       return Base64.getDecoder().decode(base64.stringValue());
     }
-    throw new IllegalArgumentException("Keys and values are strings or {\"base64\":\"...\"}.");
+    throw new IllegalArgumentException(
+        "A key or a value must be a string or {\"base64\":\"...\"}.");
   }
 
   public static String base64(byte[] bytes) {

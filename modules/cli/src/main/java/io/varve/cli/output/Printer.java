@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Prints results in the chosen form. */
 public final class Printer {
   /** How results are written. */
-  public enum Form {
+  public enum Format {
     TEXT,
     JSON,
     NDJSON;
@@ -25,15 +25,15 @@ public final class Printer {
   }
 
   private final OutputStream out;
-  private final Form form;
+  private final Format form;
 
-  public Printer(OutputStream out, Form form) {
+  public Printer(OutputStream out, Format form) {
     this.out = new BufferedOutputStream(out, 1 << 16);
     this.form = form;
   }
 
   public boolean isText() {
-    return form == Form.TEXT;
+    return form == Format.TEXT;
   }
 
   /** Prints these bytes and nothing else. */
@@ -59,7 +59,7 @@ public final class Printer {
   public long all(Stream<CommandOutput> results) {
     long count = 0;
     try (results) {
-      write(form == Form.JSON ? "[" : "");
+      write(form == Format.JSON ? "[" : "");
       for (Iterator<CommandOutput> each = results.iterator(); each.hasNext(); count++) {
         CommandOutput next = each.next();
         switch (form) {
@@ -68,7 +68,7 @@ public final class Printer {
           case NDJSON -> write(next.json() + "\n");
         }
       }
-      write(form == Form.JSON ? "\n]\n" : "");
+      write(form == Format.JSON ? "\n]\n" : "");
       out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -33,14 +33,15 @@ final class EtcdGatewayTest {
   private static final String LAST = "{\"kvs\":[{\"key\":\"Yw==\"}]}";
 
   private final List<String> asked = new CopyOnWriteArrayList<>();
-  private final SkippedEntries misfits = new SkippedEntries(100, 100);
+  private final SkippedEntries skipped = new SkippedEntries(100, 100);
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void respond(HttpExchange exchange) throws IOException {
     String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
     asked.add(body);
-    String answer = body.contains("\"ID\"") ? "{\"TTL\":\"60\"}" : asked.size() == 1 ? FIRST : LAST;
+    String response =
+        body.contains("\"ID\"") ? "{\"TTL\":\"60\"}" : asked.size() == 1 ? FIRST : LAST;
     exchange.sendResponseHeaders(200, 0);
-    exchange.getResponseBody().write(answer.getBytes(UTF_8));
+    exchange.getResponseBody().write(response.getBytes(UTF_8));
     exchange.close();
   }
 
@@ -49,10 +50,10 @@ final class EtcdGatewayTest {
   void read_fromAServerThatIsSilent_fails() throws IOException {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       URI address = URI.create("http://127.0.0.1:" + silent.getLocalPort());
-      try (var etcd = new EtcdGateway(address, misfits, Duration.ofMillis(100))) {
+      try (var etcd = new EtcdGateway(address, skipped, Duration.ofMillis(100))) {
         assertThatThrownBy(() -> etcd.read().toList())
             .isInstanceOf(CommandException.class)
-            .hasMessage("POST /v3/kv/range got no answer from " + address + " within PT0.1S.");
+            .hasMessage("POST /v3/kv/range got no response from " + address + " within PT0.1S.");
       }
     }
   }
@@ -61,10 +62,10 @@ final class EtcdGatewayTest {
   void pages_areReadAtOneRevision() throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::respond);
     server.start();
     URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-    try (var etcd = new EtcdGateway(address, misfits)) {
+    try (var etcd = new EtcdGateway(address, skipped)) {
       assertThat(etcd.read())
           .containsExactly(
               new VarveOperation.Put(VarveKey.of("a"), VarveValue.of(new byte[] {'1'})),

@@ -77,7 +77,8 @@ public final class Bls12381 {
    */
   public static boolean pairsToOne(byte[] input, Runnable checkDeadline)
       throws MalformedInputException {
-    require(input.length > 0 && input.length % PAIR_BYTES == 0, "The input is no list of pairs.");
+    require(
+        input.length > 0 && input.length % PAIR_BYTES == 0, "The input is not a list of pairs.");
     ByteBuffer pairs = ByteBuffer.wrap(input);
     try (Arena arena = Arena.ofConfined()) {
       Product product = newProduct(arena);

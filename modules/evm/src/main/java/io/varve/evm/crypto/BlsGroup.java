@@ -96,7 +96,7 @@ public final class BlsGroup {
   public byte[] sumOfProducts(byte[] input, Runnable checkDeadline) throws MalformedInputException {
     require(
         input.length > 0 && input.length % (pointBytes() + SCALAR_BYTES) == 0,
-        "The input is no list of points and scalars.");
+        "The input is not a list of points and scalars.");
     ByteBuffer products = ByteBuffer.wrap(input);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment sum = allocate(arena, 2);

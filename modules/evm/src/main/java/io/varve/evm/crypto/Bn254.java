@@ -48,7 +48,7 @@ public final class Bn254 {
    */
   public static boolean pairsToOne(byte[] input, Runnable checkDeadline)
       throws MalformedInputException {
-    require(input.length % PAIR_BYTES == 0, "The input is no list of pairs.");
+    require(input.length % PAIR_BYTES == 0, "The input is not a list of pairs.");
     Fp12 product = Fp12.ONE;
     for (int at = 0; at < input.length; at += PAIR_BYTES) {
       checkDeadline.run();

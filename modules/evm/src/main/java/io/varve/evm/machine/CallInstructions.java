@@ -125,14 +125,14 @@ final class CallInstructions {
   private void selfDestruct(Frame frame) {
     frame.requireWritable();
     MutableAccount self = frame.account;
-    MutableAccount heir = world.account(frame.stack.popAddress());
+    MutableAccount beneficiary = world.account(frame.stack.popAddress());
     BigInteger balance = self.get().balance();
-    frame.charge(heir.mark(Flag.WARM) ? GasCosts.COLD_ACCOUNT : 0);
-    frame.charge(balance.signum() > 0 && heir.get().isEmpty() ? GasCosts.NEW_ACCOUNT : 0);
+    frame.charge(beneficiary.mark(Flag.WARM) ? GasCosts.COLD_ACCOUNT : 0);
+    frame.charge(balance.signum() > 0 && beneficiary.get().isEmpty() ? GasCosts.NEW_ACCOUNT : 0);
     self.debit(balance);
-    heir.credit(balance);
+    beneficiary.credit(balance);
     if (self.is(Flag.CREATED) || !fork.isAtLeast(Fork.CANCUN)) {
-      self.debit(self.get().balance()); // an account that is its own heir burns the balance
+      self.debit(self.get().balance()); // an account that is its own beneficiary burns the balance
       self.mark(Flag.DESTROYED);
     }
     if (tracer != null) {
@@ -140,8 +140,8 @@ final class CallInstructions {
           new Message(
               Kind.SELFDESTRUCT,
               self.address,
-              heir.address,
-              heir.address,
+              beneficiary.address,
+              beneficiary.address,
               Word.of(balance),
               ByteSlice.EMPTY,
               0,

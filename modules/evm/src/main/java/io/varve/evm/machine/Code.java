@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The code of a contract, with its hash and its jump destinations. Both are computed on first use
- * and kept, so instances are worth caching. The destinations take one bit for each byte.
+ * and stored, so instances are worth caching. The destinations take one bit for each byte.
  * Thread-safe.
  */
 public final class Code {

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The facts about the block and the transaction that code can read. Costly ones are kept. */
+/** The facts about the block and the transaction that code can read. Costly ones are cached. */
 final class ExecutionEnvironment {
   private static final int VISIBLE_BLOCKS = 256;
 

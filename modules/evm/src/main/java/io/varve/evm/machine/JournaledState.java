@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The state as a running transaction sees it: accounts, code, logs and the refund counter. */
 final class JournaledState {
-  /** The most stored code that is kept at hand. With 60 million gas, 560 MB could be read. */
-  private static final long MAX_KEPT_CODE_BYTES = 8 << 20;
+  /** The most stored code that is cached. With 60 million gas, 560 MB could be read. */
+  private static final long MAX_CACHED_CODE_BYTES = 8 << 20;
 
   final Journal journal = new Journal();
   private final WorldState state;
@@ -60,7 +60,7 @@ final class JournaledState {
     if (code == null) {
       code = state.code(hash);
       readCodeBytes += code.bytes().length;
-      if (readCodeBytes <= MAX_KEPT_CODE_BYTES) {
+      if (readCodeBytes <= MAX_CACHED_CODE_BYTES) {
         codes.put(hash, code);
       }
     }
@@ -68,8 +68,8 @@ final class JournaledState {
   }
 
   /**
-   * Returns the jump destinations of an account's code. They are kept even if the code is not: only
-   * the first call of an account pays enough gas for the search.
+   * Returns the jump destinations of an account's code. They are cached even if the code is not:
+   * only the first call of an account pays enough gas for the search.
    */
   long[] destinations(Code code) {
     return destinations.computeIfAbsent(code.hash(), _ -> code.destinations());

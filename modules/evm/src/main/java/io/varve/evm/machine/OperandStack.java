@@ -17,7 +17,7 @@ final class OperandStack {
   /** The index of the first unused limb. */
   int top;
 
-  /** Makes room for one more word, unless the stack is at its limit. */
+  /** Grows the array for one more word, unless the stack is at its limit. */
   void reserve() {
     if (top == limbs.length && top < MAX_LIMBS) {
       limbs = Arrays.copyOf(limbs, 2 * top);

@@ -96,7 +96,8 @@ public final class CallTracer implements Tracer {
    */
   public Call root() {
     if (root == null) {
-      throw new IllegalStateException("No transaction has run to its end.");
+      throw new IllegalStateException(
+          "The trace is not available before a transaction has finished.");
     }
     return root;
   }

@@ -220,7 +220,7 @@ public final class Trie {
   private byte[] read(String path) {
     byte[] encoded = stored.apply(path);
     if (encoded == null) {
-      throw new IllegalStateException("The trie is damaged: its node at " + path + " is missing.");
+      throw new IllegalStateException("The trie is corrupt: its node at " + path + " is missing.");
     }
     return encoded;
   }

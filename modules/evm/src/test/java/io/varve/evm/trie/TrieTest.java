@@ -88,7 +88,7 @@ final class TrieTest {
 
     assertThatIllegalStateException()
         .isThrownBy(() -> open().get(new byte[] {0x20}))
-        .withMessage("The trie is damaged: its node at 2 is missing.");
+        .withMessage("The trie is corrupt: its node at 2 is missing.");
   }
 
   private Trie open() {

@@ -103,10 +103,10 @@ final class Web3jIT {
 
   @Test
   void call_thatReverts_hasTheCustomError() throws IOException {
-    EthCall answer = call(coin, LATEST, "transfer", BEN, new Uint256(1001));
+    EthCall response = call(coin, LATEST, "transfer", BEN, new Uint256(1001));
 
-    assertThat(answer.isReverted()).isTrue();
-    assertThat(answer.getError().getData())
+    assertThat(response.isReverted()).isTrue();
+    assertThat(response.getError().getData())
         .contains(encode("ERC20InsufficientBalance", ADA, new Uint256(1000), new Uint256(1001)));
   }
 

@@ -23,7 +23,7 @@ public record CallFailure(String code, boolean inDoubt, String detail) {
     return code.equals("REVISION_PRUNED");
   }
 
-  /** Whether a store that is being closed, or was opened anew, may answer this. */
+  /** Whether a store that is being closed, or was opened anew, may respond with this. */
   public boolean isRefusal() {
     return REFUSALS.contains(code);
   }

@@ -149,7 +149,7 @@ public final class EmbeddedTarget implements SoakTarget {
   }
 
   @Override
-  public RetentionGuarantee promise() {
+  public RetentionGuarantee retention() {
     return new RetentionGuarantee(KEEP_VERSIONS, plan.keepAge());
   }
 

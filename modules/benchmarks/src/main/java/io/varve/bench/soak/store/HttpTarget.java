@@ -23,7 +23,7 @@ public final class HttpTarget implements SoakTarget {
   private final ServiceCalls calls;
   private final boolean hasCheckpoints;
   private final boolean watches;
-  private final RetentionGuarantee promise;
+  private final RetentionGuarantee retention;
   private final List<VarveClient> mirrors;
   private final List<RangeCache> caches = new CopyOnWriteArrayList<>();
 
@@ -31,11 +31,11 @@ public final class HttpTarget implements SoakTarget {
   private final MaintenanceCounts maintenanceBefore;
 
   private HttpTarget(
-      URI url, String token, boolean watches, List<URI> mirrors, RetentionGuarantee promise) {
+      URI url, String token, boolean watches, List<URI> mirrors, RetentionGuarantee retention) {
     this.mirrors = mirrors.stream().map(mirror -> client(mirror, token)).toList();
     this.url = url;
     this.watches = watches;
-    this.promise = promise;
+    this.retention = retention;
     this.client = client(url, token);
     this.store = new HttpStore(client);
     this.calls = new ServiceCalls(url, token);
@@ -45,8 +45,8 @@ public final class HttpTarget implements SoakTarget {
 
   /** Connects with a bearer token, which may be empty; throws if the service does not serve. */
   public static HttpTarget connect(
-      URI url, String token, boolean watches, List<URI> mirrors, RetentionGuarantee promise) {
-    return new HttpTarget(url, token, watches, mirrors, promise);
+      URI url, String token, boolean watches, List<URI> mirrors, RetentionGuarantee retention) {
+    return new HttpTarget(url, token, watches, mirrors, retention);
   }
 
   private static VarveClient client(URI url, String token) {
@@ -77,8 +77,8 @@ public final class HttpTarget implements SoakTarget {
 
   /** As the command line says: the service does not tell its settings. */
   @Override
-  public RetentionGuarantee promise() {
-    return promise;
+  public RetentionGuarantee retention() {
+    return retention;
   }
 
   @Override

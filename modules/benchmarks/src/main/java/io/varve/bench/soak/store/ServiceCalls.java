@@ -59,7 +59,7 @@ public final class ServiceCalls implements SoakCheckpoints, AutoCloseable {
     try {
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     } catch (IOException e) {
-      throw new RefusedException("NO_ANSWER", method + " " + target + ": " + e);
+      throw new RefusedException("NO_RESPONSE", method + " " + target + ": " + e);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new RefusedException("INTERRUPTED", method + " " + target);
@@ -67,12 +67,12 @@ public final class ServiceCalls implements SoakCheckpoints, AutoCloseable {
   }
 
   private JsonNode ask(String method, String target) {
-    HttpResponse<String> answer = send(method, target);
-    boolean isSuccess = answer.statusCode() >= OK && answer.statusCode() < MULTIPLE_CHOICES;
+    HttpResponse<String> response = send(method, target);
+    boolean isSuccess = response.statusCode() >= OK && response.statusCode() < MULTIPLE_CHOICES;
     JsonNode body =
-        answer.body().isEmpty() ? json.createObjectNode() : json.readTree(answer.body());
+        response.body().isEmpty() ? json.createObjectNode() : json.readTree(response.body());
     if (!isSuccess) {
-      String code = body.path("code").asString("HTTP_" + answer.statusCode());
+      String code = body.path("code").asString("HTTP_" + response.statusCode());
       throw new RefusedException(code, method + " " + target + ": " + code);
     }
     return body;
@@ -98,14 +98,14 @@ public final class ServiceCalls implements SoakCheckpoints, AutoCloseable {
 
   /** What Prometheus would read; empty where the service does not tell. */
   String metrics() {
-    HttpResponse<String> answer = send("GET", "/actuator/prometheus");
-    return answer.statusCode() == OK ? answer.body() : "";
+    HttpResponse<String> response = send("GET", "/actuator/prometheus");
+    return response.statusCode() == OK ? response.body() : "";
   }
 
   /**
    * The sum of all samples of a metric whose labels hold a text, or null if there are none.
    *
-   * @param text the answer of {@link #metrics}
+   * @param text the response of {@link #metrics}
    */
   public static @Nullable Long metric(String text, String name, String label) {
     OptionalDouble sum =

@@ -15,7 +15,7 @@ public interface SoakTarget extends AutoCloseable {
   CallFailure explain(RuntimeException failure);
 
   /** What of the past can be relied on. */
-  RetentionGuarantee promise();
+  RetentionGuarantee retention();
 
   /** What the process takes now. */
   ResourceUsage figures();

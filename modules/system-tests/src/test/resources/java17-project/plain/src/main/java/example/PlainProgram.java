@@ -38,9 +38,9 @@ public final class PlainProgram {
 
     // Neither of these is closed, and the JVM must end all the same.
     VarveClient forgotten = VarveClient.builder(uri).token(arguments[1]).build();
-    RangeCache mirror = forgotten.mirror(Scan.prefix("users/"));
-    mirror.awaitCurrent(Duration.ofMinutes(1));
-    print("mirror", mirror.get("users/42").orElseThrow().text());
+    RangeCache cache = forgotten.cache(Scan.prefix("users/"));
+    cache.awaitCurrent(Duration.ofMinutes(1));
+    print("cache", cache.get("users/42").orElseThrow().text());
   }
 
   private static void readAndWrite(VarveClient varve) {
@@ -82,7 +82,7 @@ public final class PlainProgram {
   }
 
   private static void closeDuringWatch(VarveClient varve) {
-    varve.mirror(Scan.prefix("users/")).awaitCurrent(Duration.ofMinutes(1));
+    varve.cache(Scan.prefix("users/")).awaitCurrent(Duration.ofMinutes(1));
     WatchStream events = varve.watch(Scan.prefix("quiet/")).progress(Duration.ofMinutes(5)).open();
     readUntil(events, varve::close);
     print("watch after the client's close", events.hasNext());

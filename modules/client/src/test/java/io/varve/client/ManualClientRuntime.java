@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Time that passes only by waiting, no chance, and names that count up. For one thread. */
-final class ManualSurroundings {
+final class ManualClientRuntime {
   private final List<Duration> pauses = new ArrayList<>();
   private long nanos;
   private double chance;
   private int names;
 
-  ClientRuntime surroundings() {
+  ClientRuntime runtime() {
     return new ClientRuntime(
         this::sleep, () -> nanos, () -> chance, () -> "name" + ++names, Runnable::run);
   }
