@@ -219,7 +219,7 @@ public final class CommitPipeline {
   }
 
   private void awaitLog(long bytes, Duration timeout) throws InterruptedException {
-    if (!stall.await(() -> log.hasRoom(bytes) || !state.isOpen(), timeout)) {
+    if (!stall.await(() -> log.hasCapacity(bytes) || !state.isOpen(), timeout)) {
       throw LimitErrors.logStall(timeout.toMillis());
     }
   }
@@ -235,7 +235,7 @@ public final class CommitPipeline {
       }
       try {
         state.requireWritable();
-        hasCapacity = log.hasRoom(bytes);
+        hasCapacity = log.hasCapacity(bytes);
       } finally {
         if (!hasCapacity) {
           lock.unlock();

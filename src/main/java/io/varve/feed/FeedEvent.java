@@ -55,7 +55,7 @@ public final class FeedEvent {
 
   /** The stores that the commit has passed through, oldest first; empty if it was made here. */
   public List<StoreId> origins() {
-    for (IdempotencyRecord record : commit.outcomes()) {
+    for (IdempotencyRecord record : commit.idempotencyRecords()) {
       MirrorPosition position = MirrorPosition.of(record);
       if (position != null) {
         return position.origins();

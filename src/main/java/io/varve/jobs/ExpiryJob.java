@@ -3,7 +3,7 @@ package io.varve.jobs;
 import io.varve.model.StoreException;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.txn.KeyExpiry;
+import io.varve.txn.ExpiredKeyDeleter;
 import java.util.List;
 import java.util.function.IntSupplier;
 
@@ -30,7 +30,7 @@ public final class ExpiryJob implements Job<Integer> {
   @Override
   public Integer runOnce() {
     StoreSession now = sessions.current();
-    KeyExpiry keys = new KeyExpiry(now.store(), now.transactions());
+    ExpiredKeyDeleter keys = new ExpiredKeyDeleter(now.store(), now.transactions());
     List<IntSupplier> parts =
         List.of(
             now.registry()::expireOverdue,

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param timeMs when it was ordered, in milliseconds since 1970; never below the commit before it
  * @param transactionId the id of the transaction, or null if clients cannot ask for it
  * @param label what the client calls it, or null
- * @param outcomes the outcomes that are kept for clients that ask again
+ * @param idempotencyRecords the idempotency records that are stored for clients that ask again
  * @param deletedRanges ranges whose keys it deleted, except those in {@code writes}
- * @param writes the keys it changed, each once; none where it only brings outcomes
+ * @param writes the keys it changed, each once; none where it only brings idempotency records
  */
 public record Commit(
     long revision,
@@ -24,13 +24,13 @@ public record Commit(
     long timeMs,
     @Nullable String transactionId,
     @Nullable String label,
-    List<IdempotencyRecord> outcomes,
+    List<IdempotencyRecord> idempotencyRecords,
     List<KeyRange> deletedRanges,
     List<Write> writes)
     implements LogRecord {
   private static final int OVERHEAD_BYTES = 100;
 
-  /** A commit without outcomes and deleted ranges. */
+  /** A commit without idempotency records and deleted ranges. */
   public Commit(
       long revision,
       long previous,
@@ -50,8 +50,8 @@ public record Commit(
     for (KeyRange range : deletedRanges) {
       bytes += range.heapBytes();
     }
-    for (IdempotencyRecord outcome : outcomes) {
-      bytes += outcome.estimateBytes();
+    for (IdempotencyRecord record : idempotencyRecords) {
+      bytes += record.estimateBytes();
     }
     return bytes;
   }

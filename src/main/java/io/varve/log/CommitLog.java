@@ -21,16 +21,16 @@ public interface CommitLog extends AutoCloseable {
    * once, in the order of the calls, before or after this method returns; never throws for a
    * failure of the disk.
    */
-  void append(List<? extends LogRecord> group, AppendCallback done);
+  void append(List<? extends LogRecord> batch, AppendCallback done);
 
   /**
    * Adds records as {@link #append} does and waits until the log has them. Returns the newest
    * revision that is on stable storage. Throws {@code STORAGE_IO} if the disk fails.
    */
-  default long write(List<? extends LogRecord> group) {
+  default long write(List<? extends LogRecord> batch) {
     CompletableFuture<Long> written = new CompletableFuture<>();
     append(
-        group,
+        batch,
         new AppendCallback() {
           @Override
           public void done(long durableUpTo) {
@@ -80,9 +80,9 @@ public interface CommitLog extends AutoCloseable {
   /**
    * Whether a record of about {@code bytes} can be appended without waiting for another file; if
    * not, one is made. A caller that orders commits asks first, and makes its writers wait if there
-   * is no room: a log without room for a record that was ordered has failed.
+   * is no capacity: a log without capacity for a record that was ordered has failed.
    */
-  boolean hasRoom(long bytes);
+  boolean hasCapacity(long bytes);
 
   /** The names of the files that hold the records, oldest first. */
   default List<String> segments() {

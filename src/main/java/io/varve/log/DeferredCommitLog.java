@@ -12,16 +12,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a store that does not log each commit. A group is done at once and kept in the heap.
- * It is written to the log behind this one when {@link #sync} asks for it, which a flush does.
+ * The log of a store that does not log each commit. A batch is done at once and kept in the heap.
+ * It is written to the delegate when {@link #sync} asks for it, which a flush does.
  *
- * <p>A record is in the heap until it is durable in the log behind. A cursor takes what is in the
- * heap first and then opens the log behind, so that it misses nothing that moves in between.
+ * <p>A record is in the heap until it is durable in the delegate. A cursor takes what is in the
+ * heap first and then opens the delegate, so that it misses nothing that moves in between.
  */
 public final class DeferredCommitLog implements CommitLog {
-  private final CommitLog behind;
+  private final CommitLog delegate;
 
-  /** Held while records move from the heap to the log behind. Never held by an append. */
+  /** Held while records move from the heap to the delegate. Never held by an append. */
   private final ReentrantLock moving = new ReentrantLock();
 
   @GuardedBy("waiting")
@@ -33,14 +33,14 @@ public final class DeferredCommitLog implements CommitLog {
   @GuardedBy("waiting")
   private long lastTimeMs;
 
-  /** How far the log behind is durable. Only {@link #sync} moves that. */
+  /** How far the delegate is durable. Only {@link #sync} moves that. */
   private volatile long durable;
 
   private volatile @Nullable Throwable failure;
 
   /** Defers writes to {@code behind}, which is closed with this log. */
   public DeferredCommitLog(CommitLog behind) {
-    this.behind = behind;
+    this.delegate = behind;
     LogBounds bounds = behind.bounds();
     this.last = bounds.last();
     this.lastTimeMs = bounds.lastTimeMs();
@@ -50,7 +50,7 @@ public final class DeferredCommitLog implements CommitLog {
   @Override
   public LogBounds bounds() {
     synchronized (waiting) {
-      LogBounds written = behind.bounds();
+      LogBounds written = delegate.bounds();
       long first = written.first();
       if (first == 0 && !waiting.isEmpty()) {
         first = waiting.getFirst().revision();
@@ -60,7 +60,7 @@ public final class DeferredCommitLog implements CommitLog {
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, AppendCallback done) {
+  public void append(List<? extends LogRecord> batch, AppendCallback done) {
     Throwable cause = failure;
     if (cause != null) {
       done.failed(cause);
@@ -68,13 +68,13 @@ public final class DeferredCommitLog implements CommitLog {
     }
     synchronized (waiting) {
       Invariant.check(
-          group.getFirst().previous() == last,
+          batch.getFirst().previous() == last,
           "the record must follow the last one",
           last,
-          group.getFirst().previous());
-      waiting.addAll(group);
-      last = group.getLast().revision();
-      lastTimeMs = group.getLast().timeMs();
+          batch.getFirst().previous());
+      waiting.addAll(batch);
+      last = batch.getLast().revision();
+      lastTimeMs = batch.getLast().timeMs();
     }
     done.done(durable);
   }
@@ -85,9 +85,9 @@ public final class DeferredCommitLog implements CommitLog {
     try {
       List<LogRecord> records = upTo(upTo);
       if (!records.isEmpty()) {
-        var _ = behind.write(records);
+        var _ = delegate.write(records);
       }
-      durable = behind.sync(upTo);
+      durable = delegate.sync(upTo);
       forget(durable);
       return durable;
     } catch (RuntimeException e) {
@@ -98,9 +98,9 @@ public final class DeferredCommitLog implements CommitLog {
     }
   }
 
-  /** The records up to {@code upTo} that are in the heap and not in the log behind. */
+  /** The records up to {@code upTo} that are in the heap and not in the delegate. */
   private List<LogRecord> upTo(long upTo) {
-    long written = behind.bounds().last();
+    long written = delegate.bounds().last();
     synchronized (waiting) {
       return waiting.stream()
           .filter(logged -> logged.revision() > written && logged.revision() <= upTo)
@@ -119,7 +119,7 @@ public final class DeferredCommitLog implements CommitLog {
   @Override
   public LogCursor readAfter(long revision) {
     List<LogRecord> inHeap = heap();
-    return new Cursor(revision, behind.readAfter(revision), inHeap.iterator());
+    return new Cursor(revision, delegate.readAfter(revision), inHeap.iterator());
   }
 
   private List<LogRecord> heap() {
@@ -128,7 +128,7 @@ public final class DeferredCommitLog implements CommitLog {
     }
   }
 
-  /** Reads the log behind, then the heap, then both again, each record once. */
+  /** Reads the delegate, then the heap, then both again, each record once. */
   private final class Cursor implements LogCursor {
     private LogCursor written;
     private long after;
@@ -148,7 +148,7 @@ public final class DeferredCommitLog implements CommitLog {
       }
       if (next == null) {
         inHeap = heap().iterator();
-        // In this order: what has left the heap since is in the log behind.
+        // In this order: what has left the heap since is in the delegate.
         next = nextWritten();
         next = next == null ? nextInHeap() : next;
       }
@@ -167,7 +167,7 @@ public final class DeferredCommitLog implements CommitLog {
           throw e;
         }
         written.close();
-        written = behind.readAfter(after); // what was trimmed may all have come from the heap
+        written = delegate.readAfter(after); // what was trimmed may all have come from the heap
         return nextAbove();
       }
     }
@@ -203,44 +203,44 @@ public final class DeferredCommitLog implements CommitLog {
         return logged instanceof Commit commit ? commit : null;
       }
     }
-    return behind.get(revision);
+    return delegate.get(revision);
   }
 
   @Override
   public long trimBelow(long revision, LogRetention keep) {
-    behind.trimBelow(revision, keep);
+    delegate.trimBelow(revision, keep);
     return bounds().first();
   }
 
   @Override
   public long trimmableBytes(long revision) {
-    return behind.trimmableBytes(revision);
+    return delegate.trimmableBytes(revision);
   }
 
   @Override
   public List<String> segments() {
-    return behind.segments();
+    return delegate.segments();
   }
 
   @Override
   public SegmentReport verify(String segment) {
-    return behind.verify(segment);
+    return delegate.verify(segment);
   }
 
   @Override
   public long bytes() {
-    return behind.bytes();
+    return delegate.bytes();
   }
 
   /** Always true: the heap has a bound of its own, and a flush waits for its files. */
   @Override
-  public boolean hasRoom(long bytes) {
+  public boolean hasCapacity(long bytes) {
     return true;
   }
 
-  /** Closes the log behind, and drops the records in the heap: no sync has asked for them. */
+  /** Closes the delegate, and drops the records in the heap: no sync has asked for them. */
   @Override
   public void close() {
-    behind.close();
+    delegate.close();
   }
 }

@@ -15,7 +15,7 @@ public interface LogCursor extends AutoCloseable {
    * The next record that changes something other than keys; skips commits. Otherwise like {@link
    * #next}.
    */
-  default @Nullable LogRecord nextStateChange() {
+  default @Nullable LogRecord nextMetadataChange() {
     LogRecord found = next();
     while (found instanceof Commit) {
       found = next();

@@ -4,7 +4,7 @@ package io.varve.log;
 public interface LogListener {
   LogListener NONE = new LogListener() {};
 
-  /** Records were written as one group, which takes {@code bytes} in the log. */
+  /** Records were written as one batch, which takes {@code bytes} in the log. */
   default void written(int records, long bytes) {}
 
   /** What was written is on stable storage; that took {@code nanos}. */
@@ -16,6 +16,6 @@ public interface LogListener {
    */
   default void damaged(String segment, long after, long upTo) {}
 
-  /** There may be room for more, see {@link CommitLog#hasRoom}. */
-  default void roomMade() {}
+  /** There may be capacity for more, see {@link CommitLog#hasCapacity}. */
+  default void capacityAvailable() {}
 }

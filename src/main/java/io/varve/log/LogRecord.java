@@ -40,8 +40,8 @@ public sealed interface LogRecord
     return List.of();
   }
 
-  /** The outcomes that are kept for clients that ask again. */
-  default List<IdempotencyRecord> outcomes() {
+  /** The idempotency records that are stored for clients that ask again. */
+  default List<IdempotencyRecord> idempotencyRecords() {
     return List.of();
   }
 
@@ -108,8 +108,8 @@ public sealed interface LogRecord
     }
 
     @Override
-    public List<IdempotencyRecord> outcomes() {
-      return resetMirror == null ? List.of() : List.of(MirrorPosition.none(resetMirror));
+    public List<IdempotencyRecord> idempotencyRecords() {
+      return resetMirror == null ? List.of() : List.of(MirrorPosition.cleared(resetMirror));
     }
   }
 

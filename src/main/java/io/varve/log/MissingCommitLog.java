@@ -17,17 +17,18 @@ public record MissingCommitLog(long base, long baseTimeMs) implements CommitLog 
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, AppendCallback done) {
-    throw notThere();
+  public void append(List<? extends LogRecord> batch, AppendCallback done) {
+    throw missing();
   }
 
-  private static IllegalStateException notThere() {
-    return new IllegalStateException("There is no log.");
+  private static IllegalStateException missing() {
+    return new IllegalStateException(
+        "Cannot write: the commit log is missing, so the store is read-only.");
   }
 
   @Override
   public long sync(long upTo) {
-    throw notThere();
+    throw missing();
   }
 
   @Override
@@ -66,7 +67,7 @@ public record MissingCommitLog(long base, long baseTimeMs) implements CommitLog 
   }
 
   @Override
-  public boolean hasRoom(long bytes) {
+  public boolean hasCapacity(long bytes) {
     return false;
   }
 

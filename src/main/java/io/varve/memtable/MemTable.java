@@ -119,7 +119,7 @@ public final class MemTable {
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
   private void addIdempotencyRecords(LogRecord logged) {
     long added = 0;
-    for (IdempotencyRecord record : logged.outcomes()) {
+    for (IdempotencyRecord record : logged.idempotencyRecords()) {
       added += record.estimateBytes();
     }
     bytes += added;

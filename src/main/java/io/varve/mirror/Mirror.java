@@ -22,7 +22,7 @@ import io.varve.model.Value;
 import io.varve.model.status.StoreState;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.txn.Mirrors;
+import io.varve.txn.MirroredRangeManager;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -70,7 +70,7 @@ public final class Mirror implements AutoCloseable {
   private static final long OVERDUE_MS = PROGRESS.plusSeconds(1).toMillis();
 
   /** How often the position of a quiet range is updated, so that the source's log still has it. */
-  private static final long NOTE_MS = 60_000;
+  private static final long POSITION_UPDATE_INTERVAL_MS = 60_000;
 
   /** Commits that may wait for the disk at a time. */
   private static final int MAX_PENDING = 1_000;
@@ -103,7 +103,7 @@ public final class Mirror implements AutoCloseable {
       "This store was reopened or restored; reconnecting to the source.";
 
   private final MirrorSettings settings;
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final VarveClient source;
   private final InstantSource clock;
   private final Thread thread;
@@ -118,13 +118,13 @@ public final class Mirror implements AutoCloseable {
   private volatile StoreSession used;
 
   /** How often an operator has asked for a copy of the range. */
-  private final AtomicInteger copiesAsked = new AtomicInteger();
+  private final AtomicInteger resyncsRequested = new AtomicInteger();
 
   /** How many of those are complete or dropped. Used by the thread of the mirror. */
-  private int copiesDone;
+  private int resyncsDone;
 
   /** The request for a copy that has met its source. Used by the thread of the mirror. */
-  private int copiesBegun;
+  private int resyncStarted;
 
   /** The source that this request has met: the consent does not extend to its successor. */
   private @Nullable StoreId acceptedSource;
@@ -139,10 +139,10 @@ public final class Mirror implements AutoCloseable {
 
   /** Follows {@code source}, which is closed with this, once it is started. */
   public Mirror(
-      MirrorSettings settings, StoreManager sessions, VarveClient source, InstantSource clock) {
+      MirrorSettings settings, StoreManager stores, VarveClient source, InstantSource clock) {
     this.settings = settings;
-    this.sessions = sessions;
-    this.used = sessions.latest();
+    this.stores = stores;
+    this.used = stores.latest();
     this.source = source;
     this.clock = clock;
     this.currentMs = clock.millis();
@@ -163,10 +163,10 @@ public final class Mirror implements AutoCloseable {
       if (isReplaced()) {
         reason = STORE_REPLACED;
         state = MirrorState.CONNECTING;
-        used = sessions.latest();
+        used = stores.latest();
       }
-      int asked = copiesAsked.get();
-      if (sessions.state() == StoreState.FOLLOWING) {
+      int asked = resyncsRequested.get();
+      if (stores.state() == StoreState.FOLLOWING) {
         dropResync(asked, "this node is no longer the leader");
         reason = "This node is not the leader of its cluster; the leader runs the mirror.";
         state = MirrorState.CONNECTING;
@@ -175,7 +175,7 @@ public final class Mirror implements AutoCloseable {
       } else if (isPaused || state == MirrorState.BLOCKED) {
         LockSupport.parkNanos(this, RETRY.toNanos());
       } else {
-        follow(copiesAsked.get());
+        follow(resyncsRequested.get());
       }
     }
   }
@@ -183,29 +183,30 @@ public final class Mirror implements AutoCloseable {
   /** Follows the source until the stream or the session of this store ends. */
   private void follow(int asked) {
     try {
-      new Session(sessions.current(), asked).follow();
+      new Session(stores.current(), asked).follow();
     } catch (VarveException e) {
-      if (copiesBegun != asked) {
+      if (resyncStarted != asked) {
         dropResync(asked, "its source does not respond");
       }
       if (OTHER_HISTORY.contains(e.code())) {
-        rest(MirrorErrors.sourceReplaced(settings.name()));
+        handleFailure(MirrorErrors.sourceReplaced(settings.name()));
       } else {
-        rest(e.code(), e.problem().detail());
+        handleFailure(e.code(), e.problem().detail());
       }
     } catch (StoreException e) {
-      rest(e);
+      handleFailure(e);
     } catch (RuntimeException | Error e) { // such as a lack of memory, which may pass
       log.error(
           "Mirror {} failed unexpectedly; retrying in {} s", settings.name(), RETRY.toSeconds(), e);
-      rest("", "The mirror failed unexpectedly and is retrying. See the log of the service.");
+      handleFailure(
+          "", "The mirror failed unexpectedly and is retrying. See the log of the service.");
     }
   }
 
   /** A resync accepts the source that responds now, not whichever store comes next. */
   private void dropResync(int asked, String why) {
-    if (copiesDone != asked) {
-      copiesDone = asked;
+    if (resyncsDone != asked) {
+      resyncsDone = asked;
       log.warn(
           "The resync of mirror {} was canceled because {}. Request the resync again.",
           settings.name(),
@@ -213,11 +214,11 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
-  private void rest(StoreException e) {
-    rest(e.code().name(), e.detail());
+  private void handleFailure(StoreException e) {
+    handleFailure(e.code().name(), e.detail());
   }
 
-  private void rest(String code, String why) {
+  private void handleFailure(String code, String why) {
     if (isClosed || isPaused) {
       return;
     }
@@ -234,7 +235,7 @@ public final class Mirror implements AutoCloseable {
   /** One session of the store, and one stream. Used by the thread of the mirror. */
   private final class Session {
     private final StoreSession store;
-    private final Mirrors mirrors;
+    private final MirroredRangeManager mirrors;
     private final StoreId self;
     private final int asked;
     private final Deque<Supplier<Revision>> pending = new ArrayDeque<>();
@@ -256,7 +257,7 @@ public final class Mirror implements AutoCloseable {
     }
 
     void follow() {
-      if (settings.overwrite() && asked == copiesDone) {
+      if (settings.overwrite() && asked == resyncsDone) {
         mirrors.requireNotDetached(settings.range());
       }
       mirrors.attach(settings.range(), settings.overwrite());
@@ -268,12 +269,12 @@ public final class Mirror implements AutoCloseable {
               .maxCommitBytes(MAX_COMMIT_BYTES)
               .progress(PROGRESS)
               .mirror(self.text());
-      if (at != null && at.whole() && asked == copiesDone) {
+      if (at != null && at.whole() && asked == resyncsDone) {
         watch.after(at.storeId() + "-" + at.revision());
       }
       try (WatchStream events = watch.open()) {
         stream = events;
-        while (!isClosed && !isPaused && asked == copiesAsked.get() && events.hasNext()) {
+        while (!isClosed && !isPaused && asked == resyncsRequested.get() && events.hasNext()) {
           if (isReplaced()) {
             return;
           }
@@ -295,7 +296,7 @@ public final class Mirror implements AutoCloseable {
         case WatchEvent.Progress progress -> note(progress);
         case WatchEvent.SnapshotStart _ -> beginCopy();
         case WatchEvent.SnapshotEntry(var entry) ->
-            copyOf(entry.storeId()).entry(here(entry.key()), value(entry.value()));
+            copyOf(entry.storeId()).entry(toLocal(entry.key()), value(entry.value()));
         case WatchEvent.SnapshotEnd end -> endCopy(end);
       }
     }
@@ -305,7 +306,7 @@ public final class Mirror implements AutoCloseable {
       overtaken = hasJustCopied ? overtaken + 1 : 0;
       hasJustCopied = false;
       if (overtaken == MAX_OVERTAKEN) {
-        throw MirrorErrors.overtaken(settings.name());
+        throw MirrorErrors.sourceLogTrimmed(settings.name());
       }
       reason = "Comparing the range with its source and writing the differences.";
       state = MirrorState.COPYING;
@@ -328,11 +329,11 @@ public final class Mirror implements AutoCloseable {
 
     /** Throws if the range has keys of another source, unless an operator has asked for a copy. */
     private void requireConsent(StoreId from) {
-      if (copiesBegun != asked) {
-        copiesBegun = asked;
+      if (resyncStarted != asked) {
+        resyncStarted = asked;
         acceptedSource = from;
       }
-      boolean isAccepted = asked != copiesDone && from.equals(acceptedSource);
+      boolean isAccepted = asked != resyncsDone && from.equals(acceptedSource);
       if (at != null && !at.storeId().equals(from) && !isAccepted) {
         throw MirrorErrors.sourceReplaced(settings.name());
       }
@@ -343,9 +344,9 @@ public final class Mirror implements AutoCloseable {
       copy = null;
       StoreId from = new StoreId(end.storeId());
       commit(new MirrorPosition(from, end.revision(), 0, true, through), WriteSet.of(writes), null);
-      copiesDone = asked;
+      resyncsDone = asked;
       hasJustCopied = true;
-      isCurrent(0);
+      markCurrent(0);
     }
 
     private void apply(WatchEvent.Commit commit) {
@@ -353,14 +354,15 @@ public final class Mirror implements AutoCloseable {
       List<StoreId> origins = new ArrayList<>(commit.origins().stream().map(StoreId::new).toList());
       origins.add(through.getLast());
       if (origins.contains(self)) {
-        throw MirrorErrors.circle();
+        throw MirrorErrors.cycle();
       }
       List<Write> writes = new ArrayList<>(commit.changes().size());
       for (WatchEvent.Change change : commit.changes()) {
-        writes.add(new Write(here(change.key()), change.value().map(Mirror::value).orElse(null)));
+        writes.add(
+            new Write(toLocal(change.key()), change.value().map(Mirror::value).orElse(null)));
       }
       commit.renewals().stream()
-          .map(renewal -> mirrors.renewal(here(renewal.key()), expiryMs(renewal.expiresAt())))
+          .map(renewal -> mirrors.renewal(toLocal(renewal.key()), expiryMs(renewal.expiresAt())))
           .filter(Objects::nonNull)
           .forEach(writes::add);
       long timeMs = commit.time().toEpochMilli();
@@ -368,18 +370,20 @@ public final class Mirror implements AutoCloseable {
           new MirrorPosition(
               new StoreId(commit.storeId()), commit.revision(), timeMs, true, origins),
           new WriteSet(
-              commit.deletedRanges().stream().map(Mirror.this::here).toList(), writes, Set.of()),
+              commit.deletedRanges().stream().map(Mirror.this::toLocal).toList(), writes, Set.of()),
           commit.label());
       commits.incrementAndGet();
       changes.addAndGet(writes.size());
-      isCurrent(Math.max(0, clock.millis() - timeMs));
+      markCurrent(Math.max(0, clock.millis() - timeMs));
     }
 
     private void note(WatchEvent.Progress progress) {
       hasJustCopied = false;
-      isCurrent(0);
+      markCurrent(0);
       long now = clock.millis();
-      if (at != null && progress.revision() > at.revision() && now - notedMs > NOTE_MS) {
+      if (at != null
+          && progress.revision() > at.revision()
+          && now - notedMs > POSITION_UPDATE_INTERVAL_MS) {
         notedMs = now;
         StoreId from = new StoreId(progress.storeId());
         commit(
@@ -391,12 +395,12 @@ public final class Mirror implements AutoCloseable {
       if (pending.size() >= MAX_PENDING) {
         var _ = pending.remove().get();
       }
-      pending.add(mirrors.begin(settings.name(), at, next, changes, label));
+      pending.add(mirrors.commit(settings.name(), at, next, changes, label));
       at = next;
     }
   }
 
-  private void isCurrent(long behindMs) {
+  private void markCurrent(long behindMs) {
     lagMs = behindMs;
     currentMs = clock.millis();
     reason = "";
@@ -404,7 +408,7 @@ public final class Mirror implements AutoCloseable {
   }
 
   /** The key under which a key of the source is stored. */
-  private Key here(VarveKey there) {
+  private Key toLocal(VarveKey there) {
     byte[] from = there.bytes();
     int cut = settings.prefix().length();
     byte[] into = settings.into().array();
@@ -415,11 +419,11 @@ public final class Mirror implements AutoCloseable {
   }
 
   /** The range under which keys of the source are stored; all of them are in the followed range. */
-  private KeyRange here(WatchEvent.DeletedRange there) {
+  private KeyRange toLocal(WatchEvent.DeletedRange there) {
     KeyRange all = KeyRange.prefix(settings.into());
     return new KeyRange(
-        there.start() == null ? all.start() : here(there.start()),
-        there.end() == null || !isFollowed(there.end()) ? all.end() : here(there.end()));
+        there.start() == null ? all.start() : toLocal(there.start()),
+        there.end() == null || !isFollowed(there.end()) ? all.end() : toLocal(there.end()));
   }
 
   private boolean isFollowed(VarveKey there) {
@@ -440,21 +444,21 @@ public final class Mirror implements AutoCloseable {
     if (isPaused) {
       return MirrorState.PAUSED;
     }
-    return brokenFor() == null && !isReplaced() ? state : MirrorState.CONNECTING;
+    return streamFailure() == null && !isReplaced() ? state : MirrorState.CONNECTING;
   }
 
   private boolean isReplaced() {
-    return !used.equals(sessions.latest());
+    return !used.equals(stores.latest());
   }
 
   /** Why the stream, which tries again by itself, has no connection; null if it has one. */
-  private @Nullable VarveException brokenFor() {
+  private @Nullable VarveException streamFailure() {
     WatchStream events = stream;
     return events == null ? null : events.failure();
   }
 
   private String reason() {
-    VarveException broken = brokenFor();
+    VarveException broken = streamFailure();
     if (isPaused) {
       return "The mirror was paused by an operator.";
     }
@@ -493,7 +497,7 @@ public final class Mirror implements AutoCloseable {
         settings,
         now,
         reason(),
-        sessions.latest().transactions().mirrors().position(settings.name()),
+        stores.latest().transactions().mirrors().position(settings.name()),
         lagMs(),
         commits(),
         changes(),
@@ -515,8 +519,8 @@ public final class Mirror implements AutoCloseable {
   }
 
   /** Compares the whole range with its source, even a replaced one, and writes what differs. */
-  public void copyAnew() {
-    copiesAsked.incrementAndGet();
+  public void resync() {
+    resyncsRequested.incrementAndGet();
     interruptStream();
     resume();
   }

@@ -4,7 +4,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.MirroredRange;
 import io.varve.model.StoreErrors;
 import io.varve.session.StoreManager;
-import io.varve.txn.Mirrors;
+import io.varve.txn.MirroredRangeManager;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,12 +14,12 @@ import java.util.TreeMap;
 
 /** The mirrors of this store, by name. Thread-safe. */
 public final class MirrorRegistry implements AutoCloseable {
-  private final StoreManager sessions;
+  private final StoreManager stores;
   private final Map<String, Mirror> byName = new TreeMap<>();
 
   /** Creates the collection; {@link #start} starts the mirrors. */
-  public MirrorRegistry(StoreManager sessions, Collection<Mirror> all) {
-    this.sessions = sessions;
+  public MirrorRegistry(StoreManager stores, Collection<Mirror> all) {
+    this.stores = stores;
     all.forEach(mirror -> byName.put(mirror.settings().name(), mirror));
   }
 
@@ -34,7 +34,7 @@ public final class MirrorRegistry implements AutoCloseable {
 
   /** The ranges whose mirrors are not enabled in the settings. */
   public List<MirroredRange> disabled() {
-    return sessions.latest().transactions().mirrors().ranges().stream()
+    return stores.latest().transactions().mirrors().ranges().stream()
         .filter(range -> !byName.containsKey(range.mirror()))
         .toList();
   }
@@ -42,7 +42,7 @@ public final class MirrorRegistry implements AutoCloseable {
   /** Returns the status of each mirror, disabled ones last. May read the disk. */
   public List<MirrorStatus> status() {
     List<MirrorStatus> all = new ArrayList<>(byName.values().stream().map(Mirror::status).toList());
-    Mirrors mirrors = sessions.latest().transactions().mirrors();
+    MirroredRangeManager mirrors = stores.latest().transactions().mirrors();
     for (MirroredRange range : disabled()) {
       var settings =
           new MirrorSettings(range.mirror(), null, range.source(), range.prefix(), false);
@@ -77,7 +77,7 @@ public final class MirrorRegistry implements AutoCloseable {
    * settings still have it, is paused. Throws NOT_FOUND.
    */
   public void detach(String name) {
-    var mirrors = sessions.transactions().mirrors();
+    var mirrors = stores.transactions().mirrors();
     boolean isDisabled = disabled().stream().anyMatch(range -> range.mirror().equals(name));
     if (!isDisabled) {
       find(name).pause();

@@ -1,4 +1,4 @@
-/** Mirrors: ranges of this store that are kept equal to ranges of other stores. */
+/** Mirrors: ranges of this store that replicate ranges of other stores. */
 @NullMarked
 package io.varve.mirror;
 

@@ -24,7 +24,7 @@ public final class MirrorErrors {
         other.mirror());
   }
 
-  public static StoreException elsewhere(MirroredRange range) {
+  public static StoreException prefixChanged(MirroredRange range) {
     return error(
         ErrorCode.RANGE_IS_MIRRORED,
         ("The mirror %s already owns the keys with the prefix %s. Set `into` to that prefix"
@@ -60,14 +60,14 @@ public final class MirrorErrors {
         mirror);
   }
 
-  public static StoreException circle() {
+  public static StoreException cycle() {
     return StoreErrors.of(
         ErrorCode.RANGE_IS_MIRRORED,
         "The source mirrors this range of this store, directly or through other stores. Choose"
             + " ranges that do not form a cycle.");
   }
 
-  public static StoreException overtaken(String mirror) {
+  public static StoreException sourceLogTrimmed(String mirror) {
     return error(
         ErrorCode.REVISION_PRUNED,
         "The source trimmed its log before the mirror "
@@ -95,7 +95,7 @@ public final class MirrorErrors {
         mirror);
   }
 
-  public static StoreException notReady(MirroredRange range) {
+  public static StoreException sourceStillCopying(MirroredRange range) {
     return error(
         ErrorCode.RANGE_NOT_WHOLE,
         "The source is still copying the range from its own source, with its mirror "
@@ -104,7 +104,7 @@ public final class MirrorErrors {
         range.mirror());
   }
 
-  public static StoreException notWholeThen(MirroredRange range, Revision since) {
+  public static StoreException notWholeAtRevision(MirroredRange range, Revision since) {
     return StoreErrors.error(
         ErrorCode.REVISION_PRUNED,
         ("The range of the mirror %s is complete from revision %s on. Read that revision or a"

@@ -9,8 +9,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of a mirror in the history of its source store. It is kept as an outcome of the
- * commit that advances the mirror, so a crash preserves both or neither.
+ * The position of a mirror in the history of its source store. It is stored as an idempotency
+ * record of the commit that advances the mirror, so a crash preserves both or neither.
  *
  * <pre>
  * store id, 8 bytes | revision, 8 | time in ms since 1970, 8 | flags, 1: 01 whole | origins, 8 each
@@ -25,13 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record MirrorPosition(
     StoreId storeId, long revision, long timeMs, boolean whole, List<StoreId> origins) {
-  /** The first half of the ids of positions; other outcomes have a part of a hash there. */
+  /**
+   * The first half of the ids of positions; other idempotency records have a part of a hash there.
+   */
   private static final long ID_PREFIX = 0x5641_5256_5359_4E43L;
 
-  /** How long positions are kept. */
-  public static final Duration FOR_EVER = Duration.ofMillis(Long.MAX_VALUE);
+  /** How long positions are retained. */
+  public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
-  /** One array for all, so that two records of {@link #none} for one mirror are equal. */
+  /** One array for all, so that two records of {@link #cleared} for one mirror are equal. */
   private static final byte[] CLEARED = {};
 
   private static final int HEAD_BYTES = 3 * Long.BYTES + 1;
@@ -40,7 +42,7 @@ public record MirrorPosition(
     origins = List.copyOf(origins);
   }
 
-  /** The id under which the position of the mirror {@code name} is kept. */
+  /** The id under which the position of the mirror {@code name} is stored. */
   public static IdempotencyId idOf(String name) {
     CRC32C first = new CRC32C();
     CRC32C second = new CRC32C();
@@ -49,8 +51,8 @@ public record MirrorPosition(
     return new IdempotencyId(ID_PREFIX, first.getValue() << Integer.SIZE | second.getValue());
   }
 
-  /** Encodes this position as the outcome record of the mirror {@code name}. */
-  public IdempotencyRecord toOutcome(String name) {
+  /** Encodes this position as the idempotency record of the mirror {@code name}. */
+  public IdempotencyRecord toRecord(String name) {
     ByteBuffer content =
         ByteBuffer.allocate(HEAD_BYTES + Long.BYTES * origins.size())
             .putLong(storeId.bits())
@@ -58,18 +60,18 @@ public record MirrorPosition(
             .putLong(timeMs)
             .put((byte) (whole ? 1 : 0));
     origins.forEach(origin -> content.putLong(origin.bits()));
-    return IdempotencyRecord.of(idOf(name), FOR_EVER, content.array());
+    return IdempotencyRecord.of(idOf(name), FOREVER, content.array());
   }
 
   /** Returns the record that clears the position of the mirror {@code name}. */
-  public static IdempotencyRecord none(String name) {
-    return IdempotencyRecord.of(idOf(name), FOR_EVER, CLEARED);
+  public static IdempotencyRecord cleared(String name) {
+    return IdempotencyRecord.of(idOf(name), FOREVER, CLEARED);
   }
 
-  /** Decodes the position in an outcome, or returns null if it holds none. */
-  public static @Nullable MirrorPosition of(IdempotencyRecord outcome) {
-    ByteBuffer content = ByteBuffer.wrap(outcome.content());
-    if (outcome.id().high() != ID_PREFIX || content.remaining() < HEAD_BYTES) {
+  /** Decodes the position in an idempotency record, or returns null if it holds none. */
+  public static @Nullable MirrorPosition of(IdempotencyRecord record) {
+    ByteBuffer content = ByteBuffer.wrap(record.content());
+    if (record.id().high() != ID_PREFIX || content.remaining() < HEAD_BYTES) {
       return null;
     }
     StoreId storeId = StoreId.of(content.getLong());

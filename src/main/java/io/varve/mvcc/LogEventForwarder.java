@@ -62,7 +62,7 @@ final class LogEventForwarder implements LogListener {
   }
 
   @Override
-  public void roomMade() {
+  public void capacityAvailable() {
     CommitPipeline waiting = commits;
     if (waiting != null) {
       waiting.signalCapacity();

@@ -120,7 +120,7 @@ final class LogReplay {
               held.add(registry.resume(change.hold().revision().value()));
             }
           };
-      forEachUnflushed(LogCursor::nextStateChange, keep, keep);
+      forEachUnflushed(LogCursor::nextMetadataChange, keep, keep);
       heldAhead = held;
     }
   }

@@ -20,7 +20,7 @@ public record StoreSession(
     MvccStore store,
     StoreTransactionManager transactions,
     TransactionRegistry registry,
-    IdempotentRequests outcomes,
+    IdempotentRequests idempotentRequests,
     PageSnapshots leases,
     ChangeFeed feed,
     byte[] newSecret) {

@@ -31,7 +31,7 @@ record CommitRequest(
     @Nullable String owner,
     @Nullable Runnable precondition,
     PhaseTimes phases,
-    Reservations.@Nullable Reservation reservation) {
+    KeyReservations.@Nullable Reservation reservation) {
   /** Returns the commit of a transaction that changes at least one key. */
   static CommitRequest ofTransaction(
       WriteSet writes,
@@ -40,7 +40,7 @@ record CommitRequest(
       TransactionBuffer buffer,
       Snapshot snapshot,
       PhaseTimes phases,
-      Reservations.@Nullable Reservation reservation) {
+      KeyReservations.@Nullable Reservation reservation) {
     return new CommitRequest(
         writes,
         records,

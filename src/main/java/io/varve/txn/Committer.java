@@ -15,7 +15,7 @@ import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.Expiry;
-import io.varve.txn.Reservations.Reservation;
+import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.HotKeys;
 import io.varve.txn.event.CommitPhase;
@@ -39,10 +39,10 @@ final class Committer implements AutoCloseable {
    *             large commit (see LargeCommitLimiter)
    *   prepare   check against everything ordered so far, and prepare the writes; no lock
    *   order     CommitPipeline: lock; check against what came since; order; hand to the log; unlock
-   *             if its keys are reserved: unlock, wait, and lock again (see Reservations)
+   *             if its keys are reserved: unlock, wait, and lock again (see KeyReservations)
    *   wait      until it is visible, when the caller asks for it
    */
-  private static final long NOTE_SYNCED_MS = 1000;
+  private static final long RECORD_SYNCED_INTERVAL_MS = 1000;
 
   private final MvccStore store;
   private final CommitPipeline commits;
@@ -53,12 +53,12 @@ final class Committer implements AutoCloseable {
   private final TransactionListener listener;
   private final LargeCommitLimiter large;
   private final RangeOwners owners;
-  private final ReadClock readClock;
-  private final Reservations reservations;
-  private final HotKeys frequentConflicts;
+  private final ReadTimeClock readClock;
+  private final KeyReservations reservations;
+  private final HotKeys hotKeys;
   private final HighestKeyCache highestKeys = new HighestKeyCache();
   private final ScheduledExecutorService timer = timer("varve-log-sync");
-  private final ScheduledExecutorService watch = timer("varve-commit-watch");
+  private final ScheduledExecutorService commitMonitor = timer("varve-commit-watch");
 
   /** The error for commits that arrive after closing has begun; null before. */
   private volatile @Nullable Supplier<StoreException> refusal;
@@ -78,21 +78,21 @@ final class Committer implements AutoCloseable {
     this.listener = new FailSafeListener(listener);
     this.large = new LargeCommitLimiter(settings.stallTimeout());
     this.owners = new RangeOwners(store, admission);
-    this.readClock = new ReadClock(store.clock(), settings.commitTimeout());
-    this.reservations = new Reservations(readClock, settings.stallTimeout());
-    this.frequentConflicts = new HotKeys(nanoTime);
+    this.readClock = new ReadTimeClock(store.clock(), settings.commitTimeout());
+    this.reservations = new KeyReservations(readClock, settings.stallTimeout());
+    this.hotKeys = new HotKeys(nanoTime);
   }
 
-  Reservations reservations() {
+  KeyReservations reservations() {
     return reservations;
   }
 
-  ReadClock readClock() {
+  ReadTimeClock readClock() {
     return readClock;
   }
 
-  HotKeys frequentConflicts() {
-    return frequentConflicts;
+  HotKeys hotKeys() {
+    return hotKeys;
   }
 
   private static ScheduledExecutorService timer(String name) {
@@ -104,12 +104,13 @@ final class Committer implements AutoCloseable {
     if (store.durability() == Durability.SYNC_ON_INTERVAL) {
       every(settings.syncInterval().toMillis(), store::syncLog);
     }
-    every(NOTE_SYNCED_MS, store::recordSyncedRevision);
+    every(RECORD_SYNCED_INTERVAL_MS, store::recordSyncedRevision);
     // On a timer of its own: the sync may hang for as long as the disk does.
     long roundNanos =
         Math.max(1, settings.commitTimeout().toNanos() / CommitPipeline.ROUNDS_TO_WAIT);
     var _ =
-        watch.scheduleAtFixedRate(commits::endRound, roundNanos, roundNanos, TimeUnit.NANOSECONDS);
+        commitMonitor.scheduleAtFixedRate(
+            commits::endRound, roundNanos, roundNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Runs {@code work} periodically until it throws; the store refuses writes from then on. */
@@ -178,7 +179,7 @@ final class Committer implements AutoCloseable {
     private @Nullable GeneratedKeys generated;
 
     /** Set under the commit lock if the commit depends on a key that expires. */
-    private volatile ReadClock.@Nullable Limit readTimeLimit;
+    private volatile ReadTimeClock.@Nullable Limit readTimeLimit;
 
     /** Null unless it is ordered. */
     private @Nullable CommitTicket ticket;
@@ -327,7 +328,7 @@ final class Committer implements AutoCloseable {
     }
 
     private void leave() {
-      ReadClock.Limit limit = readTimeLimit;
+      ReadTimeClock.Limit limit = readTimeLimit;
       if (limit != null) {
         readClock.release(limit);
       }
@@ -438,7 +439,7 @@ final class Committer implements AutoCloseable {
     try {
       commits.awaitSettled();
     } finally {
-      watch.close();
+      commitMonitor.close();
       timer.close();
     }
   }

@@ -34,8 +34,9 @@ public final class GeneratedKeys {
    * The highest key of each prefix is looked up in the snapshot, and then in the commits that came
    * since, the last of them under the commit lock. So producers need not conflict with each other.
    *
-   * The outcomes of a commit are encoded before its keys are known. Where the keys cannot be told
-   * from an outcome and the revision, they are kept in one more outcome, named after the revision:
+   * The idempotency records of a commit are encoded before its keys are known. Where the keys cannot
+   * be told from such a record and the revision, they are stored in one more, named after the
+   * revision:
    *
    *   | for each key: length, 4 bytes | key |
    */
@@ -44,7 +45,7 @@ public final class GeneratedKeys {
   private static final ScanOptions LAST_PAGE = new ScanOptions(1000, Long.MAX_VALUE, true, true);
 
   private final List<Key> pending;
-  private final boolean isAlwaysKept;
+  private final boolean isAlwaysStored;
   private final HighestKeyCache cache;
 
   /** The prefixes whose lookup was slow. */
@@ -59,17 +60,17 @@ public final class GeneratedKeys {
    * Looks up the highest keys.
    *
    * @param changes the writes of the commit, which end with those of the {@code pending} keys
-   * @param isAlwaysKept whether the outcomes of the commit do not name the prefixes
+   * @param isAlwaysStored whether the idempotency records of the commit do not name the prefixes
    */
   GeneratedKeys(
       List<Key> pending,
       WriteSet changes,
       Snapshot snapshot,
       HighestKeyCache cache,
-      boolean isAlwaysKept) {
+      boolean isAlwaysStored) {
     this.cache = cache;
     this.pending = pending;
-    this.isAlwaysKept = isAlwaysKept;
+    this.isAlwaysStored = isAlwaysStored;
     pending.forEach(key -> highest.computeIfAbsent(prefix(key), of -> lookUp(of, snapshot)));
     note(changes.writes().subList(0, changes.writes().size() - pending.size()));
   }
@@ -86,7 +87,7 @@ public final class GeneratedKeys {
   /**
    * Deleted keys count too: a consumer may have stopped at one.
    *
-   * @param onOtherKeys called if keys of another form have to be stepped over
+   * @param onOtherKeys called if keys of another form have to be skipped
    */
   private static Key highestIn(Snapshot snapshot, Key prefix, Runnable onOtherKeys) {
     Key floor = floor(snapshot, prefix);
@@ -150,12 +151,12 @@ public final class GeneratedKeys {
     List<Write> writes = new ArrayList<>(prepared.writes());
     int first = writes.size() - pending.size();
     List<Key> keys = new ArrayList<>(pending.size());
-    boolean isKept = isAlwaysKept;
+    boolean isStored = isAlwaysStored;
     for (Key placeholder : pending) {
       Key usual = RevisionKey.at(placeholder, revision);
       Key last = Objects.requireNonNull(highest.get(prefix(usual)));
       Key key = usual.compareTo(last) > 0 ? usual : RevisionKey.after(last);
-      isKept |= !key.equals(usual);
+      isStored |= !key.equals(usual);
       highest.put(prefix(key), key);
       int at = first + keys.size();
       writes.set(at, new Write(key, writes.get(at).value()));
@@ -163,13 +164,13 @@ public final class GeneratedKeys {
     }
     generated = List.copyOf(keys);
     toCache.forEach(prefix -> cache.put(prefix, Objects.requireNonNull(highest.get(prefix))));
-    List<IdempotencyRecord> outcomes = new ArrayList<>(prepared.idempotencyRecords());
-    if (isKept && !outcomes.isEmpty()) {
-      long keepMs = outcomes.stream().mapToLong(IdempotencyRecord::keepMs).max().orElseThrow();
-      outcomes.add(new IdempotencyRecord(idOf(revision), keepMs, encode(generated)));
+    List<IdempotencyRecord> records = new ArrayList<>(prepared.idempotencyRecords());
+    if (isStored && !records.isEmpty()) {
+      long keepMs = records.stream().mapToLong(IdempotencyRecord::keepMs).max().orElseThrow();
+      records.add(new IdempotencyRecord(idOf(revision), keepMs, encode(generated)));
     }
     WriteSet changes = new WriteSet(prepared.deletedRanges(), writes, Set.of());
-    return new PreparedWrites(changes, List.copyOf(outcomes), null);
+    return new PreparedWrites(changes, List.copyOf(records), null);
   }
 
   /** The keys, in the order of their puts; empty until {@link #complete}. */
@@ -189,12 +190,13 @@ public final class GeneratedKeys {
   }
 
   /**
-   * Returns the keys that are kept with the outcomes of a commit. Empty if it generated none, or if
-   * it was a single request and all of them end with its revision. Thread-safe.
+   * Returns the keys that are stored with the idempotency records of a commit. Empty if it
+   * generated none, or if it was a single request and all of them end with its revision.
+   * Thread-safe.
    */
-  public static List<Key> keptAt(MvccStore store, long revision) {
-    CommittedIdempotencyRecord kept = store.idempotency().find(idOf(revision));
-    ByteBuffer content = ByteBuffer.wrap(kept == null ? new byte[0] : kept.record().content());
+  public static List<Key> storedAt(MvccStore store, long revision) {
+    CommittedIdempotencyRecord stored = store.idempotency().find(idOf(revision));
+    ByteBuffer content = ByteBuffer.wrap(stored == null ? new byte[0] : stored.record().content());
     List<Key> keys = new ArrayList<>();
     while (content.hasRemaining()) {
       byte[] key = new byte[content.getInt()];

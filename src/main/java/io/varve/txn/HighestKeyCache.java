@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the highest generated key of prefixes where a lookup has to step over other keys, such
- * as {@code log/2026-01-01}. Changed under the commit lock, read without it.
+ * Remembers the highest generated key of prefixes where a lookup has to skip other keys, such as
+ * {@code log/2026-01-01}. Changed under the commit lock, read without it.
  */
 final class HighestKeyCache {
   private static final int MAX_PREFIXES = 256;

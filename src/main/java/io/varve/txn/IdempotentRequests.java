@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes requests idempotent: each runs once, however often it is sent. Thread-safe.
  *
- * <p>Of several requests with one name, one at a time holds the claim. It either finds the outcome
- * of an earlier one, or runs and keeps its own outcome with the commit.
+ * <p>Of several requests with one name, one at a time holds the claim. It either finds the
+ * idempotency record of an earlier one, or runs and stores its own idempotency record with the
+ * commit.
  */
 public final class IdempotentRequests {
   /** The retry delay for a duplicate of a running request. */
@@ -26,7 +27,7 @@ public final class IdempotentRequests {
   private final Set<IdempotencyId> running = ConcurrentHashMap.newKeySet();
 
   /**
-   * Uses the outcomes of {@code store}.
+   * Uses the idempotency records of {@code store}.
    *
    * @param commitTimeout how long to wait for the commit of an earlier request
    */
@@ -37,8 +38,8 @@ public final class IdempotentRequests {
 
   /**
    * Claims a name. The claim must be closed. Throws {@code IDEMPOTENCY_IN_PROGRESS} while another
-   * request with that name runs. Throws {@code STORE_UNAVAILABLE} if no more outcomes can be kept,
-   * or if the outcome of an earlier request is unknown.
+   * request with that name runs. Throws {@code STORE_UNAVAILABLE} if no more idempotency records
+   * can be stored, or if the outcome of an earlier request is unknown.
    */
   public Claim claim(IdempotencyId id) {
     if (!running.add(id)) {
@@ -63,12 +64,12 @@ public final class IdempotentRequests {
   }
 
   /**
-   * Waits until {@code outcome} may be reported: it is found once its commit is ordered, which may
-   * not be visible yet. Throws with {@code outcome: unknown}.
+   * Waits until {@code stored} may be reported: it is found once its commit is ordered, which may
+   * not be visible yet. Throws with {@code stored: unknown}.
    */
   public static void awaitVisible(
-      MvccStore store, CommittedIdempotencyRecord outcome, Duration limit) {
-    Revision commit = new Revision(outcome.revision());
+      MvccStore store, CommittedIdempotencyRecord stored, Duration limit) {
+    Revision commit = new Revision(stored.revision());
     if (!Committer.interruptibly(() -> store.awaitVisible(commit, limit))) {
       throw TransactionErrors.unknownOutcome(null);
     }
@@ -77,17 +78,17 @@ public final class IdempotentRequests {
   /** The right to run a request, unless it has run already. */
   public final class Claim implements AutoCloseable {
     private final IdempotencyId id;
-    private final @Nullable CommittedIdempotencyRecord kept;
+    private final @Nullable CommittedIdempotencyRecord stored;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private Claim(IdempotencyId id, @Nullable CommittedIdempotencyRecord kept) {
+    private Claim(IdempotencyId id, @Nullable CommittedIdempotencyRecord stored) {
       this.id = id;
-      this.kept = kept;
+      this.stored = stored;
     }
 
-    /** The outcome of an earlier request with this name, or null if there was none. */
-    public @Nullable CommittedIdempotencyRecord kept() {
-      return kept;
+    /** The idempotency record of an earlier request with this name, or null if there was none. */
+    public @Nullable CommittedIdempotencyRecord stored() {
+      return stored;
     }
 
     /**

@@ -16,11 +16,11 @@ final class LargeCommitLimiter {
   static final long MIN_BYTES = 1 << 20;
 
   private final Semaphore turn = new Semaphore(1, true);
-  private final Duration patience;
+  private final Duration timeout;
 
-  /** Commits wait for their turn for at most {@code patience}. */
-  LargeCommitLimiter(Duration patience) {
-    this.patience = patience;
+  /** Commits wait for their turn for at most {@code timeout}. */
+  LargeCommitLimiter(Duration timeout) {
+    this.timeout = timeout;
   }
 
   /** Whether commits of {@code writes} take turns. */
@@ -33,8 +33,8 @@ final class LargeCommitLimiter {
    * timeout.
    */
   void enter() throws InterruptedException {
-    if (!turn.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw LimitErrors.largeWriteStall(patience.toMillis());
+    if (!turn.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw LimitErrors.largeWriteStall(timeout.toMillis());
     }
   }
 

@@ -13,7 +13,7 @@ import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.txn.Reservations.Reservation;
+import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.conflict.Conflict;
@@ -44,14 +44,14 @@ import org.jspecify.annotations.Nullable;
 public final class StoreTransactionManager implements MvccTransactionManager, AutoCloseable {
   private static final long FIRST_PAUSE_NANOS = 50_000;
 
-  /** Attempts after which a closure reserves its keys; see {@link Reservations}. */
+  /** Attempts after which a closure reserves its keys; see {@link KeyReservations}. */
   private static final int ATTEMPTS_WITHOUT_PRIORITY = 3;
 
   private final MvccStore store;
   private final TransactionSettings settings;
   private final LongSupplier nanoTime;
   private final Committer committer;
-  private final Mirrors mirrors;
+  private final MirroredRangeManager mirrors;
 
   /** Transactions of running closures, which end with them. */
   private final AtomicInteger running = new AtomicInteger();
@@ -72,7 +72,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     this.settings = settings;
     this.nanoTime = nanoTime;
     this.committer = new Committer(store, settings, admission, nanoTime, listener);
-    this.mirrors = new Mirrors(store, committer, settings.limits());
+    this.mirrors = new MirroredRangeManager(store, committer, settings.limits());
   }
 
   /** Starts transactions over {@code store}, which is closed with the manager. */
@@ -134,7 +134,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
 
   private Snapshot snapshot(ReadPoint point) {
     return switch (point) {
-      case ReadPoint.Latest _ -> committer.readClock().present(store::snapshot);
+      case ReadPoint.Latest _ -> committer.readClock().snapshotNow(store::snapshot);
       case ReadPoint.Stored _ -> store.snapshot();
       case ReadPoint.AtRevision at -> store.snapshotAt(at.revision()).asOf(at.readTimeMs());
       case ReadPoint.AtTime at -> store.snapshotAt(at.time()).asOf(at.time().toEpochMilli());
@@ -159,17 +159,17 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /**
-   * Runs {@code work} like {@link #execute(TransactionOptions, Function)} and keeps outcomes with
-   * the commit, so that a repeated request gets the same answer. {@code outcomes} makes them from
-   * the result before the commit: if something was written, the revision in it is still the one
-   * that was read. If {@code outcomes} throws, nothing is committed.
+   * Runs {@code work} like {@link #execute(TransactionOptions, Function)} and stores idempotency
+   * records with the commit, so that a repeated request gets the same response. {@code records}
+   * makes them from the result before the commit: if something was written, the revision in it is
+   * still the one that was read. If {@code records} throws, nothing is committed.
    */
   public <T> Executed<T> execute(
       TransactionOptions options,
       Function<WriteView, T> work,
-      Function<Executed<T>, List<IdempotencyRecord>> outcomes) {
+      Function<Executed<T>, List<IdempotencyRecord>> records) {
     return execute(
-        options, () -> committer.readClock().present(store::snapshotOfOrdered), work, outcomes);
+        options, () -> committer.readClock().snapshotNow(store::snapshotOfOrdered), work, records);
   }
 
   /**
@@ -180,7 +180,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       TransactionOptions options,
       Supplier<Snapshot> ordered,
       Function<? super Transaction, T> work,
-      Function<Executed<T>, List<IdempotencyRecord>> outcomes) {
+      Function<Executed<T>, List<IdempotencyRecord>> records) {
     Reservation reservation = null;
     try {
       for (int attempt = 1; ; attempt++) {
@@ -189,7 +189,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
           T result = apply(() -> work.apply(transaction), transaction);
           boolean writes = transaction.hasWrites();
           Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
-          switch (transaction.commit(apply(() -> outcomes.apply(ahead), transaction))) {
+          switch (transaction.commit(apply(() -> records.apply(ahead), transaction))) {
             case CommitResult.Committed committed -> {
               release(reservation);
               return executed(ahead, committed);
@@ -256,7 +256,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   void awaitVisible(Revision revision) {
     if (!Committer.interruptibly(() -> store.awaitVisible(revision, settings.commitTimeout()))) {
       throw StoreErrors.unavailable(
-          "The data that was read is not confirmed yet. Try again later.");
+          "The commits that this request read are not confirmed by the log yet. Try again later.");
     }
   }
 
@@ -351,8 +351,8 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /** The keys that most transactions conflict on. */
-  public HotKeys frequentConflicts() {
-    return committer.frequentConflicts();
+  public HotKeys hotKeys() {
+    return committer.hotKeys();
   }
 
   public int activeTransactions() {
@@ -382,7 +382,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
   }
 
   /** The ranges that are mirrored from another store. */
-  public Mirrors mirrors() {
+  public MirroredRangeManager mirrors() {
     return mirrors;
   }
 

@@ -18,7 +18,7 @@ import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.txn.Reservations.Reservation;
+import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.event.PhaseTimes;
 import io.varve.txn.event.TransactionEnd;
@@ -274,15 +274,15 @@ public final class Transaction implements WriteView, AutoCloseable {
     return commit(List.of());
   }
 
-  /** Commits the transaction, and keeps the outcomes if and only if that succeeds. */
-  public CommitResult commit(List<IdempotencyRecord> outcomes) {
+  /** Commits the transaction, and stores the idempotency records if and only if that succeeds. */
+  public CommitResult commit(List<IdempotencyRecord> records) {
     requireActive();
     if (!state.compareAndSet(TransactionState.ACTIVE, TransactionState.COMMITTING)) {
       throw refused();
     }
     TransactionState end = TransactionState.ROLLED_BACK;
     try {
-      CommitResult result = commitOrKeep(outcomes);
+      CommitResult result = commitWritesOrRecords(records);
       end =
           switch (result) {
             case CommitResult.Committed _ -> TransactionState.COMMITTED;
@@ -306,7 +306,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     }
   }
 
-  private CommitResult commitOrKeep(List<IdempotencyRecord> outcomes) {
+  private CommitResult commitWritesOrRecords(List<IdempotencyRecord> records) {
     WriteSet writes = effectiveWrites();
     long read = snapshot.revision().value();
     if (!writes.isEmpty()) {
@@ -317,7 +317,7 @@ public final class Transaction implements WriteView, AutoCloseable {
       return committer
           .commit(
               CommitRequest.ofTransaction(
-                  writes, outcomes, options, buffer, snapshot, phases, reservation))
+                  writes, records, options, buffer, snapshot, phases, reservation))
           .await();
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
@@ -326,9 +326,9 @@ public final class Transaction implements WriteView, AutoCloseable {
         return new CommitResult.Conflicted(found);
       }
     }
-    if (!outcomes.isEmpty()) {
+    if (!records.isEmpty()) {
       // In a commit of their own. After it, all that was read is visible: it was ordered earlier.
-      var request = CommitRequest.blind(WriteSet.NONE, outcomes, options.id(), options.label());
+      var request = CommitRequest.blind(WriteSet.NONE, records, options.id(), options.label());
       var _ = committer.commit(request).await();
     }
     return new CommitResult.Committed(snapshot.revision(), false);
@@ -469,7 +469,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     snapshot.close();
     onEnd.accept(this);
     if (!conflicts.isEmpty()) {
-      committer.frequentConflicts().note(conflicts);
+      committer.hotKeys().note(conflicts);
     }
     committer
         .listener()

@@ -309,7 +309,8 @@ final class TransactionBuffer {
   /** Begins a step, whose writes {@link #undo()} can undo. Steps do not nest. */
   void begin() {
     if (stepStart != NO_STEP) {
-      throw new IllegalStateException("A step is under way.");
+      throw new IllegalStateException(
+          "Cannot begin an atomic step: the previous one has not ended.");
     }
     stepStart = journal().size();
   }
@@ -325,7 +326,7 @@ final class TransactionBuffer {
 
   void undo() {
     if (stepStart == NO_STEP) {
-      throw new IllegalStateException("No step is under way.");
+      throw new IllegalStateException("There is no atomic step to undo; call begin first.");
     }
     undoTo(stepStart);
   }

@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param maxAttempts how often {@code execute} runs a closure that conflicts, at most
  * @param syncInterval how often the log is synced if commits do not sync it
- * @param stallTimeout how long a commit waits for room in a memtable, and for transactions with
+ * @param stallTimeout how long a commit waits for capacity in a memtable, and for transactions with
  *     priority
  * @param commitTimeout how long a commit waits for its log record before its outcome is unknown
  * @param batch how the chunks of a bulk load are sized

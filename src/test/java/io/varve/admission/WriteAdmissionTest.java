@@ -84,7 +84,7 @@ final class WriteAdmissionTest {
     writer.finish();
   }
 
-  private void keepOutcome() {
+  private void keepIdempotencyRecord() {
     manager.execute(
         TransactionOptions.DEFAULTS,
         _ -> true,
@@ -117,7 +117,7 @@ final class WriteAdmissionTest {
     write(view -> view.deleteRange(KeyRange.single(KEY)));
     write(view -> view.delete(KEY));
     bulk(lines -> lines.delete(KEY));
-    keepOutcome();
+    keepIdempotencyRecord();
     manager.requireWritable();
     assertThat(manager.<Boolean>read(ReadPoint.LATEST, view -> view.get(KEY) == null)).isTrue();
   }
@@ -129,7 +129,7 @@ final class WriteAdmissionTest {
     refuses(() -> write(view -> view.put(KEY, VALUE)));
     refuses(() -> write(view -> view.delete(KEY)));
     refuses(() -> bulk(lines -> lines.delete(KEY)));
-    refuses(this::keepOutcome);
+    refuses(this::keepIdempotencyRecord);
     refuses(manager::requireWritable);
     write(view -> view.get(KEY)); // a transaction that only reads is none of its business
     assertThat(manager.history(KEY, 10)).hasSize(1);

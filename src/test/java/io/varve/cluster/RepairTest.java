@@ -28,7 +28,7 @@ import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.txn.KeyExpiry;
+import io.varve.txn.ExpiredKeyDeleter;
 import io.varve.txn.WriteView;
 import io.varve.txn.options.TransactionOptions;
 import java.io.ByteArrayOutputStream;
@@ -109,7 +109,7 @@ final class RepairTest {
           });
       if (round % 3 == 0) {
         var leader = cluster.leader().sessions();
-        var _ = new KeyExpiry(leader.store(), leader.transactions()).expireOverdue();
+        var _ = new ExpiredKeyDeleter(leader.store(), leader.transactions()).expireOverdue();
       }
       MvccStore store = cluster.nodes().get(random.nextInt(3)).sessions().store();
       var _ = store.flush();

@@ -24,8 +24,8 @@ import io.varve.session.StoreManager;
 import io.varve.session.TestSessions;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.KeyExpiry;
-import io.varve.txn.Mirrors;
+import io.varve.txn.ExpiredKeyDeleter;
+import io.varve.txn.MirroredRangeManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.options.TransactionOptions;
 import java.io.IOException;
@@ -326,7 +326,8 @@ final class ReplicationTest {
   }
 
   private static int expire(TestCluster.Node node) {
-    return new KeyExpiry(node.sessions().store(), node.sessions().transactions()).expireOverdue();
+    return new ExpiredKeyDeleter(node.sessions().store(), node.sessions().transactions())
+        .expireOverdue();
   }
 
   /** Neither the leader's configuration nor that of another store bounds a mirrored commit. */
@@ -335,7 +336,7 @@ final class ReplicationTest {
     try (TestCluster cluster = TestCluster.start(directory, 1)) {
       TestCluster.Node only = cluster.leader();
       long term = only.member().status().term();
-      Mirrors mirrors = only.sessions().transactions().mirrors();
+      MirroredRangeManager mirrors = only.sessions().transactions().mirrors();
       mirrors.attach(new MirroredRange("copy", Key.of("copy/"), Key.of("copy/")), false);
       List<Write> large =
           IntStream.range(0, 5)
@@ -344,7 +345,7 @@ final class ReplicationTest {
       MirrorPosition at = new MirrorPosition(StoreId.of(7), 1, 0, true, List.of());
       StoreFailure.expect(
           ErrorCode.TRANSACTION_TOO_LARGE,
-          () -> mirrors.begin("copy", null, at, WriteSet.of(large), null));
+          () -> mirrors.commit("copy", null, at, WriteSet.of(large), null));
       put(only, "a", "1");
       assertThat(only.member().status().term()).isEqualTo(term);
     }

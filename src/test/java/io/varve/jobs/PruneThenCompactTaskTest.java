@@ -14,7 +14,7 @@ import io.varve.mvcc.StoreCommits;
 import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
-import io.varve.txn.KeyExpiry;
+import io.varve.txn.ExpiredKeyDeleter;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.TransactionSettings;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ final class PruneThenCompactTaskTest {
             Runnable::run);
     for (int i = 0; i < minutes; i++) {
       now = now.plusSeconds(60);
-      var _ = new KeyExpiry(store, transactions).expireOverdue();
+      var _ = new ExpiredKeyDeleter(store, transactions).expireOverdue();
       flush.runIfDue();
       reclaimer.run();
     }

@@ -161,7 +161,7 @@ final class SpaceReclaimerTest {
   }
 
   @Test
-  void compacts_onceManyOutcomesHaveExpired() {
+  void compacts_onceManyIdempotencyRecordsHaveExpired() {
     var outcome =
         IdempotencyRecord.of(IdempotencyId.of("a", "b"), Duration.ofMillis(1), new byte[5_000]);
     StoreCommits.keep(store, outcome);

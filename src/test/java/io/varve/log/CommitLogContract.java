@@ -72,7 +72,7 @@ public abstract class CommitLogContract {
     assertThatIllegalStateException()
         .isThrownBy(
             () -> {
-              TestLog.Outcome outcome = TestLog.append(log, TestLog.commits(5, 6));
+              TestLog.RecordingCallback outcome = TestLog.append(log, TestLog.commits(5, 6));
               if (outcome.hasFailed()) {
                 throw new IllegalStateException(); // a log may say so by its callback
               }
@@ -117,10 +117,10 @@ public abstract class CommitLogContract {
     assertThat(log.get(1)).isEqualTo(records.getFirst());
     assertThat(log.get(3)).as("no commit").isNull();
     try (LogCursor cursor = log.readAfter(0)) {
-      assertThat(cursor.nextStateChange()).isEqualTo(records.get(1));
+      assertThat(cursor.nextMetadataChange()).isEqualTo(records.get(1));
       assertThat(cursor.next()).isEqualTo(records.get(2));
-      assertThat(cursor.nextStateChange()).isEqualTo(records.get(3));
-      assertThat(cursor.nextStateChange()).isNull();
+      assertThat(cursor.nextMetadataChange()).isEqualTo(records.get(3));
+      assertThat(cursor.nextMetadataChange()).isNull();
     }
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A log in a list, with power failure. */
 @NullMarked
 public final class InMemoryCommitLog implements CommitLog {
-  private final boolean syncsGroups;
+  private final boolean syncsBatches;
   private final List<LogRecord> records = new ArrayList<>();
   private long base;
   private long durable;
@@ -20,10 +20,10 @@ public final class InMemoryCommitLog implements CommitLog {
 
   private @Nullable Exception failure;
 
-  public InMemoryCommitLog(long base, boolean syncsGroups) {
+  public InMemoryCommitLog(long base, boolean syncsBatches) {
     this.base = base;
     this.durable = base;
-    this.syncsGroups = syncsGroups;
+    this.syncsBatches = syncsBatches;
   }
 
   /** What is not durable is gone. */
@@ -49,16 +49,16 @@ public final class InMemoryCommitLog implements CommitLog {
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, AppendCallback done) {
+  public void append(List<? extends LogRecord> batch, AppendCallback done) {
     Exception cause;
     synchronized (this) {
       cause = failure;
       if (cause == null) {
         long last = bounds().last();
-        long previous = group.getFirst().previous();
+        long previous = batch.getFirst().previous();
         Invariant.check(previous == last, "the record must follow the last one", last, previous);
-        records.addAll(group);
-        durable = syncsGroups ? bounds().last() : durable;
+        records.addAll(batch);
+        durable = syncsBatches ? bounds().last() : durable;
       }
     }
     if (cause == null) {
@@ -145,7 +145,7 @@ public final class InMemoryCommitLog implements CommitLog {
   }
 
   @Override
-  public boolean hasRoom(long bytes) {
+  public boolean hasCapacity(long bytes) {
     return true;
   }
 

@@ -23,12 +23,12 @@ public final class TestLog {
   private TestLog() {}
 
   /** Runs everything in the thread of the caller. */
-  public static LogSettings settings(boolean syncsGroups, long seed) {
+  public static LogSettings settings(boolean syncsBatches, long seed) {
     Random random = new Random(seed);
     return new LogSettings(
         IDENTITY,
         SEGMENT_BYTES,
-        syncsGroups,
+        syncsBatches,
         () -> Instant.ofEpochMilli(1_000_000),
         random::nextLong,
         Runnable::run,
@@ -66,8 +66,8 @@ public final class TestLog {
     return records;
   }
 
-  /** Remembers what became of a group. */
-  public static final class Outcome implements AppendCallback {
+  /** Remembers what became of a batch. */
+  public static final class RecordingCallback implements AppendCallback {
     private final CompletableFuture<Long> durable = new CompletableFuture<>();
     private final AtomicInteger calls = new AtomicInteger();
 
@@ -102,9 +102,9 @@ public final class TestLog {
   }
 
   /** Appends and waits until the log has called back. */
-  public static Outcome append(CommitLog log, List<? extends LogRecord> group) {
-    Outcome outcome = new Outcome();
-    log.append(group, outcome);
+  public static RecordingCallback append(CommitLog log, List<? extends LogRecord> batch) {
+    RecordingCallback outcome = new RecordingCallback();
+    log.append(batch, outcome);
     outcome.await();
     return outcome;
   }

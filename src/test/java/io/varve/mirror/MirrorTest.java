@@ -103,7 +103,7 @@ final class MirrorTest {
           .extracting(Entry::value)
           .isEqualTo(Value.wrap(new byte[0], "application/octet-stream").expiringAt(1_000));
 
-      mirror.copyAnew();
+      mirror.resync();
       send(accept(OTHER), EMPTY_SNAPSHOT);
       await().atMost(PATIENCE).until(() -> entry(sessions) == null);
     } finally {
@@ -122,7 +122,7 @@ final class MirrorTest {
       send(first, "{\"snapshotEnd\":7,\"entries\":1}");
       await().atMost(PATIENCE).until(() -> entry(sessions) != null);
 
-      mirror.copyAnew();
+      mirror.resync();
       refuse(403, "FORBIDDEN");
       send(accept(OTHER), EMPTY_SNAPSHOT);
       await().atMost(PATIENCE).until(() -> mirror.state() == MirrorState.BLOCKED);

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a store must do with outcomes over every {@link StorageService}. */
+/** What a store must do with idempotency records over every {@link StorageService}. */
 @NullMarked
 @Timeout(120)
 abstract class IdempotencyTableContract extends CrashFixture {
@@ -566,7 +566,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
   // Opening.
 
-  /** A flush wrote its outcomes and no more; then the log it had synced went missing. */
+  /** A flush wrote its idempotency records and no more; then the log it had synced went missing. */
   @Test
   void open_commitsThatWereLostHadNoIdempotencyRecords() {
     open(settings(Durability.SYNC_ON_COMMIT));
@@ -665,12 +665,12 @@ abstract class IdempotencyTableContract extends CrashFixture {
     return store().idempotency();
   }
 
-  private void commit(List<IdempotencyRecord> outcomes, Write... writes) {
-    StoreCommits.visible(order(outcomes, writes));
+  private void commit(List<IdempotencyRecord> records, Write... writes) {
+    StoreCommits.visible(order(records, writes));
   }
 
-  private CommitTicket order(List<IdempotencyRecord> outcomes, Write... writes) {
-    return StoreCommits.order(store(), null, null, outcomes, writes);
+  private CommitTicket order(List<IdempotencyRecord> records, Write... writes) {
+    return StoreCommits.order(store(), null, null, records, writes);
   }
 
   private static IdempotencyId id(String name) {

@@ -161,7 +161,7 @@ final class SideTablesTest extends CrashFixture {
     IdempotencyId id = MirrorPosition.idOf("mirror");
     for (int i = 0; i < 3; i++) {
       clock.advance(Duration.ofSeconds(1));
-      StoreCommits.keep(store(), IdempotencyRecord.of(id, MirrorPosition.FOR_EVER, new byte[i]));
+      StoreCommits.keep(store(), IdempotencyRecord.of(id, MirrorPosition.FOREVER, new byte[i]));
       store().flush();
     }
 

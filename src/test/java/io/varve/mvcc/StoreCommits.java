@@ -37,8 +37,8 @@ public final class StoreCommits {
   }
 
   /** Commits an outcome without writes, and waits until readers see it; its revision. */
-  public static long keep(MvccStore store, IdempotencyRecord outcome) {
-    return visible(order(store, null, null, List.of(outcome)));
+  public static long keep(MvccStore store, IdempotencyRecord record) {
+    return visible(order(store, null, null, List.of(record)));
   }
 
   /** Gives a commit its place in the order, and does not wait until readers see it. */
@@ -50,16 +50,16 @@ public final class StoreCommits {
       MvccStore store,
       @Nullable String id,
       @Nullable String label,
-      List<IdempotencyRecord> outcomes,
+      List<IdempotencyRecord> records,
       Write... writes) {
-    return order(store, id, label, outcomes, WriteSet.of(List.of(writes)));
+    return order(store, id, label, records, WriteSet.of(List.of(writes)));
   }
 
   private static CommitTicket order(
       MvccStore store,
       @Nullable String id,
       @Nullable String label,
-      List<IdempotencyRecord> outcomes,
+      List<IdempotencyRecord> records,
       WriteSet changes) {
     CommitTicket ticket;
     try {
@@ -69,7 +69,7 @@ public final class StoreCommits {
               .commit(
                   id,
                   label,
-                  store.commits().prepare(changes, outcomes),
+                  store.commits().prepare(changes, records),
                   CommitCallbacks.BLIND,
                   TIMEOUT);
     } catch (InterruptedException e) {

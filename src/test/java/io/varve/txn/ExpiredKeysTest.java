@@ -73,7 +73,7 @@ final class ExpiredKeysTest {
   private static Function<WriteView, OperationResult> work(Operation operation) {
     var limits = new ConditionalTxn.Limits(1 << 20, 1 << 20);
     var oneShot = new ConditionalTxn(List.of(), List.of(operation), List.of(), limits);
-    return view -> oneShot.run(view).outcomes().getFirst();
+    return view -> oneShot.run(view).results().getFirst();
   }
 
   private OperationResult run(Operation operation) {
@@ -114,7 +114,7 @@ final class ExpiredKeysTest {
     assertThat(lease(new ReadPoint.AtRevision(new Revision(1)))).isNotNull();
     assertThat(lease(new ReadPoint.AtTime(Instant.ofEpochMilli(expiryMs - 1)))).isNotNull();
     assertThat(lease(new ReadPoint.AtTime(Instant.ofEpochMilli(expiryMs)))).isNull();
-    assertThat(new KeyExpiry(store.store(), manager).expireOverdue()).isOne();
+    assertThat(new ExpiredKeyDeleter(store.store(), manager).expireOverdue()).isOne();
   }
 
   @ParameterizedTest

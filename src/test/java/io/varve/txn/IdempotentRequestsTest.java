@@ -85,7 +85,7 @@ final class IdempotentRequestsTest {
   /** Sends a request: what it answers, be it for the first time or again. */
   private String send(IdempotencyId id) {
     try (IdempotentRequests.Claim claim = requests.claim(id)) {
-      CommittedIdempotencyRecord kept = claim.kept();
+      CommittedIdempotencyRecord kept = claim.stored();
       return kept == null ? count(id) : "again " + content(kept);
     }
   }
@@ -156,7 +156,7 @@ final class IdempotentRequestsTest {
     manager.put("k", "v");
     Executed<String> read;
     try (IdempotentRequests.Claim claim = requests.claim(A)) {
-      assertThat(claim.kept()).isNull();
+      assertThat(claim.stored()).isNull();
       read =
           manager.transactions.execute(
               SERIALIZABLE,
@@ -209,7 +209,7 @@ final class IdempotentRequestsTest {
     try (IdempotentRequests.Claim second = requests.claim(A)) {
       first.close();
 
-      assertThat(second.kept()).isNull();
+      assertThat(second.stored()).isNull();
       StoreFailure.expect(ErrorCode.IDEMPOTENCY_IN_PROGRESS, () -> requests.claim(A));
     }
     assertThat(send(A)).isEqualTo("1");
@@ -235,12 +235,12 @@ final class IdempotentRequestsTest {
     assertThat(send(A)).isEqualTo("1");
   }
 
-  /** As where the answer is too long to be kept. */
+  /** As where the answer is too long to be stored. */
   @Test
-  void execute_outcomesThatFailCommitNothing() {
+  void execute_idempotencyRecordsThatFailCommitNothing() {
     start(Durability.SYNC_ON_COMMIT);
     try (IdempotentRequests.Claim claim = requests.claim(A)) {
-      assertThat(claim.kept()).isNull();
+      assertThat(claim.stored()).isNull();
       StoreFailure.expect(
           ErrorCode.MALFORMED_REQUEST,
           () ->
@@ -260,7 +260,7 @@ final class IdempotentRequestsTest {
   }
 
   @Test
-  void execute_outcomeOfTheAttemptThatCommitted() {
+  void execute_idempotencyRecordOfTheAttemptThatCommitted() {
     start(Durability.SYNC_ON_COMMIT);
     AtomicInteger attempts = new AtomicInteger();
 
@@ -295,7 +295,7 @@ final class IdempotentRequestsTest {
   }
 
   @Test
-  void claim_withoutRoom() {
+  void claim_withoutCapacity() {
     start(
         ControlledManager.in(directory, state).on(logs).with(new IdempotencyLimits(1, 1 << 20)),
         MINUTE);
@@ -471,7 +471,10 @@ final class IdempotentRequestsTest {
     }
   }
 
-  /** Flushes move outcomes from the heap to their rows: they must be found at every moment. */
+  /**
+   * Flushes move idempotency records from the heap to their rows: they must be found at every
+   * moment.
+   */
   @Test
   void claim_besideFlushes() throws Exception {
     start(Durability.FLUSH_ONLY);

@@ -63,7 +63,7 @@ final class MirrorStorageTest {
     private final MvccSettings settings;
     private TransactionFixture fixture;
     private MvccStore store;
-    private Mirrors mirrors;
+    private MirroredRangeManager mirrors;
 
     Node(Durability durability, boolean isMember) {
       MvccSettings alone = TransactionFixture.settings(directory, durability);
@@ -100,7 +100,7 @@ final class MirrorStorageTest {
     }
 
     void advance(MirroredRange range) {
-      var _ = mirrors.begin(range.mirror(), null, AT, WriteSet.NONE, null).get();
+      var _ = mirrors.commit(range.mirror(), null, AT, WriteSet.NONE, null).get();
     }
 
     @Nullable String metaRow(String name) {
@@ -213,7 +213,7 @@ final class MirrorStorageTest {
     leader.mirrors.attach(A, false);
     List<LogRecord> sent = follower.follow(leader);
     assertThat(sent).noneMatch(LogRecord.MirrorsChange.class::isInstance);
-    assertThat(sent.getLast().outcomes())
+    assertThat(sent.getLast().idempotencyRecords())
         .usingRecursiveFieldByFieldElementComparator()
         .containsExactly(legacyRecordOfA());
     assertThat(follower.mirrors.ranges()).containsExactly(A);

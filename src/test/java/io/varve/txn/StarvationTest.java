@@ -94,7 +94,7 @@ final class StarvationTest {
     return Arrays.stream(thread.getStackTrace())
         .anyMatch(
             frame ->
-                frame.getClassName().equals(Reservations.Reservation.class.getName())
+                frame.getClassName().equals(KeyReservations.Reservation.class.getName())
                     && frame.getMethodName().equals("await"));
   }
 

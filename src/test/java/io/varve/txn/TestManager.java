@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A manager on RocksDB with small limits, and the maintenance that a service would run beside it.
  */
 public final class TestManager implements AutoCloseable {
-  public static final int NOTHING_DUE = KeyExpiry.NOTHING_DUE;
+  public static final int NOTHING_DUE = ExpiredKeyDeleter.NOTHING_DUE;
   public static final StoreId ID = StoreId.of(0x7E57L);
 
   private final MvccStore store;
@@ -146,6 +146,6 @@ public final class TestManager implements AutoCloseable {
 
   /** Deletes the first expired key. Returns how many keys it deleted, or {@link #NOTHING_DUE}. */
   public static int expireOneKey(MvccStore store, StoreTransactionManager manager) {
-    return new KeyExpiry(store, manager).expireStep(1);
+    return new ExpiredKeyDeleter(store, manager).expireStep(1);
   }
 }

@@ -221,7 +221,7 @@ public final class RaftCommitLog implements CommitLog {
   void take(List<LogRecord> records) {
     int size = RecordListCodec.size(records);
     long begun = System.nanoTime();
-    while (!local.hasRoom(size)) {
+    while (!local.hasCapacity(size)) {
       if (System.nanoTime() - begun > SEGMENT_TIMEOUT.toNanos()) {
         throw LimitErrors.logStall(SEGMENT_TIMEOUT.toMillis());
       }
@@ -316,8 +316,8 @@ public final class RaftCommitLog implements CommitLog {
   }
 
   @Override
-  public boolean hasRoom(long more) {
-    return local.hasRoom(bytes + more);
+  public boolean hasCapacity(long more) {
+    return local.hasCapacity(bytes + more);
   }
 
   /** An entry of the cluster's log holds a whole record, and some fields of Ratis. */

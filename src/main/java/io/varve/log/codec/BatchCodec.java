@@ -3,6 +3,7 @@ package io.varve.log.codec;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.log.LogRecord;
 import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -10,22 +11,22 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a group: the records that were written in one go. Integers are big-endian.
+ * The bytes of a batch: the records that were written in one go. Integers are big-endian.
  *
  * <pre>
  * | mark, 8 bytes | CRC32C, 4 | bytes of the records, 4 | synced, 8 | records, 4 | kind, 4
  * | each record: length, 4 | revision, 8 | record of LogRecordCodec |
- * zeros up to a multiple of 8 bytes, where the next group begins
+ * zeros up to a multiple of 8 bytes, where the next batch begins
  *
- * mark    nonce of the segment + position of the group * 9E3779B97F4A7C15 (modulo 2^64)
+ * mark    nonce of the segment + position of the batch * 9E3779B97F4A7C15 (modulo 2^64)
  * CRC32C  of the mark, of what lies between the CRC and the padding, in this order
- * synced  the newest revision that was on stable storage when the group was written
+ * synced  the newest revision that was on stable storage when the batch was written
  * kind    0 records   1 the segment ends here, and another one follows
  * </pre>
  *
- * <p>The mark makes a group of another segment, of an earlier use of the file, or at another place
- * invalid, and lets recovery find groups behind a damaged one. Clients choose values but do not
- * know the nonce, so no value looks like a group.
+ * <p>The mark makes a batch of another segment, of an earlier use of the file, or at another place
+ * invalid, and lets recovery find batches behind a damaged one. Clients choose values but do not
+ * know the nonce, so no value looks like a batch.
  */
 public final class BatchCodec {
   public static final int HEAD_BYTES = 32;
@@ -57,13 +58,13 @@ public final class BatchCodec {
     return RECORD_HEAD_BYTES + LogRecordCodec.size(logged);
   }
 
-  /** Bytes that a group takes in a file whose records take {@code length}. */
-  public static long groupBytes(long length) {
+  /** Bytes that a batch takes in a file whose records take {@code length}. */
+  public static long batchBytes(long length) {
     return (HEAD_BYTES + length + ALIGNMENT - 1) & -ALIGNMENT;
   }
 
   /**
-   * Writes a group from the position of {@code target} on, padding included.
+   * Writes a batch from the position of {@code target} on, padding included.
    *
    * @param position where it will be in the file
    */
@@ -82,7 +83,7 @@ public final class BatchCodec {
     close(target, start, nonce, position, synced, kind, records.size());
   }
 
-  /** Writes one record as it is in a group. */
+  /** Writes one record as it is in a batch. */
   static void write(ByteBuffer target, LogRecord logged) {
     int start = target.position();
     target.putInt(0).putLong(logged.revision());
@@ -90,13 +91,13 @@ public final class BatchCodec {
     target.putInt(start, target.position() - start - RECORD_HEAD_BYTES);
   }
 
-  /** Copies a record into a group, after others or {@link #HEAD_BYTES} from its start. */
+  /** Copies a record into a batch, after others or {@link #HEAD_BYTES} from its start. */
   public static void copy(ByteBuffer target, RawRecord copied) {
     ByteBuffer bytes = copied.bytes();
     target.putInt(bytes.remaining() - Long.BYTES).put(bytes.duplicate());
   }
 
-  /** Writes the head and the padding of a group whose records end at the position. */
+  /** Writes the head and the padding of a batch whose records end at the position. */
   public static void close(
       ByteBuffer target, int start, long nonce, long position, long synced, int kind, int count) {
     int length = target.position() - start - HEAD_BYTES;
@@ -111,12 +112,12 @@ public final class BatchCodec {
     target.putInt(start + CRC_POSITION, crc(target, start, length));
   }
 
-  /** The bytes of the records of a group whose head is at {@code start}; may be no sound number. */
+  /** The bytes of the records of a batch whose head is at {@code start}; may be invalid. */
   public static int length(ByteBuffer bytes, int start) {
     return bytes.getInt(start + LENGTH_POSITION);
   }
 
-  /** The group that begins at the start of {@code bytes}, or null if its checksum is wrong. */
+  /** The batch that begins at the start of {@code bytes}, or null if its checksum is wrong. */
   public static @Nullable RecordBatch read(ByteBuffer bytes, long position) {
     int length = length(bytes, 0);
     if (bytes.getInt(CRC_POSITION) != crc(bytes, 0, length)) {
@@ -124,7 +125,7 @@ public final class BatchCodec {
     }
     return new RecordBatch(
         position,
-        position + groupBytes(length),
+        position + batchBytes(length),
         bytes.getLong(SYNCED_POSITION),
         bytes.getInt(COUNT_POSITION),
         bytes.getInt(KIND_POSITION),
@@ -142,7 +143,7 @@ public final class BatchCodec {
    * A record that is not decoded.
    *
    * @param head what it begins with
-   * @param bytes its revision and all of it; valid until the reader of its group is used again
+   * @param bytes its revision and all of it; valid until the reader of its batch is used again
    */
   public record RawRecord(LogRecordCodec.Head head, ByteBuffer bytes) {
     public int length() {
@@ -156,12 +157,12 @@ public final class BatchCodec {
     }
   }
 
-  /** Reads the records of a group, one after the other. */
+  /** Reads the records of a batch, one after the other. */
   public static final class Records {
     private final ByteBuffer bytes;
 
-    public Records(RecordBatch group) {
-      this(group.records().duplicate());
+    public Records(RecordBatch batch) {
+      this(batch.records().duplicate());
     }
 
     /** {@code bytes}: records as {@link #write} wrote them, and nothing else. */
@@ -194,7 +195,7 @@ public final class BatchCodec {
       try {
         return LogRecordCodec.head(revision, logged);
       } catch (BufferUnderflowException e) {
-        throw LogRecordCodec.damaged(revision, "is cut short", e);
+        throw LogRecordCodec.corrupted(revision, "is truncated", e);
       }
     }
 
@@ -213,12 +214,13 @@ public final class BatchCodec {
       int start = bytes.position();
       int length = bytes.remaining() < RECORD_HEAD_BYTES ? -1 : bytes.getInt();
       if (length < 0 || length > bytes.remaining() - Long.BYTES) {
-        throw LogRecordCodec.damaged(0, "has no sound length", null);
+        throw StoreErrors.corrupted("a log record has the invalid length " + length + ".", null);
       }
       ByteBuffer logged = bytes.slice(start + Integer.BYTES, Long.BYTES + length);
       bytes.position(start + RECORD_HEAD_BYTES + length);
       if (logged.getLong(0) < 1 || logged.getLong(0) > Revision.MAX_VALUE) {
-        throw LogRecordCodec.damaged(logged.getLong(0), "has no sound revision", null);
+        throw LogRecordCodec.corrupted(
+            logged.getLong(0), "has a revision that is out of range", null);
       }
       return logged;
     }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of outcomes. Integers are big-endian; "varint" is {@link Varints}.
+ * The bytes of idempotency records. Integers are big-endian; "varint" is {@link Varints}.
  *
  * <pre>
  * in a log record, one after the other:
@@ -26,69 +26,71 @@ public final class IdempotencyRecordCodec {
   private IdempotencyRecordCodec() {}
 
   /** Bytes that {@link #write} takes. */
-  static int size(List<IdempotencyRecord> outcomes) {
+  static int size(List<IdempotencyRecord> records) {
     int size = 0;
-    for (IdempotencyRecord outcome : outcomes) {
-      int length = outcome.content().length;
-      size += IdempotencyId.BYTES + Varints.size(outcome.keepMs()) + Varints.size(length) + length;
+    for (IdempotencyRecord stored : records) {
+      int length = stored.content().length;
+      size += IdempotencyId.BYTES + Varints.size(stored.keepMs()) + Varints.size(length) + length;
     }
     return size;
   }
 
-  static void write(ByteBuffer record, List<IdempotencyRecord> outcomes) {
-    for (IdempotencyRecord outcome : outcomes) {
-      outcome.id().write(record);
-      Varints.put(record, outcome.keepMs());
-      Varints.put(record, outcome.content().length);
-      record.put(outcome.content());
+  static void write(ByteBuffer record, List<IdempotencyRecord> records) {
+    for (IdempotencyRecord stored : records) {
+      stored.id().write(record);
+      Varints.put(record, stored.keepMs());
+      Varints.put(record, stored.content().length);
+      record.put(stored.content());
     }
   }
 
   /**
-   * Reads the outcomes that fill {@code source}. Throws {@link BufferUnderflowException} if the
-   * bytes end too early, and {@code STORAGE_CORRUPTED} for a time to keep below 1 ms.
+   * Reads the idempotency records that fill {@code source}. Throws {@link BufferUnderflowException}
+   * if the bytes end too early, and {@code STORAGE_CORRUPTED} for a time to keep below 1 ms.
    */
   static List<IdempotencyRecord> read(ByteBuffer source) {
     if (!source.hasRemaining()) {
       return List.of();
     }
-    List<IdempotencyRecord> outcomes = new ArrayList<>(1);
+    List<IdempotencyRecord> records = new ArrayList<>(1);
     while (source.hasRemaining()) {
       IdempotencyId id = IdempotencyId.read(source);
       long keepMs = checkedKeep(Varints.get(source));
-      outcomes.add(new IdempotencyRecord(id, keepMs, Varints.getBytes(source)));
+      records.add(new IdempotencyRecord(id, keepMs, Varints.getBytes(source)));
     }
-    return List.copyOf(outcomes);
+    return List.copyOf(records);
   }
 
-  public static int rowBytes(IdempotencyRecord outcome) {
-    return ROW_HEAD_BYTES + outcome.content().length;
+  public static int rowBytes(IdempotencyRecord stored) {
+    return ROW_HEAD_BYTES + stored.content().length;
   }
 
-  public static byte[] encodeRow(CommittedIdempotencyRecord outcome) {
-    byte[] content = outcome.record().content();
-    return ByteBuffer.allocate(rowBytes(outcome.record()))
-        .putLong(outcome.revision())
-        .putLong(outcome.timeMs())
-        .putLong(outcome.record().keepMs())
+  public static byte[] encodeRow(CommittedIdempotencyRecord stored) {
+    byte[] content = stored.record().content();
+    return ByteBuffer.allocate(rowBytes(stored.record()))
+        .putLong(stored.revision())
+        .putLong(stored.timeMs())
+        .putLong(stored.record().keepMs())
         .put(content)
         .array();
   }
 
   /**
-   * Reads an outcome from its row. Throws {@code STORAGE_CORRUPTED} if the row is too short or
-   * invalid.
+   * Reads an idempotency record from its row. Throws {@code STORAGE_CORRUPTED} if the row is too
+   * short or invalid.
    */
   public static CommittedIdempotencyRecord decodeRow(IdempotencyId id, byte[] row) {
     if (row.length < ROW_HEAD_BYTES) {
-      throw StoreErrors.corrupted("an outcome row is cut short.", null);
+      throw StoreErrors.corrupted(
+          "the row of an idempotency record is truncated to " + row.length + " bytes.", null);
     }
     ByteBuffer fields = ByteBuffer.wrap(row);
     long revision = fields.getLong();
     long timeMs = fields.getLong();
     long keepMs = checkedKeep(fields.getLong());
     if (revision < 1 || revision > Revision.MAX_VALUE) {
-      throw StoreErrors.corrupted("an outcome row has no revision.", null);
+      throw StoreErrors.corrupted(
+          "the row of an idempotency record has the invalid revision " + revision + ".", null);
     }
     byte[] content = new byte[fields.remaining()];
     fields.get(content);
@@ -98,7 +100,8 @@ public final class IdempotencyRecordCodec {
 
   private static long checkedKeep(long keepMs) {
     if (keepMs < 1) {
-      throw StoreErrors.corrupted("an outcome is kept for no time.", null);
+      throw StoreErrors.corrupted(
+          "an idempotency record has the invalid retention " + keepMs + " ms.", null);
     }
     return keepMs;
   }

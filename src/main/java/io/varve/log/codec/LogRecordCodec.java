@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * every record:
  *        | kind, 1 byte | time in ms since 1970, 8 bytes | revision - previous revision, varint | rest |
  * kind 01, a commit:
- *        | transaction id | label | outcomes of IdempotencyRecordCodec: each length (varint), bytes; empty if none |
+ *        | transaction id | label | records of IdempotencyRecordCodec: each length (varint), bytes; empty if none |
  *        | number of operations, varint |
  *        | each operation: key length (varint), key, row length (varint), row of VersionValueCodec |
  * kind 05, a commit that deletes ranges: as 01, and before the number of operations:
  *        | number of ranges, varint; 1 or more |
  *        | each range: start length (varint), start, end length (varint), end; length 0 for no bound |
- * kinds 02 to 04, 06 and 07: see {@link StateRecordCodec}
+ * kinds 02 to 04, 06 and 07: see {@link MetadataRecordCodec}
  * </pre>
  *
  * <p>The distance to the previous record makes a missing one visible at replay.
@@ -46,7 +46,7 @@ public final class LogRecordCodec {
   public static int size(LogRecord logged) {
     int head = HEAD_BYTES + Varints.size(logged.revision() - logged.previous());
     return head
-        + (logged instanceof Commit commit ? commitSize(commit) : StateRecordCodec.size(logged));
+        + (logged instanceof Commit commit ? commitSize(commit) : MetadataRecordCodec.size(logged));
   }
 
   /** Writes a record at the position of {@code target}. */
@@ -56,7 +56,7 @@ public final class LogRecordCodec {
     if (logged instanceof Commit commit) {
       writeCommit(target, commit);
     } else {
-      StateRecordCodec.write(target, logged);
+      MetadataRecordCodec.write(target, logged);
     }
   }
 
@@ -64,13 +64,15 @@ public final class LogRecordCodec {
     if (logged instanceof Commit) {
       return logged.deletedRanges().isEmpty() ? KIND_COMMIT : KIND_RANGE_COMMIT;
     }
-    return StateRecordCodec.kind(logged);
+    return MetadataRecordCodec.kind(logged);
   }
 
   private static int commitSize(Commit commit) {
     List<Write> writes = commit.writes();
     int size = sized(utf8(commit.transactionId()).length) + sized(utf8(commit.label()).length);
-    size += sized(IdempotencyRecordCodec.size(commit.outcomes())) + Varints.size(writes.size());
+    size +=
+        sized(IdempotencyRecordCodec.size(commit.idempotencyRecords()))
+            + Varints.size(writes.size());
     if (!commit.deletedRanges().isEmpty()) {
       size += Varints.size(commit.deletedRanges().size());
       for (KeyRange range : commit.deletedRanges()) {
@@ -87,8 +89,8 @@ public final class LogRecordCodec {
   private static void writeCommit(ByteBuffer target, Commit commit) {
     putSized(target, utf8(commit.transactionId()));
     putSized(target, utf8(commit.label()));
-    Varints.put(target, IdempotencyRecordCodec.size(commit.outcomes()));
-    IdempotencyRecordCodec.write(target, commit.outcomes());
+    Varints.put(target, IdempotencyRecordCodec.size(commit.idempotencyRecords()));
+    IdempotencyRecordCodec.write(target, commit.idempotencyRecords());
     if (!commit.deletedRanges().isEmpty()) {
       Varints.put(target, commit.deletedRanges().size());
       for (KeyRange range : commit.deletedRanges()) {
@@ -111,13 +113,13 @@ public final class LogRecordCodec {
     try {
       Head head = head(revision, record);
       LogRecord logged =
-          head.isCommit() ? readCommit(head, record) : StateRecordCodec.read(head, record);
+          head.isCommit() ? readCommit(head, record) : MetadataRecordCodec.read(head, record);
       if (record.hasRemaining()) {
-        throw damaged(revision, "has bytes past its end", null);
+        throw corrupted(revision, "has bytes past its end", null);
       }
       return logged;
     } catch (BufferUnderflowException e) {
-      throw damaged(revision, "is cut short", e);
+      throw corrupted(revision, "is truncated", e);
     }
   }
 
@@ -135,12 +137,13 @@ public final class LogRecordCodec {
   static Head head(long revision, ByteBuffer record) {
     int kind = record.get();
     if (kind < KIND_COMMIT || kind > LAST_KIND) {
-      throw damaged(revision, "has unknown kind " + kind, null);
+      throw corrupted(revision, "has unknown kind " + kind, null);
     }
     long timeMs = record.getLong();
     long distance = Varints.get(record);
     if (distance < 1 || distance > revision) {
-      throw damaged(revision, "follows no revision", null);
+      throw corrupted(
+          revision, "has the invalid distance " + distance + " to the previous record", null);
     }
     return new Head(kind, revision, revision - distance, timeMs);
   }
@@ -148,12 +151,12 @@ public final class LogRecordCodec {
   private static Commit readCommit(Head head, ByteBuffer record) {
     String id = text(Varints.getBytes(record));
     String label = text(Varints.getBytes(record));
-    List<IdempotencyRecord> outcomes = IdempotencyRecordCodec.read(sizedSlice(record));
+    List<IdempotencyRecord> idempotencyRecords = IdempotencyRecordCodec.read(sizedSlice(record));
     List<KeyRange> ranges =
         head.kind == KIND_RANGE_COMMIT ? ranges(head.revision, record) : List.of();
     List<Write> writes = operations(record);
     return new Commit(
-        head.revision, head.previous, head.timeMs, id, label, outcomes, ranges, writes);
+        head.revision, head.previous, head.timeMs, id, label, idempotencyRecords, ranges, writes);
   }
 
   private static List<KeyRange> ranges(long revision, ByteBuffer record) {
@@ -163,7 +166,7 @@ public final class LogRecordCodec {
       Key start = bound(Varints.getBytes(record));
       Key end = bound(Varints.getBytes(record));
       if (start != null && end != null && start.compareTo(end) >= 0) {
-        throw damaged(revision, "deletes a range without keys", null);
+        throw corrupted(revision, "deletes an empty range", null);
       }
       ranges.add(new KeyRange(start, end));
     }
@@ -199,7 +202,7 @@ public final class LogRecordCodec {
     return slice;
   }
 
-  static RuntimeException damaged(long revision, String how, @Nullable Throwable cause) {
+  static RuntimeException corrupted(long revision, String how, @Nullable Throwable cause) {
     return StoreErrors.corrupted("the log record of revision " + revision + " " + how + ".", cause);
   }
 

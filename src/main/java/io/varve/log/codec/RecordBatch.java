@@ -3,7 +3,7 @@ package io.varve.log.codec;
 import java.nio.ByteBuffer;
 
 /**
- * A group that was read from a segment and has the right checksum.
+ * A batch that was read from a segment and has the right checksum.
  *
  * @param start where it begins
  * @param end where the next one begins

@@ -39,7 +39,7 @@ public final class Varints {
         return value;
       }
     }
-    throw StoreErrors.corrupted("a number of over 64 bits.", null);
+    throw StoreErrors.corrupted("a stored varint is longer than 64 bits.", null);
   }
 
   /** A length that must fit in what is left of {@code source}. */

@@ -94,7 +94,7 @@ public final class VersionValueCodec {
    */
   public static @Nullable Value decodeHead(byte[] head) {
     if (head.length == 0) {
-      throw StoreErrors.corrupted("a version is cut short.", null);
+      throw StoreErrors.corrupted("the stored version of a key is truncated.", null);
     }
     if (head[0] == DELETE && head.length == 1) {
       return null;
@@ -116,7 +116,7 @@ public final class VersionValueCodec {
       }
       return fields.getLong();
     } catch (BufferUnderflowException e) {
-      throw StoreErrors.corrupted("a version is cut short.", e);
+      throw StoreErrors.corrupted("the stored version of a key is truncated.", e);
     }
   }
 
@@ -131,7 +131,8 @@ public final class VersionValueCodec {
 
   private static void requireKnown(int flags) {
     if ((flags & ~(CONTENT_TYPE | EXPIRY)) != 0 && (flags & ~EXPIRY) != RENEWAL) {
-      throw StoreErrors.corrupted("a version has unknown flags " + flags + ".", null);
+      throw StoreErrors.corrupted(
+          "the stored version of a key has unknown flags " + flags + ".", null);
     }
   }
 
@@ -148,11 +149,12 @@ public final class VersionValueCodec {
               ? null
               : new String(Varints.getBytes(row), StandardCharsets.US_ASCII);
       if (contentType != null && !Value.isContentType(contentType)) {
-        throw StoreErrors.corrupted("a version has no sound content type.", null);
+        throw StoreErrors.corrupted(
+            "the stored version of a key has an invalid content type.", null);
       }
       long expiresAtMs = (flags & EXPIRY) == 0 ? Value.NEVER : row.getLong();
       if ((flags & EXPIRY) != 0 && expiresAtMs <= Value.NEVER) {
-        throw StoreErrors.corrupted("a version has no sound expiry.", null);
+        throw StoreErrors.corrupted("the stored version of a key has an invalid expiry.", null);
       }
       if ((flags & RENEWAL) != 0) {
         return readRenewal(row, expiresAtMs);
@@ -162,14 +164,14 @@ public final class VersionValueCodec {
       Value value = Value.wrap(bytes, contentType);
       return expiresAtMs == Value.NEVER ? value : value.expiringAt(expiresAtMs);
     } catch (BufferUnderflowException e) {
-      throw StoreErrors.corrupted("a version is cut short.", e);
+      throw StoreErrors.corrupted("the stored version of a key is truncated.", e);
     }
   }
 
   private static Value readRenewal(ByteBuffer row, long expiresAtMs) {
     long revision = row.getLong();
     if (revision < 1 || revision > Revision.MAX_VALUE || row.hasRemaining()) {
-      throw StoreErrors.corrupted("a renewal has no sound revision.", null);
+      throw StoreErrors.corrupted("the renewal of an expiry names an invalid revision.", null);
     }
     return Value.renewal(revision, expiresAtMs);
   }

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  */
 public record DiskLogDirectory(Path directory) implements LogDirectory {
   @Override
-  public Claim claim(LogIdentity identity, boolean mayBeMade) throws IOException {
+  public Claim claim(LogIdentity identity, boolean mayCreate) throws IOException {
     String name = identity.directoryName();
-    return mayBeMade || Files.isDirectory(directory.resolve(name))
-        ? LogLock.take(directory, name)
+    return mayCreate || Files.isDirectory(directory.resolve(name))
+        ? LogLock.acquire(directory, name)
         : () -> {};
   }
 
@@ -45,7 +45,7 @@ public record DiskLogDirectory(Path directory) implements LogDirectory {
       Files.delete(file);
     }
     Files.delete(doomed);
-    LogLock.forget(directory, name);
+    LogLock.deleteIfUnheld(directory, name);
     DiskLogFiles.sync(directory);
   }
 }

@@ -24,12 +24,12 @@ public final class DiskLogFiles implements LogFiles {
   /**
    * Makes the missing directories of a path, and syncs each entry before anything depends on it.
    */
-  static void make(Path directory) throws IOException {
+  static void createDirectories(Path directory) throws IOException {
     Path parent = directory.getParent();
     if (Files.isDirectory(directory) || parent == null) {
       return;
     }
-    make(parent);
+    createDirectories(parent);
     Files.createDirectories(directory);
     sync(parent);
   }
@@ -46,7 +46,7 @@ public final class DiskLogFiles implements LogFiles {
 
   @Override
   public LogFile open(String name) throws IOException {
-    make(directory);
+    createDirectories(directory);
     return DiskLogFile.open(directory.resolve(name));
   }
 

@@ -16,10 +16,10 @@ public interface LogDirectory {
    * deletes them. Throws {@code STORE_LOCKED} if they are open already.
    *
    * @param identity the log that is to be opened
-   * @param mayBeMade whether the log may be made if it does not exist; if not, nothing is claimed
+   * @param mayCreate whether the log may be made if it does not exist; if not, nothing is claimed
    *     then
    */
-  default Claim claim(LogIdentity identity, boolean mayBeMade) throws IOException {
+  default Claim claim(LogIdentity identity, boolean mayCreate) throws IOException {
     return () -> {}; // a log in memory has one user
   }
 

@@ -34,8 +34,8 @@ record LogLock(Path file, FileChannel channel) implements LogDirectory.Claim {
    * Claims the logs of the store that {@code log} belongs to; the log need not exist. Throws {@code
    * STORE_LOCKED} if they are open already.
    */
-  static synchronized LogLock take(Path directory, String log) throws IOException {
-    DiskLogFiles.make(directory.toAbsolutePath());
+  static synchronized LogLock acquire(Path directory, String log) throws IOException {
+    DiskLogFiles.createDirectories(directory.toAbsolutePath());
     Path file = file(directory, log);
     if (!CLAIMED.add(file)) {
       throw StoreErrors.logLocked(directory.toString());
@@ -71,7 +71,7 @@ record LogLock(Path file, FileChannel channel) implements LogDirectory.Claim {
   }
 
   /** Removes the lock of a store whose last log is gone, unless it is held here. */
-  static synchronized void forget(Path directory, String log) throws IOException {
+  static synchronized void deleteIfUnheld(Path directory, String log) throws IOException {
     Path file = file(directory, log);
     if (!CLAIMED.contains(file)) {
       Files.deleteIfExists(file);

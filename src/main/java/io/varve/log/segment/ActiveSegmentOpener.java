@@ -39,7 +39,7 @@ final class ActiveSegmentOpener {
   record ActiveSegment(Segment segment, LogFile file) {}
 
   /** The segments that stay, with the active one at the end. */
-  record Begun(SegmentChain chain, ActiveSegment first) {}
+  record Opened(SegmentChain chain, ActiveSegment first) {}
 
   ActiveSegmentOpener(LogFiles files, LogSettings settings, LogRecovery.Recovered found) {
     this.files = files;
@@ -49,25 +49,25 @@ final class ActiveSegmentOpener {
   }
 
   /** Makes the first segment of a new log. */
-  static Begun create(LogFiles files, LogSettings settings, long base, long baseTimeMs)
+  static Opened create(LogFiles files, LogSettings settings, long base, long baseTimeMs)
       throws IOException {
     requireNone(files, settings.identity());
     SegmentHeader header = header(settings, 1, new LogPosition(0, base, baseTimeMs), 0, 0);
     ActiveSegment first = createSegment(files, settings, header, null, 0);
-    return new Begun(new SegmentChain(List.of(first.segment())), first);
+    return new Opened(new SegmentChain(List.of(first.segment())), first);
   }
 
   /** Continues after the last record, or begins anew after {@code base} if that is above it. */
-  Begun run(long base) throws IOException {
+  Opened run(long base) throws IOException {
     long last = chain.last().last();
     Invariant.check(base >= last, "the log must not begin below its end", last, base);
     List<Segment> segments = new ArrayList<>();
     ActiveSegment first;
     if (base > last) {
-      first = beginAnew(base);
+      first = startEmpty(base);
     } else {
-      first = goOn();
-      segments.addAll(keptBefore(first.segment().header()));
+      first = resume();
+      segments.addAll(retainedBefore(first.segment().header()));
     }
     segments.add(first.segment());
     try {
@@ -79,16 +79,16 @@ final class ActiveSegmentOpener {
       first.file().close();
       throw e;
     }
-    return new Begun(new SegmentChain(segments), first);
+    return new Opened(new SegmentChain(segments), first);
   }
 
-  private ActiveSegment beginAnew(long base) throws IOException {
-    LogPosition place = new LogPosition(0, base, chain.last().lastTimeMs());
-    SegmentHeader header = header(settings, nextSequence(), place, 0, 0);
+  private ActiveSegment startEmpty(long base) throws IOException {
+    LogPosition position = new LogPosition(0, base, chain.last().lastTimeMs());
+    SegmentHeader header = header(settings, nextSequence(), position, 0, 0);
     return createSegment(files, settings, header, null, 0);
   }
 
-  private ActiveSegment goOn() throws IOException {
+  private ActiveSegment resume() throws IOException {
     SegmentHeader old = found.segments().get(found.writeAfter()).header();
     LogPosition from = found.writeFrom();
     // An empty segment is replaced, so that starts without writes leave no files behind.
@@ -140,7 +140,7 @@ final class ActiveSegmentOpener {
     return highest + 1;
   }
 
-  private List<Segment> keptBefore(SegmentHeader first) {
+  private List<Segment> retainedBefore(SegmentHeader first) {
     List<Segment> all = found.segments();
     Segment holder = all.get(found.writeAfter());
     List<Segment> kept = new ArrayList<>(all.subList(0, found.writeAfter()));
@@ -170,7 +170,7 @@ final class ActiveSegmentOpener {
    * Creates the segment. It is as large as the records need, and small where there are few.
    *
    * @param records what is copied, or null for none
-   * @param bytes the size of their groups in the old segments
+   * @param bytes the size of their batches in the old segments
    */
   private static ActiveSegment createSegment(
       LogFiles files,
@@ -248,7 +248,7 @@ final class ActiveSegmentOpener {
       return end;
     }
 
-    /** Enlarges the buffer for a record that is larger than a group. */
+    /** Enlarges the buffer for a record that is larger than a batch. */
     private void ensureCapacity(int length) {
       if (buffer.remaining() < length + BatchCodec.ALIGNMENT) {
         buffer = ByteBuffer.allocateDirect(BatchCodec.HEAD_BYTES + length + BatchCodec.ALIGNMENT);

@@ -10,15 +10,15 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Brings groups to the writer, and completes them in order.
+ * Brings batches to the writer, and completes them in order.
  *
- * <p>If each group is synced, they are handed over to the thread of the writer, which takes all
+ * <p>If each batch is synced, they are handed over to the thread of the writer, which takes all
  * that have queued up and gives them one write and one sync. Otherwise the thread that appends
- * writes its group itself, which saves two wake-ups. It hands the group over only if it is long, if
+ * writes its batch itself, which saves two wake-ups. It hands the batch over only if it is long, if
  * it does not fit the current segment, or if others before it were handed over.
  */
 final class AppendQueue {
-  /** Bytes from which a group is written alone, so that smaller ones need not wait for it. */
+  /** Bytes from which a batch is written alone, so that smaller ones need not wait for it. */
   private static final long LARGE_BYTES = 1 << 20;
 
   private final LogSettings settings;
@@ -27,13 +27,13 @@ final class AppendQueue {
   @GuardedBy("this")
   private final Deque<Appended> waiting = new ArrayDeque<>();
 
-  /** Bytes of groups that were handed over and are not written. */
+  /** Bytes of batches that were handed over and are not written. */
   private volatile long bytes;
 
-  /** Whether groups were handed over and are not completed. */
+  /** Whether batches were handed over and are not completed. */
   private volatile boolean isBusy;
 
-  private record Appended(List<? extends LogRecord> group, long bytes, AppendCallback done) {}
+  private record Appended(List<? extends LogRecord> batch, long bytes, AppendCallback done) {}
 
   AppendQueue(LogSettings settings, SegmentWriter writer) {
     this.settings = settings;
@@ -46,19 +46,19 @@ final class AppendQueue {
   }
 
   /** Called by one thread at a time. */
-  void add(List<? extends LogRecord> group, AppendCallback done) {
-    if (settings.syncsGroups() || isBusy || !writesItself(group, done)) {
-      handOver(new Appended(group, SegmentedCommitLog.bytesFor(group), done));
+  void add(List<? extends LogRecord> batch, AppendCallback done) {
+    if (settings.syncsBatches() || isBusy || !tryWriteInline(batch, done)) {
+      enqueue(new Appended(batch, SegmentedCommitLog.bytesFor(batch), done));
     }
   }
 
   /**
-   * Writes the group if that is possible. Returns whether the group is completed; the write may
+   * Writes the batch if that is possible. Returns whether the batch is completed; the write may
    * have failed.
    */
-  private boolean writesItself(List<? extends LogRecord> group, AppendCallback done) {
+  private boolean tryWriteInline(List<? extends LogRecord> batch, AppendCallback done) {
     try {
-      if (!writer.writeIfShort(group)) {
+      if (!writer.writeIfShort(batch)) {
         return false;
       }
     } catch (IOException | RuntimeException | Error e) {
@@ -70,7 +70,7 @@ final class AppendQueue {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock, read without it
-  private void handOver(Appended appended) {
+  private void enqueue(Appended appended) {
     boolean begins;
     synchronized (this) {
       waiting.add(appended);
@@ -102,7 +102,7 @@ final class AppendQueue {
     }
   }
 
-  /** Takes the groups that wait, up to a large one, which is taken alone. */
+  /** Takes the batches that wait, up to a large one, which is taken alone. */
   private synchronized List<Appended> take() {
     List<Appended> taken = new ArrayList<>(waiting.size());
     while (!waiting.isEmpty()
@@ -116,8 +116,8 @@ final class AppendQueue {
   private void write(List<Appended> taken) {
     long durable;
     try {
-      writer.write(together(taken));
-      durable = settings.syncsGroups() ? writer.sync() : writer.durable();
+      writer.write(concatenate(taken));
+      durable = settings.syncsBatches() ? writer.sync() : writer.durable();
     } catch (IOException | RuntimeException | Error e) {
       noteWritten(taken);
       for (Appended appended : taken) {
@@ -135,13 +135,13 @@ final class AppendQueue {
     }
   }
 
-  private static List<? extends LogRecord> together(List<Appended> taken) {
+  private static List<? extends LogRecord> concatenate(List<Appended> taken) {
     if (taken.size() == 1) {
-      return taken.getFirst().group;
+      return taken.getFirst().batch;
     }
     List<LogRecord> records = new ArrayList<>(taken.size());
     for (Appended appended : taken) {
-      records.addAll(appended.group);
+      records.addAll(appended.batch);
     }
     return records;
   }

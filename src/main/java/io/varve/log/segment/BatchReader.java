@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the groups of one segment through a window of its bytes. Used by one thread at a time. */
+/** Reads the batches of one segment through a window of its bytes. Used by one thread at a time. */
 final class BatchReader {
   private static final int WINDOW_BYTES = 1 << 16;
 
@@ -22,7 +22,7 @@ final class BatchReader {
     this.nonce = nonce;
   }
 
-  /** The group at {@code position} if there is a sound one that ends at or before {@code limit}. */
+  /** The batch at {@code position} if there is a valid one that ends at or before {@code limit}. */
   @Nullable RecordBatch read(long position, long limit) throws IOException {
     if (limit - position < BatchCodec.HEAD_BYTES || !isMark(position, limit)) {
       return null;
@@ -32,45 +32,45 @@ final class BatchReader {
       return null;
     }
     int length = BatchCodec.length(head, 0);
-    if (length < 0 || BatchCodec.groupBytes(length) > limit - position) {
+    if (length < 0 || BatchCodec.batchBytes(length) > limit - position) {
       return null;
     }
-    int whole = Math.toIntExact(BatchCodec.groupBytes(length));
+    int whole = Math.toIntExact(BatchCodec.batchBytes(length));
     ByteBuffer bytes = bytes(position, whole, limit);
     return bytes.remaining() < whole ? null : BatchCodec.read(bytes, position);
   }
 
-  /** The first sound group at or after {@code position}, or null if there is none. */
+  /** The first valid batch at or after {@code position}, or null if there is none. */
   @Nullable RecordBatch find(long position, long limit) throws IOException {
     for (long at = aligned(position);
         at + BatchCodec.HEAD_BYTES <= limit;
         at += BatchCodec.ALIGNMENT) {
-      RecordBatch group = read(at, limit);
-      if (group != null) {
-        return group;
+      RecordBatch batch = read(at, limit);
+      if (batch != null) {
+        return batch;
       }
     }
     return null;
   }
 
   /**
-   * Returns the records of a group with a wrong checksum, if the written part of the file plainly
-   * ends with that group: its last 8 bytes are not all zero, and the next 8 are. Otherwise returns
-   * null, since the damage may hide later groups.
+   * Returns the records of a batch with a wrong checksum, if the written part of the file plainly
+   * ends with that batch: its last 8 bytes are not all zero, and the next 8 are. Otherwise returns
+   * null, since the damage may hide later batches.
    */
   @Nullable ByteBuffer recordsOfDamagedEnd(long position, long limit) throws IOException {
     ByteBuffer head = bytes(position, BatchCodec.HEAD_BYTES, limit);
     int length = head.remaining() < BatchCodec.HEAD_BYTES ? -1 : BatchCodec.length(head, 0);
-    if (length <= 0 || BatchCodec.groupBytes(length) + Long.BYTES > limit - position) {
+    if (length <= 0 || BatchCodec.batchBytes(length) + Long.BYTES > limit - position) {
       return null;
     }
-    int whole = Math.toIntExact(BatchCodec.groupBytes(length));
+    int whole = Math.toIntExact(BatchCodec.batchBytes(length));
     ByteBuffer bytes = bytes(position, whole + Long.BYTES, limit);
     boolean isEnd = bytes.getLong(whole - Long.BYTES) != 0 && bytes.getLong(whole) == 0;
     return isEnd ? bytes.slice(BatchCodec.HEAD_BYTES, length) : null;
   }
 
-  /** The size of the window if a large group has widened it; otherwise 0. */
+  /** The size of the window if a large batch has widened it; otherwise 0. */
   int widenedBytes() {
     return window.capacity() > WINDOW_BYTES ? window.capacity() : 0;
   }

@@ -11,20 +11,20 @@ import org.jspecify.annotations.Nullable;
 /** Determines what the files of a log hold. Changes nothing. */
 final class LogRecovery {
   /*
-   * The log is the longest run of sound groups in which each record follows the one before it.
+   * The log is the longest run of valid batches in which each record follows the one before it.
    * Where it ends, a write may have been cut short, and then nothing is wrong; or something that
-   * was on stable storage is damaged or gone. Two things tell. Every group and every header names
-   * the newest revision that was on stable storage when it was written: if a sound one anywhere
+   * was on stable storage is damaged or gone. Two things tell. Every batch and every header names
+   * the newest revision that was on stable storage when it was written: if a valid one anywhere
    * behind the place names a revision above the end, that revision was there. And headers are on
    * stable storage before the segment before them says that it is sealed: a segment that is missing
    * between two, or behind a sealed one, was there.
    *
-   * With a sync of each group, a group can only be torn if none is behind it. With a sync at an
-   * interval, the pages of several groups and segments reach the disk in any order, and the log is
+   * With a sync of each batch, a batch can only be torn if none is behind it. With a sync at an
+   * interval, the pages of several batches and segments reach the disk in any order, and the log is
    * cut before the first that did not.
    *
    * Segments that end at or below the flushed revision are not read at all: their ends are in the
-   * headers of those behind them, and their groups are checked when they are read. The store
+   * headers of those behind them, and their batches are checked when they are read. The store
    * has their data in SST files, so damage there loses no commit.
    */
   private final LogFiles files;
@@ -139,7 +139,7 @@ final class LogRecovery {
     segments.add(new Segment(files, segment.header(), segment.size(), end));
   }
 
-  /** Adds a segment as far as it is sound. Returns whether the log continues in the next one. */
+  /** Adds a segment as far as it is valid. Returns whether the log continues in the next one. */
   private boolean scan(int i) throws IOException {
     SegmentFile segment = found.get(i);
     SegmentFile next = i + 1 < found.size() ? found.get(i + 1) : null;

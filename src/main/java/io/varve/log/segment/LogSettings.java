@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  *
  * @param identity whose log it is
  * @param segmentBytes the size that segment files grow to; one that holds a larger record is larger
- * @param syncsGroups whether a group is on stable storage before it is done
+ * @param syncsBatches whether a batch is on stable storage before it is done
  * @param clock tells how old records are
  * @param nonces draws the random numbers of segments
  * @param writer runs one task at a time, in order, on a thread that is never interrupted
@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 public record LogSettings(
     LogIdentity identity,
     long segmentBytes,
-    boolean syncsGroups,
+    boolean syncsBatches,
     InstantSource clock,
     LongSupplier nonces,
     Executor writer,
@@ -38,7 +38,9 @@ public record LogSettings(
   /** Throws {@link IllegalArgumentException} for segments in which hardly a record fits. */
   public LogSettings {
     if (segmentBytes < 2L * SegmentHeader.BYTES || segmentBytes > Integer.MAX_VALUE) {
-      throw new IllegalArgumentException("A segment cannot have " + segmentBytes + " bytes.");
+      throw new IllegalArgumentException(
+          "The segment size must be between %s and %s bytes, but is %s."
+              .formatted(2L * SegmentHeader.BYTES, Integer.MAX_VALUE, segmentBytes));
     }
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * | store id, 8 | log id, 8 | sequence, 8 | nonce, 8
  * | base, 8 | time of the base in ms, 8 | synced, 8
  * | nonce of the predecessor, 8; 0 if there is none | end of the predecessor, 8 |
- * zeros up to 4 096 bytes, where the first group begins
+ * zeros up to 4 096 bytes, where the first batch begins
  * </pre>
  *
  * <p>A header is on stable storage before its file has the name of a segment, so a segment with
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param baseTimeMs the time of that record
  * @param synced the newest revision that was on stable storage when the segment was begun
  * @param predecessor the nonce of the segment that ends with {@code base}, or 0
- * @param predecessorEnd where the groups end in that segment that are part of the log
+ * @param predecessorEnd where the batches end in that segment that are part of the log
  */
 record SegmentHeader(
     long storeId,
@@ -41,7 +41,7 @@ record SegmentHeader(
     long synced,
     long predecessor,
     long predecessorEnd) {
-  /** Bytes before the first group: one block of any file system in use. */
+  /** Bytes before the first batch: one block of any file system in use. */
   static final int BYTES = 4096;
 
   private static final long MAGIC = 0x56415256454C4F47L;
@@ -66,7 +66,7 @@ record SegmentHeader(
     return bytes.putInt(CRC_POSITION, crc(bytes)).rewind();
   }
 
-  /** The header in the first {@link #BYTES} of a file, or null if there is no sound one. */
+  /** The header in the first {@link #BYTES} of a file, or null if there is no valid one. */
   static @Nullable SegmentHeader decode(ByteBuffer bytes) {
     if (bytes.remaining() != BYTES
         || bytes.getLong(0) != MAGIC

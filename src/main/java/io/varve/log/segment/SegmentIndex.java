@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class SegmentIndex {
   private static final long STEP_BYTES = 1 << 16;
 
-  /** Maps the revision before the first record of a group to the position of the group. */
+  /** Maps the revision before the first record of a batch to the position of the batch. */
   private final NavigableMap<Long, Long> positions = new ConcurrentSkipListMap<>();
 
   SegmentIndex(long base) {
@@ -28,7 +28,7 @@ final class SegmentIndex {
     return entry == null ? SegmentHeader.BYTES : entry.getValue();
   }
 
-  /** Notes that the group at {@code position} begins after record {@code previous}. */
+  /** Notes that the batch at {@code position} begins after record {@code previous}. */
   void note(long previous, long position) {
     Map.Entry<Long, Long> below = positions.floorEntry(previous);
     if (below != null && position - below.getValue() < STEP_BYTES) {

@@ -84,20 +84,20 @@ final class SegmentLoader {
   }
 
   /**
-   * Derives a damaged header from the name of its file and its first group, or returns null. The
+   * Derives a damaged header from the name of its file and its first batch, or returns null. The
    * predecessor is not known, so the header names a nonce that no older segment has: its own.
    */
   private @Nullable SegmentHeader infer(LogFile file, SegmentName name) throws IOException {
     ByteBuffer mark = ByteBuffer.allocate(Long.BYTES);
     file.read(mark, SegmentHeader.BYTES);
     long nonce = BatchCodec.nonce(mark.getLong(0), SegmentHeader.BYTES);
-    RecordBatch group = new BatchReader(file, nonce).read(SegmentHeader.BYTES, file.size());
-    if (group == null || group.count() == 0) {
+    RecordBatch batch = new BatchReader(file, nonce).read(SegmentHeader.BYTES, file.size());
+    if (batch == null || batch.count() == 0) {
       return null;
     }
-    LogRecordCodec.Head first = new BatchCodec.Records(group).nextHead();
+    LogRecordCodec.Head first = new BatchCodec.Records(batch).nextHead();
     if (first.previous() != name.base()) {
-      return null; // a group of an earlier use of the file
+      return null; // a batch of an earlier use of the file
     }
     return new SegmentHeader(
         SegmentHeader.storeIdOf(identity),
@@ -106,7 +106,7 @@ final class SegmentLoader {
         nonce,
         name.base(),
         first.timeMs(),
-        Math.min(group.synced(), name.base()),
+        Math.min(batch.synced(), name.base()),
         nonce,
         SegmentHeader.BYTES);
   }

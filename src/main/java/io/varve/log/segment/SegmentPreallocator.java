@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps one file ready to become the next segment. It is written in full and synced, so that
  * writing records to it allocates no blocks. The file of a trimmed segment is used again: its old
- * groups have another nonce, so they are invalid in the new segment.
+ * batches have another nonce, so they are invalid in the new segment.
  *
  * <p>A segment file is renamed, and the directory synced, before it is written again.
  */
@@ -30,10 +30,10 @@ final class SegmentPreallocator {
    * Names of files of trimmed segments to use again. Guarded by this; the file system is used under
    * the same lock, so that one file is made at a time.
    */
-  private final Deque<String> given = new ArrayDeque<>();
+  private final Deque<String> recyclable = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private long made;
+  private long createdCount;
 
   @GuardedBy("this")
   private boolean isClosed;
@@ -64,7 +64,7 @@ final class SegmentPreallocator {
               } catch (IOException _) {
                 return; // There is still no file: take() tries again and tells why.
               }
-              settings.listener().roomMade();
+              settings.listener().capacityAvailable();
             });
   }
 
@@ -78,21 +78,21 @@ final class SegmentPreallocator {
       small.file.close();
       files.delete(small.name);
     }
-    ready = make(least);
+    ready = create(least);
   }
 
   /** The next file, of {@code least} bytes or more; makes one if there is none. */
   synchronized Spare take(long least) throws IOException {
     prepare(least);
-    Spare spare = ready == null ? make(least) : ready;
+    Spare spare = ready == null ? create(least) : ready;
     ready = null;
     return spare;
   }
 
   @GuardedBy("this")
-  private Spare make(long least) throws IOException {
-    String old = least <= settings.segmentBytes() ? given.poll() : null;
-    String name = "spare-" + made++ + SegmentName.TEMPORARY;
+  private Spare create(long least) throws IOException {
+    String old = least <= settings.segmentBytes() ? recyclable.poll() : null;
+    String name = "spare-" + createdCount++ + SegmentName.TEMPORARY;
     if (old != null) {
       files.rename(old, name);
       files.syncDirectory();
@@ -122,7 +122,7 @@ final class SegmentPreallocator {
     }
   }
 
-  /** How large a file must be to have room for a group of {@code bytes}, and for its seal. */
+  /** How large a file must be to hold a batch of {@code bytes}, and for its seal. */
   static long fileBytes(long bytes) {
     return SegmentHeader.BYTES + bytes + 2 * BatchCodec.HEAD_BYTES;
   }
@@ -138,14 +138,14 @@ final class SegmentPreallocator {
   }
 
   /** Takes the file of a segment that is no longer read. Keeps one such file and deletes others. */
-  synchronized void give(Segment segment) throws IOException {
+  synchronized void recycle(Segment segment) throws IOException {
     String name = segment.name();
     if (segment.fileBytes() == settings.segmentBytes()
         && !segment.isDamaged()
         && ready == null
-        && given.isEmpty()
+        && recyclable.isEmpty()
         && !isClosed) {
-      given.add(name);
+      recyclable.add(name);
       prepare(0);
     } else {
       files.delete(name);

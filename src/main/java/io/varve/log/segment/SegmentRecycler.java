@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentRecycler {
   private final LogSettings settings;
-  private final @Nullable SegmentPreallocator pool;
+  private final @Nullable SegmentPreallocator preallocator;
 
   @GuardedBy("this")
   private final Deque<Segment> retired = new ArrayDeque<>();
@@ -23,9 +23,9 @@ final class SegmentRecycler {
   private volatile @Nullable IOException failure;
 
   /** The pool is null in a log that is only read, where nothing is ever retired. */
-  SegmentRecycler(LogSettings settings, @Nullable SegmentPreallocator pool) {
+  SegmentRecycler(LogSettings settings, @Nullable SegmentPreallocator preallocator) {
     this.settings = settings;
-    this.pool = pool;
+    this.preallocator = preallocator;
   }
 
   /** Takes a segment that was removed from the chain. */
@@ -39,7 +39,7 @@ final class SegmentRecycler {
 
   /** Gives files that are no longer read to the pool, in the background. */
   void drain() {
-    settings.preparer().execute(this::giveAway);
+    settings.preparer().execute(this::recycleUnpinned);
   }
 
   /**
@@ -60,13 +60,13 @@ final class SegmentRecycler {
     return List.copyOf(retired);
   }
 
-  private synchronized void giveAway() {
+  private synchronized void recycleUnpinned() {
     while (!retired.isEmpty() && !retired.getFirst().isPinned()) {
       Segment oldest = retired.getFirst();
       try {
         oldest.closeReading();
-        if (pool != null) {
-          pool.give(oldest);
+        if (preallocator != null) {
+          preallocator.recycle(oldest);
         }
       } catch (IOException e) {
         failure = e;

@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the groups of one segment at a start, up to the first place without a sound group. Then
- * looks behind that place for groups that show what was on stable storage. Damage that touches only
- * flushed records is passed.
+ * Reads the batches of one segment at a start, up to the first place without a valid batch. Then
+ * looks behind that place for batches that show what was on stable storage. Damage that touches
+ * only flushed records is passed.
  */
 final class SegmentScanner {
   private final LogFiles files;
@@ -30,11 +30,11 @@ final class SegmentScanner {
   /**
    * What a segment holds.
    *
-   * @param end where the sound groups end
+   * @param end where the valid batches end
    * @param settledEnd the last place before which nothing is above the flushed revision
-   * @param isWhole whether there are sound groups up to the limit
+   * @param isWhole whether there are valid batches up to the limit
    * @param isSealed whether the segment says that another one follows it
-   * @param claimed the newest revision that a sound group or the header says was on stable storage
+   * @param claimed the newest revision that a valid batch or the header says was on stable storage
    * @param passedDamage whether flushed records are damaged or missing
    */
   record Scanned(
@@ -46,7 +46,7 @@ final class SegmentScanner {
       boolean passedDamage) {}
 
   /**
-   * @param limit where the groups that are part of the log end at the latest
+   * @param limit where the batches that are part of the log end at the latest
    */
   SegmentScanner(LogFiles files, SegmentFile segment, long limit, FlushState start) {
     this.files = files;
@@ -60,15 +60,17 @@ final class SegmentScanner {
   Scanned run() throws IOException {
     claimed = segment.header().synced();
     try (LogFile file = files.openToRead(SegmentName.of(segment.header()))) {
-      BatchReader groups = new BatchReader(file, segment.header().nonce());
-      walk(groups);
-      for (RecordBatch later = groups.find(end.position(), limit);
+      BatchReader batches = new BatchReader(file, segment.header().nonce());
+      walk(batches);
+      for (RecordBatch later = batches.find(end.position(), limit);
           later != null;
-          later = groups.find(later.end(), limit)) {
+          later = batches.find(later.end(), limit)) {
         claimed = Math.max(claimed, later.synced());
         isSealed |= later.isSeal();
       }
-      if (end.revision() < start.flushed() && claimed <= start.flushed() && endsAtFlushed(groups)) {
+      if (end.revision() < start.flushed()
+          && claimed <= start.flushed()
+          && endsAtFlushed(batches)) {
         passedDamage = true;
         end = new LogPosition(end.position(), start.flushed(), end.timeMs());
         settledEnd = end;
@@ -79,18 +81,18 @@ final class SegmentScanner {
 
   /**
    * Whether the damage in which the segment ends hides no record above the flushed revision: the
-   * store has none, or a sound group without records closes the segment there, or the damage lies
-   * within the last group, which ends there.
+   * store has none, or a valid batch without records closes the segment there, or the damage lies
+   * within the last batch, which ends there.
    */
-  private boolean endsAtFlushed(BatchReader groups) throws IOException {
+  private boolean endsAtFlushed(BatchReader batches) throws IOException {
     if (start.isAllFlushed()) {
       return true;
     }
-    RecordBatch later = groups.find(end.position(), limit);
+    RecordBatch later = batches.find(end.position(), limit);
     if (later != null) {
       return later.count() == 0 && later.synced() == start.flushed();
     }
-    ByteBuffer damaged = groups.recordsOfDamagedEnd(end.position(), limit);
+    ByteBuffer damaged = batches.recordsOfDamagedEnd(end.position(), limit);
     return damaged != null && lastRevision(new BatchCodec.Records(damaged)) == start.flushed();
   }
 
@@ -111,51 +113,51 @@ final class SegmentScanner {
     }
   }
 
-  private void walk(BatchReader groups) throws IOException {
+  private void walk(BatchReader batches) throws IOException {
     while (end.position() < limit) {
-      RecordBatch group = groups.read(end.position(), limit);
-      LogPosition next = group == null ? null : placeAfter(group, end.revision());
+      RecordBatch batch = batches.read(end.position(), limit);
+      LogPosition next = batch == null ? null : positionAfter(batch, end.revision());
       if (next == null) {
-        group = groups.find(end.position() + BatchCodec.ALIGNMENT, limit);
-        next = group == null ? null : placeAfterDamage(group);
+        batch = batches.find(end.position() + BatchCodec.ALIGNMENT, limit);
+        next = batch == null ? null : positionAfterDamage(batch);
       }
-      if (group == null || next == null) {
+      if (batch == null || next == null) {
         return;
       }
-      claimed = Math.max(claimed, group.synced());
-      isSealed |= group.isSeal();
+      claimed = Math.max(claimed, batch.synced());
+      isSealed |= batch.isSeal();
       end = next;
-      // Flushed records are on stable storage; a group without records behind them may not be.
-      if (group.count() > 0 && end.revision() <= start.flushed()) {
+      // Flushed records are on stable storage; a batch without records behind them may not be.
+      if (batch.count() > 0 && end.revision() <= start.flushed()) {
         settledEnd = end;
       }
     }
   }
 
   /**
-   * Returns the place after a group behind damage, or null if the log ends before it. Damage to
+   * Returns the place after a batch behind damage, or null if the log ends before it. Damage to
    * flushed records only fails reads of them, so the log continues behind it.
    */
-  private @Nullable LogPosition placeAfterDamage(RecordBatch group) {
-    if (end.revision() >= start.flushed() || group.count() == 0) {
+  private @Nullable LogPosition positionAfterDamage(RecordBatch batch) {
+    if (end.revision() >= start.flushed() || batch.count() == 0) {
       return null;
     }
     try {
-      long previous = new BatchCodec.Records(group).nextHead().previous();
-      LogPosition place = previous <= start.flushed() ? placeAfter(group, previous) : null;
-      if (place != null) {
+      long previous = new BatchCodec.Records(batch).nextHead().previous();
+      LogPosition position = previous <= start.flushed() ? positionAfter(batch, previous) : null;
+      if (position != null) {
         passedDamage = true;
-        settledEnd = new LogPosition(group.start(), previous, end.timeMs());
+        settledEnd = new LogPosition(batch.start(), previous, end.timeMs());
       }
-      return place;
+      return position;
     } catch (StoreException _) {
       return null;
     }
   }
 
-  /** Where the log is after the group, or null if its records do not follow {@code last}. */
-  private @Nullable LogPosition placeAfter(RecordBatch group, long last) {
-    BatchCodec.Records records = new BatchCodec.Records(group);
+  /** Where the log is after the batch, or null if its records do not follow {@code last}. */
+  private @Nullable LogPosition positionAfter(RecordBatch batch, long last) {
+    BatchCodec.Records records = new BatchCodec.Records(batch);
     long revision = last;
     long timeMs = end.timeMs();
     try {
@@ -170,6 +172,6 @@ final class SegmentScanner {
     } catch (StoreException _) {
       return null;
     }
-    return new LogPosition(group.end(), revision, timeMs);
+    return new LogPosition(batch.end(), revision, timeMs);
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentVerifier {
   private SegmentVerifier() {}
 
-  /** Reads the header and every group of {@code segment}, through a file of its own. */
+  /** Reads the header and every batch of {@code segment}, through a file of its own. */
   static SegmentReport verify(LogFiles files, Segment segment) throws IOException {
     long end = segment.end();
     SegmentHeader header = segment.header();
@@ -35,36 +35,36 @@ final class SegmentVerifier {
     }
   }
 
-  private static List<Damage> walk(BatchReader groups, Segment segment, long end)
+  private static List<Damage> walk(BatchReader batches, Segment segment, long end)
       throws IOException {
     List<Damage> damage = new ArrayList<>();
     long revision = segment.header().base();
     long position = SegmentHeader.BYTES;
     while (position < end) {
-      RecordBatch group = groups.read(position, end);
-      if (group == null) {
-        group = nextWithRecords(groups, position, end);
+      RecordBatch batch = batches.read(position, end);
+      if (batch == null) {
+        batch = nextWithRecords(batches, position, end);
         long upTo =
-            group == null ? segment.last() : new BatchCodec.Records(group).nextHead().previous();
+            batch == null ? segment.last() : new BatchCodec.Records(batch).nextHead().previous();
         damage.add(new Damage(position, revision, upTo));
       }
-      if (group == null) {
+      if (batch == null) {
         break;
       }
-      for (var records = new BatchCodec.Records(group); records.hasNext(); ) {
+      for (var records = new BatchCodec.Records(batch); records.hasNext(); ) {
         revision = records.nextHead().revision();
       }
-      position = group.end();
+      position = batch.end();
     }
     return damage;
   }
 
-  private static @Nullable RecordBatch nextWithRecords(BatchReader groups, long position, long end)
+  private static @Nullable RecordBatch nextWithRecords(BatchReader batches, long position, long end)
       throws IOException {
-    RecordBatch group = groups.find(position, end);
-    while (group != null && group.count() == 0) {
-      group = groups.find(group.end(), end);
+    RecordBatch batch = batches.find(position, end);
+    while (batch != null && batch.count() == 0) {
+      batch = batches.find(batch.end(), end);
     }
-    return group;
+    return batch;
   }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes groups and syncs them. Only the writer thread of the log does so, with one exception: the
- * thread that appends may write a short group itself, even while a sync runs. Any thread may call
+ * Writes batches and syncs them. Only the writer thread of the log does so, with one exception: the
+ * thread that appends may write a short batch itself, even while a sync runs. Any thread may call
  * {@link #durable} and {@link #failure}.
  *
  * <p>A segment is left in this order: the next one gets its header, which is synced, and its name,
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class SegmentWriter {
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /** The most that the records of one group take, unless it is a single one. */
-  private static final int GROUP_BYTES = 1 << 20;
+  /** The most that the records of one batch take, unless it is a single one. */
+  private static final int BATCH_BYTES = 1 << 20;
 
   private final LogFiles files;
   private final LogSettings settings;
-  private final SegmentPreallocator pool;
+  private final SegmentPreallocator preallocator;
   private final SegmentChain chain;
 
   /** Files with writes that may not be on stable storage; the last one is that written to. */
@@ -44,12 +44,12 @@ final class SegmentWriter {
   SegmentWriter(
       LogFiles files,
       LogSettings settings,
-      SegmentPreallocator pool,
+      SegmentPreallocator preallocator,
       SegmentChain chain,
       ActiveSegmentOpener.ActiveSegment first) {
     this.files = files;
     this.settings = settings;
-    this.pool = pool;
+    this.preallocator = preallocator;
     this.chain = chain;
     this.segment = first.segment();
     this.file = first.file();
@@ -72,7 +72,7 @@ final class SegmentWriter {
    */
   synchronized boolean writeIfShort(List<? extends LogRecord> records) throws IOException {
     if (failure != null
-        || BatchCodec.groupBytes(bytes(records)) > LogFile.MAX_UNINTERRUPTIBLE_BYTES
+        || BatchCodec.batchBytes(bytes(records)) > LogFile.MAX_UNINTERRUPTIBLE_BYTES
         || fitting(records, 0) < records.size()) {
       return false;
     }
@@ -80,7 +80,7 @@ final class SegmentWriter {
     return true;
   }
 
-  /** Writes records, in as many groups as they need. */
+  /** Writes records, in as many batches as they need. */
   synchronized void write(List<? extends LogRecord> records) throws IOException {
     requireWorking();
     Invariant.check(
@@ -93,9 +93,9 @@ final class SegmentWriter {
       while (from < records.size()) {
         int to = fitting(records, from);
         if (to == from) {
-          roll(BatchCodec.groupBytes(BatchCodec.recordBytes(records.get(from))));
+          roll(BatchCodec.batchBytes(BatchCodec.recordBytes(records.get(from))));
         } else {
-          writeGroup(records.subList(from, to), BatchCodec.KIND_RECORDS);
+          writeBatch(records.subList(from, to), BatchCodec.KIND_RECORDS);
           from = to;
         }
       }
@@ -106,15 +106,15 @@ final class SegmentWriter {
   }
 
   /**
-   * The end of the longest run of records that fits the segment and is not too long for a group.
+   * The end of the longest run of records that fits the segment and is not too long for a batch.
    */
   private int fitting(List<? extends LogRecord> records, int from) {
-    long room = segment.fileBytes() - segment.end() - BatchCodec.HEAD_BYTES;
+    long capacity = segment.fileBytes() - segment.end() - BatchCodec.HEAD_BYTES;
     long length = 0;
     int to = from;
     while (to < records.size()) {
       length += BatchCodec.recordBytes(records.get(to));
-      if (BatchCodec.groupBytes(length) > room || (to > from && length > GROUP_BYTES)) {
+      if (BatchCodec.batchBytes(length) > capacity || (to > from && length > BATCH_BYTES)) {
         break;
       }
       to++;
@@ -130,8 +130,8 @@ final class SegmentWriter {
     return bytes;
   }
 
-  private void writeGroup(List<? extends LogRecord> records, int kind) throws IOException {
-    int bytes = Math.toIntExact(BatchCodec.groupBytes(bytes(records)));
+  private void writeBatch(List<? extends LogRecord> records, int kind) throws IOException {
+    int bytes = Math.toIntExact(BatchCodec.batchBytes(bytes(records)));
     if (buffer.capacity() < bytes) {
       buffer = ByteBuffer.allocateDirect(bytes);
     }
@@ -147,7 +147,7 @@ final class SegmentWriter {
     }
   }
 
-  /** Continues in another segment, which has room for a group of {@code bytes}. */
+  /** Continues in another segment, which has capacity for a batch of {@code bytes}. */
   private void roll(long bytes) throws IOException {
     SegmentHeader old = segment.header();
     SegmentHeader header =
@@ -161,17 +161,17 @@ final class SegmentWriter {
             durable,
             old.nonce(),
             segment.end()); // the seal is behind it: nothing has synced that yet
-    SegmentPreallocator.Spare spare = pool.take(SegmentPreallocator.fileBytes(bytes));
+    SegmentPreallocator.Spare spare = preallocator.take(SegmentPreallocator.fileBytes(bytes));
     unsynced.add(spare.file()); // from here on it is closed with the others
     spare.file().write(header.encode(), 0);
     spare.file().force();
     files.rename(spare.name(), SegmentName.of(header));
     files.syncDirectory();
-    writeGroup(List.of(), BatchCodec.KIND_SEAL);
+    writeBatch(List.of(), BatchCodec.KIND_SEAL);
     segment = new Segment(files, header, spare.bytes(), LogPosition.startOf(header));
     file = spare.file();
     chain.add(segment);
-    pool.prepareLater(0);
+    preallocator.prepareLater(0);
   }
 
   /**
@@ -215,7 +215,8 @@ final class SegmentWriter {
   private void requireWorking() throws IOException {
     Throwable cause = failure;
     if (cause != null) {
-      throw new IOException("The log has failed before: " + cause.getMessage(), cause);
+      throw new IOException(
+          "The commit log takes no writes after an earlier failure: " + cause.getMessage(), cause);
     }
   }
 
@@ -230,7 +231,7 @@ final class SegmentWriter {
         sync();
         boolean hasNews = durable > before || segment.end() > SegmentHeader.BYTES;
         if (hasNews && segment.fileBytes() - segment.end() >= 2 * BatchCodec.HEAD_BYTES) {
-          writeGroup(List.of(), BatchCodec.KIND_RECORDS);
+          writeBatch(List.of(), BatchCodec.KIND_RECORDS);
           file.force();
         }
       }

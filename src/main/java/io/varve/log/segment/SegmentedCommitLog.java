@@ -29,7 +29,7 @@ public final class SegmentedCommitLog implements CommitLog {
    * decided to write: it makes a new segment with the records that are not flushed, and from then
    * on the log takes more. All that a run has found is thus on stable storage before it counts.
    *
-   * The thread of the writer alone forces and switches files, and writes where each group is
+   * The thread of the writer alone forces and switches files, and writes where each batch is
    * synced; see AppendQueue. Readers have files of their own.
    */
   private final LogFiles files;
@@ -37,7 +37,7 @@ public final class SegmentedCommitLog implements CommitLog {
   private final LogRecovery.@Nullable Recovered recovered;
 
   private volatile SegmentChain chain;
-  private volatile SegmentRecycler retirement;
+  private volatile SegmentRecycler recycler;
 
   /** What writes the log; null while it is open for reading only. */
   private volatile @Nullable Writing writing;
@@ -55,7 +55,7 @@ public final class SegmentedCommitLog implements CommitLog {
     this.settings = settings;
     this.chain = chain;
     this.recovered = recovered;
-    this.retirement = new SegmentRecycler(settings, null);
+    this.recycler = new SegmentRecycler(settings, null);
   }
 
   /**
@@ -65,7 +65,7 @@ public final class SegmentedCommitLog implements CommitLog {
   public static SegmentedCommitLog create(
       LogFiles files, LogSettings settings, long base, long baseTimeMs) {
     try {
-      ActiveSegmentOpener.Begun begun =
+      ActiveSegmentOpener.Opened begun =
           ActiveSegmentOpener.create(files, settings, base, baseTimeMs);
       SegmentedCommitLog log = new SegmentedCommitLog(files, settings, begun.chain(), null);
       log.writeTo(begun.first());
@@ -124,17 +124,18 @@ public final class SegmentedCommitLog implements CommitLog {
   public void startWriting(long base, boolean acceptDamage) {
     LogRecovery.Recovered found = recovered;
     if (isWriting() || found == null) {
-      throw new IllegalStateException("The log is being written already.");
+      throw new IllegalStateException(
+          "startWriting was called on a log that is already open for writing.");
     }
     if (found.damage() != null && !acceptDamage) {
       throw StoreErrors.corrupted(found.damage(), null);
     }
     try {
-      ActiveSegmentOpener.Begun begun = new ActiveSegmentOpener(files, settings, found).run(base);
+      ActiveSegmentOpener.Opened begun = new ActiveSegmentOpener(files, settings, found).run(base);
       chain = begun.chain();
       writeTo(begun.first());
     } catch (IOException e) {
-      throw LogErrors.of("begin to write the log", e);
+      throw LogErrors.of("open the log for writing", e);
     }
   }
 
@@ -143,11 +144,11 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   private void writeTo(ActiveSegmentOpener.ActiveSegment first) {
-    SegmentPreallocator pool = new SegmentPreallocator(files, settings);
-    retirement = new SegmentRecycler(settings, pool);
-    SegmentWriter writer = new SegmentWriter(files, settings, pool, chain, first);
-    writing = new Writing(writer, pool, new AppendQueue(settings, writer));
-    pool.prepareLater(0);
+    SegmentPreallocator preallocator = new SegmentPreallocator(files, settings);
+    recycler = new SegmentRecycler(settings, preallocator);
+    SegmentWriter writer = new SegmentWriter(files, settings, preallocator, chain, first);
+    writing = new Writing(writer, preallocator, new AppendQueue(settings, writer));
+    preallocator.prepareLater(0);
   }
 
   @Override
@@ -189,8 +190,8 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   @Override
-  public void append(List<? extends LogRecord> group, AppendCallback done) {
-    writing().queue.add(group, done);
+  public void append(List<? extends LogRecord> batch, AppendCallback done) {
+    writing().queue.add(batch, done);
   }
 
   @Override
@@ -200,7 +201,7 @@ public final class SegmentedCommitLog implements CommitLog {
       return writer.durable();
     }
     while (true) {
-      // A sync may go before groups that wait, and the revision may be in one of them.
+      // A sync may go before batches that wait, and the revision may be in one of them.
       boolean mayOvertake = writing().queue.bytes() > 0;
       long durable = onWriter(writer::sync, "sync the log");
       if (durable >= upTo || !mayOvertake) {
@@ -235,7 +236,7 @@ public final class SegmentedCommitLog implements CommitLog {
 
   @Override
   public LogCursor readAfter(long revision) {
-    return new SegmentedCursor(chain, retirement, settings.listener(), revision);
+    return new SegmentedCursor(chain, recycler, settings.listener(), revision);
   }
 
   @Override
@@ -250,7 +251,7 @@ public final class SegmentedCommitLog implements CommitLog {
   @Override
   public synchronized long trimBelow(long revision, LogRetention keep) {
     long limit = Math.min(revision, writing().writer.durable());
-    retirement.requireDrained();
+    recycler.requireDrained();
     long tooOld = settings.clock().millis() - keep.keepAge().toMillis();
     long bytes = segmentBytes();
     while (chain.all().size() > 1) {
@@ -261,7 +262,7 @@ public final class SegmentedCommitLog implements CommitLog {
       }
       chain.removeFirst();
       bytes -= oldest.end();
-      retirement.retire(oldest);
+      recycler.retire(oldest);
     }
     return bounds().first();
   }
@@ -313,13 +314,13 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   @Override
-  public boolean hasRoom(long bytes) {
+  public boolean hasCapacity(long bytes) {
     Writing now = writing;
     if (now == null) {
       return false;
     }
     Segment newest = chain.last();
-    long needed = SegmentPreallocator.fileBytes(now.queue.bytes() + BatchCodec.groupBytes(bytes));
+    long needed = SegmentPreallocator.fileBytes(now.queue.bytes() + BatchCodec.batchBytes(bytes));
     if (needed <= newest.fileBytes() - newest.end() || needed <= now.pool.bytes()) {
       return true;
     }
@@ -328,16 +329,16 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   /** The most bytes that records can take. */
-  static long bytesFor(List<? extends LogRecord> group) {
-    return group.stream()
-        .mapToLong(logged -> BatchCodec.groupBytes(BatchCodec.recordBytes(logged)))
+  static long bytesFor(List<? extends LogRecord> batch) {
+    return batch.stream()
+        .mapToLong(logged -> BatchCodec.batchBytes(BatchCodec.recordBytes(logged)))
         .sum();
   }
 
   private Writing writing() {
     Writing now = writing;
     if (now == null) {
-      throw new IllegalStateException("The log is open for reading only.");
+      throw new IllegalStateException("The log is open for reading only; call startWriting first.");
     }
     return now;
   }
@@ -372,7 +373,7 @@ public final class SegmentedCommitLog implements CommitLog {
       for (Segment segment : chain.all()) {
         segment.close();
       }
-      for (Segment segment : retirement.waiting()) {
+      for (Segment segment : recycler.waiting()) {
         segment.close();
       }
     } catch (IOException e) {

@@ -14,14 +14,14 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads segments forward. Each step pins a segment, reads one group into memory of its own, and
+ * Reads segments forward. Each step pins a segment, reads one batch into memory of its own, and
  * releases the segment. So a cursor that waits keeps no file from being removed.
  *
  * <p>A cursor passes over damage. It fails only if a record is missing that it has to return.
  */
 final class SegmentedCursor implements LogCursor {
   private final SegmentChain chain;
-  private final SegmentRecycler retirement;
+  private final SegmentRecycler recycler;
 
   private final LogListener listener;
   private long after;
@@ -32,11 +32,10 @@ final class SegmentedCursor implements LogCursor {
 
   private @Nullable StoreException failure;
 
-  SegmentedCursor(
-      SegmentChain chain, SegmentRecycler retirement, LogListener listener, long after) {
+  SegmentedCursor(SegmentChain chain, SegmentRecycler recycler, LogListener listener, long after) {
     this.chain = chain;
     this.listener = listener;
-    this.retirement = retirement;
+    this.recycler = recycler;
     this.after = after;
     this.segment = holding();
     this.position = segment.index().floor(after);
@@ -44,13 +43,13 @@ final class SegmentedCursor implements LogCursor {
 
   /** Begins at a place in a segment, without a look at what is before it, which may be damaged. */
   SegmentedCursor(
-      SegmentChain chain, SegmentRecycler retirement, Segment segment, LogPosition place) {
+      SegmentChain chain, SegmentRecycler recycler, Segment segment, LogPosition position) {
     this.chain = chain;
-    this.retirement = retirement;
-    this.after = place.revision();
+    this.recycler = recycler;
+    this.after = position.revision();
     this.listener = LogListener.NONE;
     this.segment = segment;
-    this.position = place.position();
+    this.position = position.position();
   }
 
   /** The segment that holds the next record. Throws REVISION_PRUNED if that was trimmed. */
@@ -83,7 +82,7 @@ final class SegmentedCursor implements LogCursor {
   }
 
   @Override
-  public @Nullable LogRecord nextStateChange() {
+  public @Nullable LogRecord nextMetadataChange() {
     BatchCodec.RawRecord found = nextRaw();
     while (found != null && found.head().isCommit()) {
       found = nextRaw();
@@ -113,7 +112,7 @@ final class SegmentedCursor implements LogCursor {
   }
 
   /**
-   * Moves to the next record to be read. Returns the records of its group from there on, or null if
+   * Moves to the next record to be read. Returns the records of its batch from there on, or null if
    * there is none.
    */
   private BatchCodec.@Nullable Records advance() {
@@ -128,26 +127,26 @@ final class SegmentedCursor implements LogCursor {
         }
         ahead.skip();
       }
-      if (!nextGroup()) {
+      if (!nextBatch()) {
         return null;
       }
     }
   }
 
   /**
-   * Moves to the next group, which may have no records, or to the next segment. Returns false at
+   * Moves to the next batch, which may have no records, or to the next segment. Returns false at
    * the end of the log.
    */
-  private boolean nextGroup() {
+  private boolean nextBatch() {
     records = null;
     // In this order: a segment that has a successor has its final end.
     Segment successor = chain.after(segment);
     long limit = segment.end();
     boolean hasMore = position < limit;
-    RecordBatch group = hasMore ? read(limit) : null;
-    if (group != null) {
-      records = new BatchCodec.Records(group);
-      position = group.end();
+    RecordBatch batch = hasMore ? read(limit) : null;
+    if (batch != null) {
+      records = new BatchCodec.Records(batch);
+      position = batch.end();
       return true;
     }
     if (!chain.has(segment)) {
@@ -173,7 +172,7 @@ final class SegmentedCursor implements LogCursor {
     reader = null;
   }
 
-  /** Reads the next sound group; null if there is none, or the segment was trimmed. */
+  /** Reads the next valid batch; null if there is none, or the segment was trimmed. */
   private @Nullable RecordBatch read(long limit) {
     LogFile file = null;
     try {
@@ -184,15 +183,15 @@ final class SegmentedCursor implements LogCursor {
       if (reader == null) {
         reader = new BatchReader(file, segment.header().nonce());
       }
-      RecordBatch group = reader.read(position, limit);
-      if (group == null) {
+      RecordBatch batch = reader.read(position, limit);
+      if (batch == null) {
         segment.noteDamage();
-        group = reader.find(position + BatchCodec.ALIGNMENT, Math.min(limit, file.size()));
+        batch = reader.find(position + BatchCodec.ALIGNMENT, Math.min(limit, file.size()));
       }
-      if (group != null && group.count() > 0) {
-        segment.index().note(new BatchCodec.Records(group).nextHead().previous(), group.start());
+      if (batch != null && batch.count() > 0) {
+        segment.index().note(new BatchCodec.Records(batch).nextHead().previous(), batch.start());
       }
-      return group;
+      return batch;
     } catch (NoSuchFileException _) {
       segment.noteDamage();
       return null;
@@ -201,7 +200,7 @@ final class SegmentedCursor implements LogCursor {
           "read segment " + segment.name() + " of the log", String.valueOf(e.getMessage()), e);
     } finally {
       if (file != null && segment.unpin()) {
-        retirement.drain();
+        recycler.drain();
       }
     }
   }

@@ -22,8 +22,8 @@ public record CommitLogOptions(
   }
 
   /** The log of a store in a cluster. */
-  public CommitLogOptions with(LogReplication group) {
-    return new CommitLogOptions(directory, segmentBytes, group);
+  public CommitLogOptions with(LogReplication cluster) {
+    return new CommitLogOptions(directory, segmentBytes, cluster);
   }
 
   /** A log in {@code directory} of the file system, in files of the usual size. */

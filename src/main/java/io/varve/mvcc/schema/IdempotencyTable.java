@@ -111,7 +111,7 @@ public final class IdempotencyTable {
 
   /** Adds the idempotency records of a log record that was ordered or replayed. */
   public void add(LogRecord logged) {
-    for (IdempotencyRecord entry : logged.outcomes()) {
+    for (IdempotencyRecord entry : logged.idempotencyRecords()) {
       CommittedIdempotencyRecord before =
           recent.put(
               entry.id(),
@@ -223,7 +223,7 @@ public final class IdempotencyTable {
     Map<IdempotencyId, CommittedIdempotencyRecord> newest = new LinkedHashMap<>();
     immutable.forEachRecord(
         logged -> {
-          for (IdempotencyRecord entry : logged.outcomes()) {
+          for (IdempotencyRecord entry : logged.idempotencyRecords()) {
             newest.put(
                 entry.id(),
                 new CommittedIdempotencyRecord(entry, logged.revision(), logged.timeMs()));

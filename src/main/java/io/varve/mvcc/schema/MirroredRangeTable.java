@@ -37,7 +37,7 @@ public final class MirroredRangeTable {
   /** Returns {@code ranges} in the legacy form, for a cluster with a member that needs it. */
   public static IdempotencyRecord legacyRecord(List<MirroredRange> ranges) {
     return IdempotencyRecord.of(
-        LEGACY_ID, MirrorPosition.FOR_EVER, MirroredRangeCodec.encode(ranges));
+        LEGACY_ID, MirrorPosition.FOREVER, MirroredRangeCodec.encode(ranges));
   }
 
   /** Returns the ranges; reads the disk only the first time. */
@@ -68,7 +68,7 @@ public final class MirroredRangeTable {
       replace(change.ranges());
       return;
     }
-    List<IdempotencyRecord> records = logged.outcomes();
+    List<IdempotencyRecord> records = logged.idempotencyRecords();
     for (int i = 0; i < records.size(); i++) {
       if (records.get(i).id().equals(LEGACY_ID)) {
         reloadLegacy();

@@ -35,16 +35,20 @@ public record AdaptiveBatchSettings(
   /** Throws {@link IllegalArgumentException} for bounds in the wrong order or empty steps. */
   public AdaptiveBatchSettings {
     if (minChunk < 1 || maxChunk < minChunk || initialMax < initialMin || maxBytes < 1) {
-      throw new IllegalArgumentException("Chunk bounds must be positive and in order.");
+      throw new IllegalArgumentException(
+          "The chunk sizes of a bulk load must be positive, and each minimum at most its maximum.");
     }
     if (!(targetRsd >= 0) || !(adjustUp >= 0) || !(adjustDown >= 0) || adjustDown >= 1) {
-      throw new IllegalArgumentException("Ratios must be 0 or more, adjustDown below 1.");
+      throw new IllegalArgumentException(
+          "The ratios of a bulk load must be at least 0, and adjustDown below 1.");
     }
     if (window < 2) {
-      throw new IllegalArgumentException("A deviation needs a window of 2 chunks or more.");
+      throw new IllegalArgumentException(
+          "The window of the bulk load statistics must have at least 2 chunks.");
     }
     if (!maxDelay.isPositive()) {
-      throw new IllegalArgumentException("The delay must be positive.");
+      throw new IllegalArgumentException(
+          "The maximum delay of a bulk load chunk must be positive.");
     }
   }
 }

@@ -48,7 +48,7 @@ public final class AdaptiveBatchWriter {
   private Revision last = Revision.ZERO;
 
   /** Waits for the chunk that is on its way. */
-  private @Nullable Supplier<Revision> underWay;
+  private @Nullable Supplier<Revision> inFlight;
 
   /**
    * @param commit orders a chunk; the supplier it returns waits until the chunk is committed
@@ -148,9 +148,9 @@ public final class AdaptiveBatchWriter {
     chunk.clear();
     chunkBytes = 0;
     chunkEntries = 0;
-    Supplier<Revision> before = underWay;
+    Supplier<Revision> before = inFlight;
     Supplier<Revision> now = new SharedCommitFuture(commit.apply(writes));
-    underWay = now;
+    inFlight = now;
     if (before != null) {
       last = before.get();
     }
@@ -170,9 +170,9 @@ public final class AdaptiveBatchWriter {
     if (!chunk.isEmpty()) {
       commitChunk(true);
     }
-    if (underWay != null) {
-      last = underWay.get();
-      underWay = null;
+    if (inFlight != null) {
+      last = inFlight.get();
+      inFlight = null;
     }
     return new AdaptiveBatchReport(
         entries,

@@ -60,13 +60,13 @@ public final class HotKeys {
 
   /** Counts the conflicts that ended a transaction. */
   public synchronized void note(List<Conflict> conflicts) {
-    turn();
+    rotateWindow();
     for (Conflict conflict : conflicts) {
       Key key = conflict.key();
       if (key != null) {
         long inScan = conflict.kind() == ConflictKind.RANGE ? 1 : 0;
         Frequent known = current.get(key);
-        long from = known == null ? makeRoom() : 0;
+        long from = known == null ? evict() : 0;
         Frequent one = new Frequent(key, 1 + from, inScan, from);
         current.put(key, known == null ? one : known.plus(one));
       }
@@ -75,7 +75,7 @@ public final class HotKeys {
 
   /** Drops the key with the fewest conflicts if the table is full; returns its count, or 0. */
   @GuardedBy("this")
-  private long makeRoom() {
+  private long evict() {
     if (current.size() < MAX_KEYS) {
       return 0;
     }
@@ -86,7 +86,7 @@ public final class HotKeys {
   }
 
   @GuardedBy("this")
-  private void turn() {
+  private void rotateWindow() {
     long passed = nanoTime.getAsLong() - sinceNanos;
     if (passed >= WINDOW.toNanos()) {
       before = passed < 2 * WINDOW.toNanos() ? current : new HashMap<>();
@@ -100,7 +100,7 @@ public final class HotKeys {
    * {@code shown} filters them.
    */
   public synchronized List<Frequent> top(int limit, Predicate<Key> shown) {
-    turn();
+    rotateWindow();
     Map<Key, Frequent> both = new HashMap<>(before);
     current.forEach((key, count) -> both.merge(key, count, Frequent::plus));
     List<Frequent> sorted = new ArrayList<>(both.values());

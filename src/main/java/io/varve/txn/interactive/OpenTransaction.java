@@ -27,7 +27,7 @@ final class OpenTransaction {
   @GuardedBy("this")
   private boolean uncounted;
 
-  private volatile boolean gaveUp;
+  private volatile boolean wasRolledBack;
   private volatile @Nullable CommittedTransaction commit;
   private volatile List<Conflict> conflicts = List.of();
 
@@ -76,18 +76,18 @@ final class OpenTransaction {
   }
 
   /** Rolls back. Only the thread that entered may call this. */
-  void giveUp() {
-    gaveUp = true;
+  void rollback() {
+    wasRolledBack = true;
     transaction.rollback();
   }
 
   /**
-   * Whether a transaction in this final state may have committed, so that only the outcomes of the
-   * store can tell.
+   * Whether a transaction in this final state may have committed, so that only the idempotency
+   * records of the store can tell.
    */
   boolean mayBeCommitted(TransactionState state) {
     return state == TransactionState.COMMITTED
-        || (state == TransactionState.ROLLED_BACK && !gaveUp);
+        || (state == TransactionState.ROLLED_BACK && !wasRolledBack);
   }
 
   void committed(CommittedTransaction done) {
@@ -109,7 +109,7 @@ final class OpenTransaction {
   /** The current status; {@code COMMITTING} until the call that commits it has returned. */
   TransactionStatus status() {
     TransactionState state = transaction.state();
-    if (isTold(state)) {
+    if (isOutcomeKnown(state)) {
       return end(state);
     }
     TransactionOptions options = transaction.options();
@@ -124,12 +124,12 @@ final class OpenTransaction {
    * Whether it has ended and its outcome is known here. That of a failed commit is not: the commit
    * may be in the log.
    */
-  private boolean isTold(TransactionState state) {
+  private boolean isOutcomeKnown(TransactionState state) {
     return switch (state) {
       case ACTIVE, COMMITTING -> false;
       case COMMITTED -> commit != null;
       case CONFLICTED -> !conflicts.isEmpty();
-      case ROLLED_BACK -> gaveUp;
+      case ROLLED_BACK -> wasRolledBack;
       case EXPIRED -> true;
     };
   }

@@ -17,8 +17,10 @@ final class PerOwnerLimit {
     this.max = max;
   }
 
-  /** Takes a place, which is kept if {@code begin} succeeds. Throws TOO_MANY_TRANSACTIONS. */
-  Transaction take(String owner, Supplier<Transaction> begin) {
+  /**
+   * Counts a transaction of {@code owner}, if {@code begin} succeeds. Throws TOO_MANY_TRANSACTIONS.
+   */
+  Transaction acquire(String owner, Supplier<Transaction> begin) {
     try {
       if (max != null && taken.merge(owner, 1, Integer::sum) > max) {
         throw TransactionErrors.tooManyTransactionsOfCaller(max);

@@ -44,23 +44,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionRegistry {
   /*
-   * The end of a transaction is kept in two places. A commit keeps an outcome in its own log
-   * record, so a query after a crash gets the right answer. All other ends changed nothing and are
-   * remembered only in the heap. So an unknown id means that the transaction did not commit, or did
-   * so long ago.
+   * The end of a transaction is stored in two places. A commit stores an idempotency record in its
+   * own log record, so a query after a crash gets the right response. All other ends changed
+   * nothing and are remembered only in the heap. So an unknown id means that the transaction did
+   * not commit, or did so long ago.
    *
-   * An unconfirmed commit leaves its outcome in the table, above the visible revision. Queries
-   * report it as unknown until the log is written or a restart has settled it.
+   * An unconfirmed commit leaves its idempotency record in the table, above the visible revision.
+   * Queries report it as unknown until the log is written or a restart has settled it.
    *
    * Transactions are found by id and owner, also in the store, where the owner is part of the id of
-   * an outcome. So the transaction of another client is reported as not found.
+   * an idempotency record. So the transaction of another client is reported as not found.
    */
   private static final String SCOPE = "transaction";
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final int CONTENT_BYTES = 2 * Long.BYTES;
 
   /**
-   * In an outcome, stands for the revision of the commit, which is not known when it is encoded.
+   * In an idempotency record, stands for the revision of the commit, which is not known when it is
+   * encoded.
    */
   private static final long OF_COMMIT = -1;
 
@@ -72,7 +73,7 @@ public final class TransactionRegistry {
   private final RandomGenerator random;
   private final InstantSource clock;
   private final EndedTransactions ended;
-  private final PerOwnerLimit places;
+  private final PerOwnerLimit ownerLimit;
   private final Map<TransactionRef, OpenTransaction> open = new ConcurrentHashMap<>();
 
   /** Heap bytes of open transactions. */
@@ -95,7 +96,7 @@ public final class TransactionRegistry {
     this.random = random;
     this.clock = clock;
     this.ended = new EndedTransactions(settings.maxEnded(), settings.keep(), clock);
-    this.places = new PerOwnerLimit(settings.maxPerOwner());
+    this.ownerLimit = new PerOwnerLimit(settings.maxPerOwner());
   }
 
   /**
@@ -111,8 +112,9 @@ public final class TransactionRegistry {
     requireHeap();
     String id = HexFormat.of().toHexDigits(random.nextLong());
     id += HexFormat.of().toHexDigits(random.nextLong());
-    TransactionOptions identified = options.identified(id);
-    Transaction transaction = places.take(owner, () -> transactions.begin(identified, point));
+    TransactionOptions identified = options.withId(id);
+    Transaction transaction =
+        ownerLimit.acquire(owner, () -> transactions.begin(identified, point));
     Instant expiresAt = clock.instant().plus(options.timeout());
     TransactionRef ref = new TransactionRef(owner, id);
     OpenTransaction begun = new OpenTransaction(ref, transaction, expiresAt);
@@ -127,7 +129,7 @@ public final class TransactionRegistry {
    */
   public <T extends @Nullable Object> T call(TransactionRef ref, Function<WriteView, T> work) {
     requireHeap();
-    return alone(
+    return runExclusively(
         ref,
         called -> {
           try {
@@ -140,7 +142,7 @@ public final class TransactionRegistry {
 
   /** Creates a savepoint and returns its number. Throws as {@link #call} does. */
   public int savepoint(TransactionRef ref) {
-    return alone(ref, called -> called.transaction().savepoint());
+    return runExclusively(ref, called -> called.transaction().savepoint());
   }
 
   /**
@@ -149,7 +151,7 @@ public final class TransactionRegistry {
    */
   public void rollbackTo(TransactionRef ref, int savepoint) {
     var _ =
-        alone(
+        runExclusively(
             ref,
             called -> {
               called.transaction().rollbackTo(savepoint);
@@ -173,20 +175,20 @@ public final class TransactionRegistry {
   }
 
   /** Runs {@code work} with exclusive use of an open transaction. Throws if it is over. */
-  private <T extends @Nullable Object> T alone(
+  private <T extends @Nullable Object> T runExclusively(
       TransactionRef ref, Function<OpenTransaction, T> work) {
-    return alone(
+    return runExclusively(
         ref,
         work,
         () -> {
-          throw refusal(ofEnded(ref));
+          throw refusal(statusOfEnded(ref));
         });
   }
 
   /**
    * Runs {@code work} with exclusive use of an open transaction, or {@code ifEnded} if it is over.
    */
-  private <T extends @Nullable Object> T alone(
+  private <T extends @Nullable Object> T runExclusively(
       TransactionRef ref, Function<OpenTransaction, T> work, Supplier<T> ifEnded) {
     OpenTransaction called = open.get(ref);
     if (called == null) {
@@ -214,37 +216,37 @@ public final class TransactionRegistry {
       return;
     }
     try {
-      if (!over.mayBeCommitted(state) || store.idempotency().find(outcomeId(over.ref())) == null) {
+      if (!over.mayBeCommitted(state) || store.idempotency().find(recordId(over.ref())) == null) {
         ended.add(over.ref(), over.end(state));
       }
     } finally {
       if (open.remove(over.ref(), over)) {
-        places.release(over.ref().owner());
+        ownerLimit.release(over.ref().owner());
       }
       over.uncount(openBytes);
     }
   }
 
   /**
-   * Commits a transaction; a repeated call returns the same answer. Throws {@code
+   * Commits a transaction; a repeated call returns the same response. Throws {@code
    * TRANSACTION_CONFLICT}, which ends the transaction, and what {@link #call} and {@link
    * Transaction#commit} throw.
    *
    * @param guard checks all keys that the commit would write; if it throws, the transaction stays
    *     open
-   * @param more makes further outcomes to keep with the commit, from its future answer
+   * @param more makes further idempotency records to keep with the commit, from its future response
    */
   public CommittedTransaction commit(
       TransactionRef ref,
       Consumer<KeyRange> guard,
       Function<CommittedTransaction, List<IdempotencyRecord>> more) {
-    return alone(
+    return runExclusively(
         ref,
         called -> {
           called.transaction().forEachWritten(guard);
           return commit(called, more);
         },
-        () -> committed(ofEnded(ref)));
+        () -> committed(statusOfEnded(ref)));
   }
 
   private CommittedTransaction commit(
@@ -260,12 +262,12 @@ public final class TransactionRegistry {
             wrote,
             durableWithCommit ? read : store.durable(),
             transaction.pendingKeys());
-    List<IdempotencyRecord> outcomes = new ArrayList<>(more.apply(ahead));
+    List<IdempotencyRecord> records = new ArrayList<>(more.apply(ahead));
     if (transaction.options().isolation() != Isolation.READ_ONLY) {
       store.idempotency().requireCapacity();
-      outcomes.add(outcome(called.ref(), ahead, durableWithCommit));
+      records.add(commitRecord(called.ref(), ahead, durableWithCommit));
     }
-    return switch (transaction.commit(outcomes)) {
+    return switch (transaction.commit(records)) {
       case CommitResult.Committed committed -> {
         CommittedTransaction done = ahead.at(committed, durableWithCommit);
         called.committed(done);
@@ -278,29 +280,35 @@ public final class TransactionRegistry {
     };
   }
 
-  private IdempotencyRecord outcome(
+  private IdempotencyRecord commitRecord(
       TransactionRef ref, CommittedTransaction ahead, boolean durableWithCommit) {
     ByteBuffer content = ByteBuffer.allocate(CONTENT_BYTES);
     content.putLong(ahead.wrote() ? OF_COMMIT : ahead.revision().value());
     content.putLong(durableWithCommit ? OF_COMMIT : ahead.durable().value());
-    return IdempotencyRecord.of(outcomeId(ref), settings.keep(), content.array());
+    return IdempotencyRecord.of(recordId(ref), settings.keep(), content.array());
   }
 
-  private CommittedTransaction readOutcome(String id, CommittedIdempotencyRecord outcome) {
-    ByteBuffer content = ByteBuffer.wrap(outcome.record().content());
+  private CommittedTransaction readCommitRecord(String id, CommittedIdempotencyRecord stored) {
+    ByteBuffer content = ByteBuffer.wrap(stored.record().content());
     if (content.remaining() != CONTENT_BYTES) {
-      throw StoreErrors.corrupted("the outcome of a transaction cannot be read.", null);
+      throw StoreErrors.corrupted(
+          "the idempotency record of a transaction has "
+              + content.remaining()
+              + " bytes, not "
+              + CONTENT_BYTES
+              + ".",
+          null);
     }
     long read = content.getLong();
     long durable = content.getLong();
     boolean wrote = read == OF_COMMIT;
-    Revision revision = new Revision(wrote ? outcome.revision() : read);
+    Revision revision = new Revision(wrote ? stored.revision() : read);
     return new CommittedTransaction(
         id,
         revision,
         wrote,
         durable == OF_COMMIT ? revision : new Revision(durable),
-        GeneratedKeys.keptAt(store, outcome.revision()));
+        GeneratedKeys.storedAt(store, stored.revision()));
   }
 
   private static CommittedTransaction committed(TransactionStatus status) {
@@ -319,13 +327,13 @@ public final class TransactionRegistry {
    */
   public void rollback(TransactionRef ref) {
     TransactionStatus status =
-        alone(
+        runExclusively(
             ref,
             called -> {
-              called.giveUp();
+              called.rollback();
               return TransactionStatus.ended(ref.id(), TransactionState.ROLLED_BACK, List.of());
             },
-            () -> ofEnded(ref));
+            () -> statusOfEnded(ref));
     if (status.state() != TransactionState.ROLLED_BACK) {
       throw refusal(status);
     }
@@ -345,7 +353,7 @@ public final class TransactionRegistry {
   public TransactionStatus status(TransactionRef ref) {
     OpenTransaction found = open.get(ref);
     if (found == null) {
-      return ofEnded(ref);
+      return statusOfEnded(ref);
     }
     if (found.transaction().expireIfOverdue()) {
       noteEnd(found);
@@ -353,22 +361,22 @@ public final class TransactionRegistry {
     return found.status();
   }
 
-  private TransactionStatus ofEnded(TransactionRef ref) {
+  private TransactionStatus statusOfEnded(TransactionRef ref) {
     TransactionStatus remembered = ended.find(ref);
     if (remembered != null) {
       return remembered;
     }
-    CommittedIdempotencyRecord outcome =
-        ID.matcher(ref.id()).matches() ? store.idempotency().find(outcomeId(ref)) : null;
-    if (outcome == null) {
+    CommittedIdempotencyRecord stored =
+        ID.matcher(ref.id()).matches() ? store.idempotency().find(recordId(ref)) : null;
+    if (stored == null) {
       throw TransactionErrors.transactionNotFound();
     }
-    IdempotentRequests.awaitVisible(store, outcome, settings.commitTimeout());
-    return TransactionStatus.committed(readOutcome(ref.id(), outcome));
+    IdempotentRequests.awaitVisible(store, stored, settings.commitTimeout());
+    return TransactionStatus.committed(readCommitRecord(ref.id(), stored));
   }
 
   /** An empty owner is left out, so that ids stay the same where clients do not authenticate. */
-  private static IdempotencyId outcomeId(TransactionRef ref) {
+  private static IdempotencyId recordId(TransactionRef ref) {
     return IdempotencyId.of(ref.owner().isEmpty() ? SCOPE : SCOPE + "/" + ref.owner(), ref.id());
   }
 

@@ -10,7 +10,7 @@ import io.varve.txn.ReadView;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A condition that a one-shot transaction checks before it acts. */
+/** A condition that a conditional transaction checks before it acts. */
 public sealed interface Condition {
   /** The keys that this condition depends on. */
   KeyRange range();

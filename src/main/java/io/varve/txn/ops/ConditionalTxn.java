@@ -40,7 +40,7 @@ public record ConditionalTxn(
   private static final long RESULT_BYTES_PER_ENTRY = 200;
 
   /**
-   * How much a one-shot transaction may read.
+   * How much a conditional transaction may read.
    *
    * @param scanBytes bytes of keys and values after which a scan ends
    * @param resultBytes bytes of keys and values in all results together
@@ -57,8 +57,8 @@ public record ConditionalTxn(
     }
   }
 
-  /** The result of a run: whether the conditions held, and the outcomes of the operations. */
-  public record Result(boolean succeeded, List<OperationResult> outcomes) {}
+  /** The result of a run: whether the conditions held, and the results of the operations. */
+  public record Result(boolean succeeded, List<OperationResult> results) {}
 
   /**
    * Checks the conditions and executes one of the lists. Throws NOT_A_NUMBER, NUMBER_OUT_OF_RANGE,
@@ -70,34 +70,34 @@ public record ConditionalTxn(
       holds = holds && condition.holds(view);
     }
     Run run = new Run(view, limits);
-    List<OperationResult> outcomes = new ArrayList<>();
+    List<OperationResult> results = new ArrayList<>();
     boolean hasDeletedRange = false;
     for (Operation operation : holds ? success : failure) {
-      outcomes.add(run.apply(operation));
+      results.add(run.apply(operation));
       if (operation instanceof Operation.DeleteRange delete) {
-        outcomes.replaceAll(outcome -> afterDelete(delete.range(), outcome));
+        results.replaceAll(result -> afterDelete(delete.range(), result));
         hasDeletedRange = true;
       }
     }
     if (hasDeletedRange) {
-      renumberAppended(outcomes);
+      renumberAppended(results);
     }
-    return new Result(holds, outcomes);
+    return new Result(holds, results);
   }
 
   /** An append that was deleted gets no key. */
-  private static OperationResult afterDelete(KeyRange deleted, OperationResult outcome) {
-    return outcome instanceof OperationResult.Appended(Key pending) && deleted.contains(pending)
+  private static OperationResult afterDelete(KeyRange deleted, OperationResult result) {
+    return result instanceof OperationResult.Appended(Key pending) && deleted.contains(pending)
         ? new OperationResult.Written()
-        : outcome;
+        : result;
   }
 
   /** Numbers the appends that are left as the commit does, without a gap. */
-  private static void renumberAppended(List<OperationResult> outcomes) {
+  private static void renumberAppended(List<OperationResult> results) {
     int number = 0;
-    for (int i = 0; i < outcomes.size(); i++) {
-      if (outcomes.get(i) instanceof OperationResult.Appended(Key pending)) {
-        outcomes.set(i, new OperationResult.Appended(RevisionKey.renumber(pending, number++)));
+    for (int i = 0; i < results.size(); i++) {
+      if (results.get(i) instanceof OperationResult.Appended(Key pending)) {
+        results.set(i, new OperationResult.Appended(RevisionKey.renumber(pending, number++)));
       }
     }
   }

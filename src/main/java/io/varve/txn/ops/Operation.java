@@ -4,7 +4,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
 
-/** An operation of a one-shot transaction. CONTRIBUTING.md tells how to add one. */
+/** An operation of a conditional transaction. CONTRIBUTING.md tells how to add one. */
 public sealed interface Operation {
   /** Reads a key. */
   record Get(Key key) implements Operation {}

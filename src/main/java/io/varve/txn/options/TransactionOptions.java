@@ -34,7 +34,7 @@ public record TransactionOptions(
     return new TransactionOptions(isolation, changed, id, label);
   }
 
-  public TransactionOptions identified(String changed) {
+  public TransactionOptions withId(String changed) {
     return new TransactionOptions(isolation, timeout, changed, label);
   }
 

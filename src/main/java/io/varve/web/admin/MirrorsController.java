@@ -82,7 +82,7 @@ final class MirrorsController {
   @PostMapping(path = PATH + "/{name}/resync")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void resyncMirror(@PathVariable String name) {
-    mirrors.find(name).copyAnew();
+    mirrors.find(name).resync();
   }
 
   @Operation(

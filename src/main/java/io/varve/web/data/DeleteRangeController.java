@@ -70,7 +70,7 @@ final class DeleteRangeController {
         request,
         response,
         options,
-        view -> (OperationResult.RangeDeleted) work.run(view).outcomes().getFirst(),
+        view -> (OperationResult.RangeDeleted) work.run(view).results().getFirst(),
         (deleted, revision, durable) ->
             WriteExecutor.WriteResponse.ok(DeleteRangeResponse.of(deleted, revision, durable)),
         WorkPools.isLarge(request, delete));

@@ -34,17 +34,17 @@ public record ResultJson(
    *     #BUFFERED}
    */
   public static List<ResultJson> of(
-      List<@Nullable OperationJson> operations, List<OperationResult> outcomes, long revision) {
-    List<ResultJson> results = new ArrayList<>(outcomes.size());
-    for (int i = 0; i < outcomes.size(); i++) {
-      results.add(of(operations.get(i), outcomes.get(i), revision));
+      List<@Nullable OperationJson> operations, List<OperationResult> executed, long revision) {
+    List<ResultJson> results = new ArrayList<>(executed.size());
+    for (int i = 0; i < executed.size(); i++) {
+      results.add(of(operations.get(i), executed.get(i), revision));
     }
     return results;
   }
 
   private static ResultJson of(
-      @Nullable OperationJson operation, OperationResult outcome, long revision) {
-    return switch (outcome) {
+      @Nullable OperationJson operation, OperationResult result, long revision) {
+    return switch (result) {
       case OperationResult.Got got ->
           of(
               new GetResult(

@@ -135,7 +135,7 @@ final class TxnController {
         result.succeeded(),
         revision,
         durable,
-        ResultJson.of(done == null ? List.of() : done, result.outcomes(), revision));
+        ResultJson.of(done == null ? List.of() : done, result.results(), revision));
   }
 
   private static List<Condition> conditions(@Nullable List<@Nullable CompareJson> compare) {
@@ -199,7 +199,7 @@ final class TxnController {
         (result, revision, durable) ->
             WriteExecutor.WriteResponse.ok(
                 PopResponse.of(
-                    (OperationResult.Popped) result.outcomes().getFirst(), revision, durable)));
+                    (OperationResult.Popped) result.results().getFirst(), revision, durable)));
   }
 
   @Schema(description = "The entries that a pop has removed.")

@@ -163,8 +163,8 @@ public final class WriteExecutor {
     ResponseRecorder<T> recorder = new ResponseRecorder<>(session, id, request, responseFactory);
     CommittedIdempotencyRecord recorded;
     Executed<T> done = null;
-    try (IdempotentRequests.Claim claim = session.outcomes().claim(id)) {
-      recorded = claim.kept();
+    try (IdempotentRequests.Claim claim = session.idempotentRequests().claim(id)) {
+      recorded = claim.stored();
       if (recorded == null) {
         done = write(session, execution, recorder::toRecords);
         if (recorder.last == null) { // done before, without this key
@@ -282,7 +282,7 @@ public final class WriteExecutor {
       recorder.reserve(stored.template().length);
     }
     response.setHeader(IdempotencyKey.REPLAYED, "true");
-    List<Key> generated = GeneratedKeys.keptAt(recorder.session.store(), recorded.revision());
+    List<Key> generated = GeneratedKeys.storedAt(recorder.session.store(), recorded.revision());
     send(response, stored, stored.revision(recorded.revision()), generated);
   }
 

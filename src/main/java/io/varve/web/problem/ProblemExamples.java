@@ -108,7 +108,7 @@ final class ProblemExamples implements ProblemCatalog {
       case WRITE_STALL -> LimitErrors.writeStall(268_435_456, 268_435_456, 1000);
       case SHUTTING_DOWN -> StoreErrors.shuttingDown();
       case STORAGE_CORRUPTED ->
-          StoreErrors.corrupted("the log record of revision 7 is cut short.", null);
+          StoreErrors.corrupted("the log record of revision 7 is truncated.", null);
       case STORAGE_IO -> StoreErrors.io("append to the log", "No space left on device", null);
       case INTERNAL_ERROR -> StoreErrors.internal("handle the request", null);
       case NOT_A_VARVE_STORE -> StoreErrors.notAVarveStore(DIRECTORY, "it holds other files.");

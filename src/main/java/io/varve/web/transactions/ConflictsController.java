@@ -52,7 +52,7 @@ final class ConflictsController {
     return new TopConflicts(
         stores
             .transactions()
-            .frequentConflicts()
+            .hotKeys()
             .top(limit, key -> caller.principal().allows(Action.READ, KeyRange.single(key)))
             .stream()
             .map(ConflictingKey::of)

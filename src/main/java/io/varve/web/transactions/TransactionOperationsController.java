@@ -135,7 +135,7 @@ final class TransactionOperationsController {
         bulkheads.read(
             () -> pools.workIf(isLarge, () -> stores.registry().call(caller.transaction(id), run)));
     List<@Nullable OperationJson> done = body.operations() == null ? List.of() : body.operations();
-    return new OperationsResponse(ResultJson.of(done, result.outcomes(), ResultJson.BUFFERED));
+    return new OperationsResponse(ResultJson.of(done, result.results(), ResultJson.BUFFERED));
   }
 
   @Schema(description = "Operations to run in order.")

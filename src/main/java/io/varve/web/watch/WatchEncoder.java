@@ -11,7 +11,7 @@ import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
-import io.varve.txn.KeyExpiry;
+import io.varve.txn.ExpiredKeyDeleter;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.txn.StoreTransactionManager;
@@ -182,7 +182,7 @@ final class WatchEncoder {
   }
 
   private Part part(FeedEvent event, List<Integer> indexes, PreviousReader before) {
-    Boolean expired = KeyExpiry.LABEL.equals(event.label()) ? true : null;
+    Boolean expired = ExpiredKeyDeleter.LABEL.equals(event.label()) ? true : null;
     List<Change> changes = new ArrayList<>();
     List<Change> renewals = new ArrayList<>(0);
     long bytes = 0;

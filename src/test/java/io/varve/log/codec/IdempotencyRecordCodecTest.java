@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class IdempotencyRecordCodecTest {
   private static final IdempotencyId ID =
       new IdempotencyId(0x0102030405060708L, 0x1112131415161718L);
-  private static final IdempotencyRecord OUTCOME =
+  private static final IdempotencyRecord STORED =
       new IdempotencyRecord(ID, 300, "ok".getBytes(StandardCharsets.US_ASCII));
   private static final IdempotencyRecord EMPTY =
       new IdempotencyRecord(new IdempotencyId(0, 1), 1, new byte[0]);
@@ -47,7 +47,7 @@ final class IdempotencyRecordCodecTest {
 
   @Test
   void write_goldenBytes() {
-    assertThat(written(List.of(OUTCOME, EMPTY))).isEqualTo(IN_RECORD);
+    assertThat(written(List.of(STORED, EMPTY))).isEqualTo(IN_RECORD);
     assertThat(written(List.of())).isEmpty();
   }
 
@@ -55,7 +55,7 @@ final class IdempotencyRecordCodecTest {
   void read_goldenBytes() {
     assertThat(IdempotencyRecordCodec.read(bytes(IN_RECORD)))
         .usingRecursiveFieldByFieldElementComparator()
-        .containsExactly(OUTCOME, EMPTY);
+        .containsExactly(STORED, EMPTY);
     assertThat(IdempotencyRecordCodec.read(bytes(""))).isEmpty();
   }
 
@@ -66,9 +66,9 @@ final class IdempotencyRecordCodecTest {
       try {
         // The end of the first is the one place where nothing is missing.
         assertThat(IdempotencyRecordCodec.read(bytes(part))).hasSize(1);
-        assertThat(length).isEqualTo(IdempotencyRecordCodec.size(List.of(OUTCOME)));
+        assertThat(length).isEqualTo(IdempotencyRecordCodec.size(List.of(STORED)));
       } catch (BufferUnderflowException _) {
-        assertThat(length).isNotEqualTo(IdempotencyRecordCodec.size(List.of(OUTCOME)));
+        assertThat(length).isNotEqualTo(IdempotencyRecordCodec.size(List.of(STORED)));
       }
     }
   }
@@ -88,12 +88,12 @@ final class IdempotencyRecordCodecTest {
   @Test
   void row_goldenBytes() {
     CommittedIdempotencyRecord kept =
-        new CommittedIdempotencyRecord(OUTCOME, 258, 1_700_000_000_000L);
+        new CommittedIdempotencyRecord(STORED, 258, 1_700_000_000_000L);
 
     byte[] row = IdempotencyRecordCodec.encodeRow(kept);
 
     assertThat(HexFormat.of().formatHex(row)).isEqualTo(ROW);
-    assertThat(IdempotencyRecordCodec.rowBytes(OUTCOME)).isEqualTo(row.length);
+    assertThat(IdempotencyRecordCodec.rowBytes(STORED)).isEqualTo(row.length);
     assertThat(IdempotencyRecordCodec.decodeRow(ID, HexFormat.of().parseHex(ROW)))
         .usingRecursiveComparison()
         .isEqualTo(kept);
@@ -121,19 +121,19 @@ final class IdempotencyRecordCodecTest {
   void read_whatWasWritten(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {
-      List<IdempotencyRecord> outcomes = new ArrayList<>();
+      List<IdempotencyRecord> records = new ArrayList<>();
       for (int o = random.nextInt(4); o > 0; o--) {
         byte[] content = new byte[random.nextInt(300)];
         random.nextBytes(content);
         long keepMs = 1 + (random.nextLong() >>> (1 + random.nextInt(62)));
-        outcomes.add(
+        records.add(
             new IdempotencyRecord(
                 new IdempotencyId(random.nextLong(), random.nextLong()), keepMs, content));
       }
 
-      assertThat(IdempotencyRecordCodec.read(bytes(written(outcomes))))
+      assertThat(IdempotencyRecordCodec.read(bytes(written(records))))
           .usingRecursiveFieldByFieldElementComparator()
-          .isEqualTo(outcomes);
+          .isEqualTo(records);
     }
   }
 
@@ -148,7 +148,7 @@ final class IdempotencyRecordCodecTest {
       record[random.nextInt(record.length)] ^= (byte) (1 << random.nextInt(8));
       try {
         assertThat(IdempotencyRecordCodec.read(ByteBuffer.wrap(record)))
-            .allMatch(outcome -> outcome.keepMs() > 0);
+            .allMatch(stored -> stored.keepMs() > 0);
       } catch (BufferUnderflowException _) {
         // The log record that it is in says that it is cut short.
       } catch (StoreException e) {
@@ -157,9 +157,9 @@ final class IdempotencyRecordCodecTest {
     }
   }
 
-  private static String written(List<IdempotencyRecord> outcomes) {
-    ByteBuffer record = ByteBuffer.allocate(IdempotencyRecordCodec.size(outcomes));
-    IdempotencyRecordCodec.write(record, outcomes);
+  private static String written(List<IdempotencyRecord> records) {
+    ByteBuffer record = ByteBuffer.allocate(IdempotencyRecordCodec.size(records));
+    IdempotencyRecordCodec.write(record, records);
     assertThat(record.hasRemaining()).isFalse();
     return HexFormat.of().formatHex(record.array());
   }

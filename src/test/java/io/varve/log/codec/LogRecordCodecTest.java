@@ -48,7 +48,7 @@ final class LogRecordCodecTest {
           + "03" // distance
           + "027431" // transaction id
           + "02c3bc" // label
-          + "00" // outcomes
+          + "00" // idempotency records
           + "03" // operations
           + "0161"
           + "03"
@@ -60,7 +60,7 @@ final class LogRecordCodecTest {
           + "06"
           + "0203612f6207";
 
-  private static final Commit WITH_OUTCOMES =
+  private static final Commit WITH_IDEMPOTENCY_RECORDS =
       new Commit(
           258,
           255,
@@ -76,13 +76,13 @@ final class LogRecordCodecTest {
           List.of(),
           List.of(new Write(Key.of("a"), null)));
 
-  private static final String RECORD_WITH_OUTCOMES =
+  private static final String RECORD_WITH_IDEMPOTENCY_RECORDS =
       "01" // a commit
           + "0000018bcfe56800" // time
           + "03" // distance
           + "027431" // transaction id
           + "00" // label
-          + "27" // bytes of outcomes
+          + "27" // bytes of idempotency records
           + "01020304050607081112131415161718"
           + "ac02"
           + "026f6b"
@@ -95,11 +95,12 @@ final class LogRecordCodecTest {
           + "01";
 
   @Test
-  void encode_withOutcomes() {
-    assertThat(HexFormat.of().formatHex(encode(WITH_OUTCOMES))).isEqualTo(RECORD_WITH_OUTCOMES);
-    assertThat(decode(REVISION, HexFormat.of().parseHex(RECORD_WITH_OUTCOMES)))
+  void encode_withIdempotencyRecords() {
+    assertThat(HexFormat.of().formatHex(encode(WITH_IDEMPOTENCY_RECORDS)))
+        .isEqualTo(RECORD_WITH_IDEMPOTENCY_RECORDS);
+    assertThat(decode(REVISION, HexFormat.of().parseHex(RECORD_WITH_IDEMPOTENCY_RECORDS)))
         .usingRecursiveComparison()
-        .isEqualTo(WITH_OUTCOMES);
+        .isEqualTo(WITH_IDEMPOTENCY_RECORDS);
   }
 
   private static final Commit WITH_RANGES =
@@ -123,7 +124,7 @@ final class LogRecordCodecTest {
           + "03" // distance
           + "027431" // transaction id
           + "00" // label
-          + "00" // bytes of outcomes
+          + "00" // bytes of idempotency records
           + "04" // ranges
           + "01610162"
           + "000163"
@@ -159,14 +160,22 @@ final class LogRecordCodecTest {
   @Test
   void encode_outcomesWithoutWrites() {
     Commit commit =
-        new Commit(258, 255, 5, null, null, WITH_OUTCOMES.outcomes(), List.of(), List.of());
+        new Commit(
+            258,
+            255,
+            5,
+            null,
+            null,
+            WITH_IDEMPOTENCY_RECORDS.idempotencyRecords(),
+            List.of(),
+            List.of());
 
     assertThat(decode(REVISION, encode(commit))).usingRecursiveComparison().isEqualTo(commit);
   }
 
   @Test
-  void decode_withOutcomesCutShortAnywhere() {
-    byte[] record = HexFormat.of().parseHex(RECORD_WITH_OUTCOMES);
+  void decode_withIdempotencyRecordsCutShortAnywhere() {
+    byte[] record = HexFormat.of().parseHex(RECORD_WITH_IDEMPOTENCY_RECORDS);
     for (int length = 0; length < record.length; length++) {
       byte[] part = Arrays.copyOf(record, length);
       StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> decode(REVISION, part));
@@ -215,9 +224,9 @@ final class LogRecordCodecTest {
         "01000000000000000501000000ffffff7f", // operations: more than there are bytes
         "010000000000000005010000000100" + "0100", // an empty key
         "0100000000000000050100000001016102" + "0100", // a delete with bytes
-        "0100000000000000050100000100" + "00", // an outcome of one byte
-        "010000000000000005010000ffffffff0f00", // more bytes of outcomes than there are
-        "010000000000000005010000" // an outcome that is kept for no time
+        "0100000000000000050100000100" + "00", // an idempotency record of one byte
+        "010000000000000005010000ffffffff0f00", // more bytes of idempotency records than there are
+        "010000000000000005010000" // an idempotency record that is stored for no time
             + "1200000000000000000000000000000001000000",
       })
   void decode_damagedRecord(String record) {
@@ -229,7 +238,8 @@ final class LogRecordCodecTest {
   @ValueSource(longs = {1, 2, 3, 4})
   void decode_damagedByteByByte(long seed) {
     var random = new Random(seed);
-    byte[] sound = HexFormat.of().parseHex(seed % 2 == 0 ? RECORD_WITH_OUTCOMES : RECORD);
+    byte[] sound =
+        HexFormat.of().parseHex(seed % 2 == 0 ? RECORD_WITH_IDEMPOTENCY_RECORDS : RECORD);
     for (int i = 0; i < 20_000; i++) {
       byte[] record = sound.clone();
       record[random.nextInt(record.length)] = (byte) random.nextInt(256);

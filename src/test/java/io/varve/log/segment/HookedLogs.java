@@ -47,7 +47,7 @@ public final class HookedLogs implements LogDirectory {
     void pass(Change change, Action action) throws IOException;
   }
 
-  private static final int LEAST_GROUP_BYTES = BatchCodec.HEAD_BYTES;
+  private static final int LEAST_BATCH_BYTES = BatchCodec.HEAD_BYTES;
 
   private final LogDirectory logs;
   private final Hook hook;
@@ -74,16 +74,17 @@ public final class HookedLogs implements LogDirectory {
 
   private static Change changeOf(ByteBuffer source, long position) {
     ByteBuffer bytes = source.slice();
-    boolean mayBeGroups = position >= SegmentHeader.BYTES && bytes.remaining() >= LEAST_GROUP_BYTES;
-    List<Long> revisions = mayBeGroups ? revisions(bytes, position) : List.of();
+    boolean mayBeBatches =
+        position >= SegmentHeader.BYTES && bytes.remaining() >= LEAST_BATCH_BYTES;
+    List<Long> revisions = mayBeBatches ? revisions(bytes, position) : List.of();
     return new Change(revisions.isEmpty() ? Kind.OTHER : Kind.RECORDS, revisions);
   }
 
   private static List<Long> revisions(ByteBuffer bytes, long position) {
     List<Long> revisions = new ArrayList<>();
-    @Nullable RecordBatch group = bytes.getLong(0) == 0 ? null : BatchCodec.read(bytes, position);
-    if (group != null) {
-      BatchCodec.Records records = new BatchCodec.Records(group);
+    @Nullable RecordBatch batch = bytes.getLong(0) == 0 ? null : BatchCodec.read(bytes, position);
+    if (batch != null) {
+      BatchCodec.Records records = new BatchCodec.Records(batch);
       while (records.hasNext()) {
         revisions.add(records.next().revision());
       }

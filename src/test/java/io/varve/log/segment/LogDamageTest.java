@@ -34,15 +34,15 @@ final class LogDamageTest {
   private final Random random = new Random(5);
   private final List<LogRecord> commits = TestLog.commits(1, COMMITS);
 
-  /** A log of several segments that was written with a sync of each group, and then killed. */
+  /** A log of several segments that was written with a sync of each batch, and then killed. */
   private ModelDisk synced() {
     return written(true);
   }
 
-  private ModelDisk written(boolean syncsGroups) {
+  private ModelDisk written(boolean syncsBatches) {
     ModelDisk disk = new ModelDisk(random);
     SegmentedCommitLog log =
-        SegmentedCommitLog.create(disk, TestLog.settings(syncsGroups, 1), 0, 0);
+        SegmentedCommitLog.create(disk, TestLog.settings(syncsBatches, 1), 0, 0);
     for (int i = 0; i < COMMITS; i += 3) {
       TestLog.append(log, commits.subList(i, i + 3));
     }
@@ -69,7 +69,7 @@ final class LogDamageTest {
     return header;
   }
 
-  /** Where the groups of a segment end. */
+  /** Where the batches of a segment end. */
   private static int end(ModelDisk disk, String name) {
     List<String> names = segments(disk);
     int next = names.indexOf(name) + 1;
@@ -123,10 +123,10 @@ final class LogDamageTest {
     assertThat(TestLog.read(log, base)).as(what).isEqualTo(commits.subList((int) base, (int) last));
     boolean isWhole = base == 0 && last == COMMITS;
     // An oldest segment without a header raises the base, and the store compares that with what it
-    // has flushed. The last group alone may be taken for one that was cut short: no later one says
+    // has flushed. The last batch alone may be taken for one that was cut short: no later one says
     // that it was synced.
-    boolean isLastGroup = isNewest && base == 0 && last == COMMITS - 3;
-    assertThat(isWhole || isLastGroup || log.damage() != null || base > 0).as(what).isTrue();
+    boolean isLastBatch = isNewest && base == 0 && last == COMMITS - 3;
+    assertThat(isWhole || isLastBatch || log.damage() != null || base > 0).as(what).isTrue();
   }
 
   @Test
@@ -140,7 +140,7 @@ final class LogDamageTest {
       disk.damage(newest, bytes -> Arrays.fill(bytes, from, end, (byte) 0));
       SegmentedCommitLog log = open(disk);
       long last = log.bounds().last();
-      // Only the last group can be torn; what is behind it was never there.
+      // Only the last batch can be torn; what is behind it was never there.
       if (last >= COMMITS - 3) {
         assertThat(log.damage()).isNull();
         log.startWriting(last, false);
@@ -152,7 +152,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void cleanlyClosedLog_tellsDamageToItsLastGroup() {
+  void cleanlyClosedLog_tellsDamageToItsLastBatch() {
     ModelDisk disk = new ModelDisk(random);
     SegmentedCommitLog log = SegmentedCommitLog.create(disk, TestLog.settings(true, 1), 0, 0);
     TestLog.append(log, commits.subList(0, 3));
@@ -277,7 +277,7 @@ final class LogDamageTest {
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> TestLog.read(log, 0));
   }
 
-  /** The damage is in the first group, and in the one that ends at the settled revision. */
+  /** The damage is in the first batch, and in the one that ends at the settled revision. */
   @ParameterizedTest(name = "settled={0}")
   @ValueSource(longs = {20, 3})
   void flushedDamage_inTheSegmentThatIsScanned(long settled) {
@@ -300,9 +300,9 @@ final class LogDamageTest {
     assertThat(TestLog.read(next, settled)).hasSize((int) (31 - settled));
   }
 
-  /** Any byte of a header or of a flushed group, be it the last one of its segment. */
+  /** Any byte of a header or of a flushed batch, be it the last one of its segment. */
   @Test
-  void flippedByte_inAHeaderOrAFlushedGroup_costsNoLaterRecord() {
+  void flippedByte_inAHeaderOrAFlushedBatch_costsNoLaterRecord() {
     ModelDisk sound = synced();
     long flushed = COMMITS - 3;
     for (String name : segments(sound)) {
@@ -334,7 +334,7 @@ final class LogDamageTest {
     assertThat(TestLog.read(log, 0)).isEqualTo(commits);
   }
 
-  /** A flipped bit is seen to stay within the last group; zeros may hide later ones. */
+  /** A flipped bit is seen to stay within the last batch; zeros may hide later ones. */
   @Test
   void damagedEnd_isPassedOnlyIfItHidesNoLaterRecord() {
     ModelDisk flipped = new ModelDisk(random);
@@ -369,9 +369,9 @@ final class LogDamageTest {
     assertThat(log.bounds().last()).as("the status of a store still asks").isEqualTo(COMMITS);
   }
 
-  /** The groups of an earlier use of a file never pass, wherever the new ones end. */
+  /** The batches of an earlier use of a file never pass, wherever the new ones end. */
   @Test
-  void recycledSegment_showsNothingOfItsOldGroups() {
+  void recycledSegment_showsNothingOfItsOldBatches() {
     ModelDisk disk = new ModelDisk(random);
     SegmentedCommitLog log = SegmentedCommitLog.create(disk, TestLog.settings(true, 1), 0, 0);
     LogRetention keepLittle = new LogRetention(Duration.ofDays(1), 0);
@@ -389,10 +389,10 @@ final class LogDamageTest {
     assertThat(TestLog.read(next, base)).isEqualTo(many.subList((int) base, 600));
   }
 
-  /** Pages of groups that no sync has covered reach the disk in any order: the log is cut. */
+  /** Pages of batches that no sync has covered reach the disk in any order: the log is cut. */
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void unsyncedGroups_areCutAtTheFirstThatIsNotThere(long seed) {
+  void unsyncedBatches_areCutAtTheFirstThatIsNotThere(long seed) {
     random.setSeed(seed);
     ModelDisk disk = written(false);
     disk.powerFailure();
@@ -409,7 +409,7 @@ final class LogDamageTest {
     SegmentedCommitLog log = SegmentedCommitLog.create(disk, TestLog.settings(true, 1), 0, 0);
     disk.fill();
     long last = 0;
-    while (log.hasRoom(SegmentedCommitLog.bytesFor(TestLog.commits(last + 1, last + 1)))) {
+    while (log.hasCapacity(SegmentedCommitLog.bytesFor(TestLog.commits(last + 1, last + 1)))) {
       TestLog.append(log, TestLog.commits(last + 1, last + 1));
       last++;
     }
@@ -418,8 +418,8 @@ final class LogDamageTest {
 
     disk.makeRoom();
     long needed = SegmentedCommitLog.bytesFor(TestLog.commits(last + 1, last + 1));
-    assertThat(log.hasRoom(needed)).as("asking makes a file ready").isFalse();
-    assertThat(log.hasRoom(needed)).isTrue();
+    assertThat(log.hasCapacity(needed)).as("asking makes a file ready").isFalse();
+    assertThat(log.hasCapacity(needed)).isTrue();
     assertThat(TestLog.append(log, TestLog.commits(last + 1, last + 1)).hasFailed()).isFalse();
   }
 
@@ -448,7 +448,7 @@ final class LogDamageTest {
 
   /** What closes a log tells how far it was synced, and may itself not have been. */
   @Test
-  void closingGroup_thatWasNotSynced_isNoPartOfItsSegment() {
+  void closingBatch_thatWasNotSynced_isNoPartOfItsSegment() {
     ModelDisk disk = new ModelDisk(random);
     SegmentedCommitLog log = SegmentedCommitLog.create(disk, TestLog.settings(true, 1), 0, 0);
     TestLog.append(log, commits.subList(0, 6));

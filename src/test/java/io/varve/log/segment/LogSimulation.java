@@ -47,7 +47,7 @@ final class LogSimulation {
     for (int step = 0; step < STEPS; step++) {
       step();
       if (hasFailed) {
-        log.append(List.of(next(last())), new TestLog.Outcome());
+        log.append(List.of(next(last())), new TestLog.RecordingCallback());
         assertThatThrownBy(() -> log.sync(last() + 1)).isInstanceOf(StoreException.class);
         crash();
       }
@@ -104,18 +104,18 @@ final class LogSimulation {
   }
 
   private void append() {
-    List<LogRecord> group = new ArrayList<>();
+    List<LogRecord> batch = new ArrayList<>();
     long previous = last();
     for (int count = 1 + random.nextInt(5); count > 0; count--) {
       LogRecord next = next(previous);
-      group.add(next);
+      batch.add(next);
       previous = next.revision();
     }
-    if (!log.hasRoom(SegmentedCommitLog.bytesFor(group))) {
+    if (!log.hasCapacity(SegmentedCommitLog.bytesFor(batch))) {
       return; // its writers would be held back
     }
-    TestLog.Outcome outcome = TestLog.append(log, group);
-    model.addAll(group);
+    TestLog.RecordingCallback outcome = TestLog.append(log, batch);
+    model.addAll(batch);
     assertThat(outcome.calls()).isEqualTo(1);
     if (outcome.hasFailed()) {
       hasFailed = true;

@@ -32,7 +32,7 @@ final class SegmentBytesTest {
           + "0102030405060708" // nonce of the predecessor
           + "0000000000002000"; // end of the predecessor
 
-  private static final String GROUP_BYTES =
+  private static final String BATCH_BYTES =
       "88bdcb38fd27c788" // mark
           + "d629bf51" // checksum
           + "0000001f" // bytes of the records
@@ -84,28 +84,28 @@ final class SegmentBytesTest {
   }
 
   @Test
-  void group_goldenBytes() {
-    assertThat(group(4096, 255, BatchCodec.KIND_RECORDS, List.of(RELEASE))).isEqualTo(GROUP_BYTES);
-    assertThat(group(4160, 258, BatchCodec.KIND_SEAL, List.of())).isEqualTo(SEAL_BYTES);
+  void batch_goldenBytes() {
+    assertThat(batch(4096, 255, BatchCodec.KIND_RECORDS, List.of(RELEASE))).isEqualTo(BATCH_BYTES);
+    assertThat(batch(4160, 258, BatchCodec.KIND_SEAL, List.of())).isEqualTo(SEAL_BYTES);
   }
 
-  private static String group(long position, long synced, int kind, List<LogRecord> records) {
+  private static String batch(long position, long synced, int kind, List<LogRecord> records) {
     long length = records.stream().mapToLong(BatchCodec::recordBytes).sum();
-    ByteBuffer target = ByteBuffer.allocate((int) BatchCodec.groupBytes(length));
+    ByteBuffer target = ByteBuffer.allocate((int) BatchCodec.batchBytes(length));
     BatchCodec.write(target, NONCE, position, synced, kind, records);
     assertThat(target.hasRemaining()).isFalse();
     return HexFormat.of().formatHex(target.array());
   }
 
   @Test
-  void group_read() {
-    ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(GROUP_BYTES));
-    RecordBatch group = BatchCodec.read(bytes, 4096);
+  void batch_read() {
+    ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(BATCH_BYTES));
+    RecordBatch batch = BatchCodec.read(bytes, 4096);
 
-    assertThat(group).isNotNull();
-    assertThat(group.synced()).isEqualTo(255);
-    assertThat(group.end()).isEqualTo(4096 + GROUP_BYTES.length() / 2);
-    assertThat(group.isSeal()).isFalse();
-    assertThat(new BatchCodec.Records(group).next()).isEqualTo(RELEASE);
+    assertThat(batch).isNotNull();
+    assertThat(batch.synced()).isEqualTo(255);
+    assertThat(batch.end()).isEqualTo(4096 + BATCH_BYTES.length() / 2);
+    assertThat(batch.isSeal()).isFalse();
+    assertThat(new BatchCodec.Records(batch).next()).isEqualTo(RELEASE);
   }
 }

@@ -26,14 +26,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What segments do step by step: readers beside trim, syncs over several files, large groups. */
+/** What segments do step by step: readers beside trim, syncs over several files, large batches. */
 final class SegmentStepsTest {
   private static final LogRetention KEEP_LITTLE = new LogRetention(Duration.ofDays(1), 0);
 
   private final ModelDisk disk = new ModelDisk(new Random(3));
 
-  private SegmentedCommitLog create(LogFiles files, boolean syncsGroups) {
-    return SegmentedCommitLog.create(files, TestLog.settings(syncsGroups, 1), 0, 0);
+  private SegmentedCommitLog create(LogFiles files, boolean syncsBatches) {
+    return SegmentedCommitLog.create(files, TestLog.settings(syncsBatches, 1), 0, 0);
   }
 
   private static void append(CommitLog log, long from, long to) {
@@ -179,7 +179,7 @@ final class SegmentStepsTest {
   }
 
   @Test
-  void groupThatIsLargerThanASegment_isWrittenInParts() {
+  void batchThatIsLargerThanASegment_isWrittenInParts() {
     SegmentedCommitLog log = create(disk, true);
     assertThat(TestLog.append(log, TestLog.commits(1, 300)).durable()).isEqualTo(300);
     assertThat(disk.list().size()).isGreaterThan(2);
@@ -190,8 +190,8 @@ final class SegmentStepsTest {
   void recordThatIsLargerThanASegment_getsALargerOne() {
     SegmentedCommitLog log = create(disk, true);
     LogRecord large = TestLog.commit(2, 1, 3 * (int) TestLog.SEGMENT_BYTES);
-    assertThat(log.hasRoom(SegmentedCommitLog.bytesFor(List.of(large)))).isFalse();
-    assertThat(log.hasRoom(SegmentedCommitLog.bytesFor(List.of(large)))).isTrue();
+    assertThat(log.hasCapacity(SegmentedCommitLog.bytesFor(List.of(large)))).isFalse();
+    assertThat(log.hasCapacity(SegmentedCommitLog.bytesFor(List.of(large)))).isTrue();
 
     TestLog.append(log, TestLog.commits(1, 1));
     assertThat(TestLog.append(log, List.of(large)).durable()).isEqualTo(2);

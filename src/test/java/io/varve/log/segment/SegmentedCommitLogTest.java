@@ -32,12 +32,12 @@ final class SegmentedCommitLogTest extends CommitLogContract {
   private final LogThreads threads = new LogThreads();
   private final List<BreakableFiles> disks = new ArrayList<>();
 
-  private LogSettings settings(boolean syncsGroups) {
-    LogSettings direct = TestLog.settings(syncsGroups, 1);
+  private LogSettings settings(boolean syncsBatches) {
+    LogSettings direct = TestLog.settings(syncsBatches, 1);
     return new LogSettings(
         direct.identity(),
         direct.segmentBytes(),
-        syncsGroups,
+        syncsBatches,
         direct.clock(),
         direct.nonces(),
         threads.writer(),
@@ -124,7 +124,7 @@ final class SegmentedCommitLogTest extends CommitLogContract {
               .start(
                   () -> {
                     Thread.currentThread().interrupt();
-                    log.append(commits.subList(100, 200), new TestLog.Outcome());
+                    log.append(commits.subList(100, 200), new TestLog.RecordingCallback());
                     log.sync(200);
                   });
       writer.join();
@@ -135,15 +135,15 @@ final class SegmentedCommitLogTest extends CommitLogContract {
   }
 
   @Test
-  void sync_waitsForAGroupThatItHasOvertaken() throws Exception {
+  void sync_waitsForABatchThatItHasOvertaken() throws Exception {
     try (CommitLog log = SegmentedCommitLog.create(disk("overtaken"), settings(true), 0, 0)) {
       FutureTask<Long> synced = new FutureTask<>(() -> log.sync(2));
-      // Runs on the thread of the log, so the sync gets in line before the second group does.
+      // Runs on the thread of the log, so the sync gets in line before the second batch does.
       AppendCallback appendsAndSyncs =
           new AppendCallback() {
             @Override
             public void done(long durable) {
-              log.append(TestLog.commits(2, 2), new TestLog.Outcome());
+              log.append(TestLog.commits(2, 2), new TestLog.RecordingCallback());
               Thread syncer = Thread.ofPlatform().start(synced);
               await().until(() -> syncer.getState() == Thread.State.WAITING);
             }

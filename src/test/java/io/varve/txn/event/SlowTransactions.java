@@ -30,7 +30,7 @@ public final class SlowTransactions {
       }
     }
     return new TransactionEnd(
-        TransactionOptions.DEFAULTS.identified("0a1b").labelled(label),
+        TransactionOptions.DEFAULTS.withId("0a1b").labelled(label),
         outcome,
         OPERATIONS,
         took.toNanos(),

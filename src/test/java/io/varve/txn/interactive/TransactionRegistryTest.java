@@ -513,7 +513,7 @@ final class TransactionRegistryTest {
   }
 
   @Test
-  void commit_keepsFurtherOutcomesWithIt() {
+  void commit_keepsFurtherIdempotencyRecordsWithIt() {
     start(Durability.SYNC_ON_COMMIT);
     IdempotencyId more = IdempotencyId.of("test", "more");
     String id = begin();
@@ -538,7 +538,7 @@ final class TransactionRegistryTest {
   }
 
   @Test
-  void commit_whoseFurtherOutcomesFail() {
+  void commit_whoseFurtherIdempotencyRecordsFail() {
     start(Durability.SYNC_ON_COMMIT);
     String id = begin();
     put(id, "a", "1");
@@ -561,7 +561,7 @@ final class TransactionRegistryTest {
   }
 
   @Test
-  void commit_withoutRoomForItsOutcome() {
+  void commit_withoutCapacityForItsIdempotencyRecord() {
     start(
         ControlledManager.in(directory, state).on(logs).with(new IdempotencyLimits(1, 1 << 20)),
         SETTINGS);
@@ -940,7 +940,7 @@ final class TransactionRegistryTest {
     assertThat(conflicted.status().state()).isEqualTo(TransactionState.CONFLICTED);
 
     OpenTransaction givenUp = open();
-    givenUp.giveUp();
+    givenUp.rollback();
     assertThat(givenUp.status().state()).isEqualTo(TransactionState.ROLLED_BACK);
 
     OpenTransaction unknown = open();

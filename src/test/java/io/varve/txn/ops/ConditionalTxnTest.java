@@ -131,7 +131,7 @@ final class ConditionalTxnTest {
               });
       ConditionalTxn.Result result =
           fixture.manager.execute(TransactionOptions.DEFAULTS, deleting::run).result();
-      assertThat(result.outcomes().getLast())
+      assertThat(result.results().getLast())
           .isEqualTo(new OperationResult.RangeDeleted(1_000, true));
     } finally {
       fixture.close();
@@ -206,13 +206,13 @@ final class ConditionalTxnTest {
 
   @Test
   void delete_absent_writesNothing() {
-    assertThat(run(new Operation.Delete(A)).outcomes())
+    assertThat(run(new Operation.Delete(A)).results())
         .containsExactly(new OperationResult.Deleted(false));
   }
 
   @Test
   void add_absent_countsFromZero() {
-    assertThat(run(new Operation.Add(A, -3)).outcomes())
+    assertThat(run(new Operation.Add(A, -3)).results())
         .containsExactly(new OperationResult.Added(-3));
     assertThat(view.entries.get(A)).isNotNull();
     assertThat(view.entries.get(A).value()).isEqualTo(Value.of("-3"));
@@ -252,7 +252,7 @@ final class ConditionalTxnTest {
         run(
                 new Operation.Scan(KeyRange.ALL, 1, false, false),
                 new Operation.Scan(KeyRange.ALL, 2, false, false))
-            .outcomes();
+            .results();
     assertThat(((OperationResult.Scanned) outcomes.get(0)).more()).isTrue();
     assertThat(((OperationResult.Scanned) outcomes.get(1)).more()).isFalse();
   }

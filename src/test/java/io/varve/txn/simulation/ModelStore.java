@@ -35,21 +35,21 @@ final class ModelStore {
   static final Key APPENDED = Key.of("log/");
 
   /**
-   * A commit: when it was made, what it wrote, empty for a delete, and what is kept of it. The keys
-   * that were there in the ranges that it deleted are among its writes.
+   * A commit: when it was made, what it wrote, empty for a delete, and what is stored of it. The
+   * keys that were there in the ranges that it deleted are among its writes.
    */
   record ModelCommit(
       long revision,
       long timeMs,
       Map<Key, Optional<Value>> writes,
-      List<IdempotencyRecord> outcomes,
+      List<IdempotencyRecord> idempotencyRecords,
       List<KeyRange> deletedRanges) {
     ModelCommit(
         long revision,
         long timeMs,
         Map<Key, Optional<Value>> writes,
-        List<IdempotencyRecord> outcomes) {
-      this(revision, timeMs, writes, outcomes, List.of());
+        List<IdempotencyRecord> records) {
+      this(revision, timeMs, writes, records, List.of());
     }
 
     /** How many keys it wrote one by one. */
@@ -82,7 +82,7 @@ final class ModelStore {
               placed.put(
                   key.startsWith(APPENDED) && value.isPresent() ? RevisionKey.at(key, known) : key,
                   value));
-      return new ModelCommit(known, timeMs, placed, outcomes, deletedRanges);
+      return new ModelCommit(known, timeMs, placed, idempotencyRecords, deletedRanges);
     }
 
     /** A record that changes something other than keys, and is no commit. */
@@ -91,12 +91,12 @@ final class ModelStore {
     }
 
     boolean isOfState() {
-      return writes.isEmpty() && outcomes.isEmpty();
+      return writes.isEmpty() && idempotencyRecords.isEmpty();
     }
 
     /** Heap bytes that the store estimates for it. */
     long memTableBytes() {
-      long bytes = outcomes.stream().mapToLong(IdempotencyRecord::estimateBytes).sum();
+      long bytes = idempotencyRecords.stream().mapToLong(IdempotencyRecord::estimateBytes).sum();
       for (var write : writes.entrySet()) {
         int value = write.getValue().map(Value::length).orElse(0);
         bytes += write.getKey().length() + value + 200L;
@@ -145,12 +145,12 @@ final class ModelStore {
     highestSeen = Math.max(highestSeen, commit.revision());
   }
 
-  /** The newest outcome of a name, whether its time is up or not, or null. */
-  @Nullable CommittedIdempotencyRecord outcome(IdempotencyId id) {
+  /** The newest idempotency record of a name, whether its time is up or not, or null. */
+  @Nullable CommittedIdempotencyRecord idempotencyRecord(IdempotencyId id) {
     for (ModelCommit commit : commits.descendingMap().values()) {
-      for (IdempotencyRecord outcome : commit.outcomes()) {
-        if (outcome.id().equals(id)) {
-          return new CommittedIdempotencyRecord(outcome, commit.revision(), commit.timeMs());
+      for (IdempotencyRecord record : commit.idempotencyRecords()) {
+        if (record.id().equals(id)) {
+          return new CommittedIdempotencyRecord(record, commit.revision(), commit.timeMs());
         }
       }
     }
@@ -314,8 +314,8 @@ final class ModelStore {
   }
 
   /**
-   * Whether the millisecond of one commit is kept. Those of others in its second say nothing: they
-   * may have been written after it was forgotten.
+   * Whether the millisecond of one commit is stored. Those of others in its second say nothing:
+   * they may have been written after it was forgotten.
    */
   boolean isMillisecondKept(long revision) {
     return revision >= thinnedBelow;

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Requests that are sent again and again under a few names, and what is kept of them. */
+/** Requests that are sent again and again under a few names, and what is stored of them. */
 final class SimulatedIdempotency {
   private static final int NAMES = 6;
   private static final long[] KEEP_MS = {1, 700, 3_000, 3_000, 20_000, 3_600_000};
@@ -45,33 +45,33 @@ final class SimulatedIdempotency {
     return IdempotencyId.of("simulation", Integer.toString(number));
   }
 
-  /** Sends a request as a server does: it runs unless an answer is kept. */
+  /** Sends a request as a server does: it runs unless an answer is stored. */
   void send() {
     IdempotencyId id = name(random.nextInt(NAMES));
     sim.note(id);
     IdempotentRequests requests = new IdempotentRequests(sim.store.store(), Duration.ofSeconds(20));
     try (IdempotentRequests.Claim claim = sim.attempt(() -> requests.claim(id)).get()) {
-      CommittedIdempotencyRecord kept = claim.kept();
+      CommittedIdempotencyRecord kept = claim.stored();
       check(id, Optional.ofNullable(kept));
       if (kept != null) {
-        sim.count("outcome that is kept");
+        sim.count("idempotency record that is stored");
         return;
       }
-      List<IdempotencyRecord> outcomes = new ArrayList<>(List.of(someOutcome(id)));
+      List<IdempotencyRecord> records = new ArrayList<>(List.of(someRecord(id)));
       if (random.nextInt(4) == 0) {
         IdempotencyId other =
             IdempotencyId.of("simulation, once", Integer.toString(usedOnce.size()));
         usedOnce.add(other);
-        outcomes.add(someOutcome(other));
+        records.add(someRecord(other));
       }
-      if (sim.model.outcome(id) != null) {
+      if (sim.model.idempotencyRecord(id) != null) {
         sim.count("name that is used again");
       }
-      transactions.execute(outcomes, random.nextInt(10) == 0);
+      transactions.execute(records, random.nextInt(10) == 0);
     }
   }
 
-  private IdempotencyRecord someOutcome(IdempotencyId id) {
+  private IdempotencyRecord someRecord(IdempotencyId id) {
     byte[] content = new byte[random.nextInt(random.nextBoolean() ? 3 : 120)];
     random.nextBytes(content);
     return new IdempotencyRecord(id, KEEP_MS[random.nextInt(KEEP_MS.length)], content);
@@ -94,17 +94,19 @@ final class SimulatedIdempotency {
    * the clock has gone back since then, it may have been removed before.
    */
   private void check(IdempotencyId id, Optional<CommittedIdempotencyRecord> found) {
-    CommittedIdempotencyRecord kept = sim.model.outcome(id);
+    CommittedIdempotencyRecord kept = sim.model.idempotencyRecord(id);
     boolean isOver = kept != null && kept.keptUntilMs() <= sim.clock.millis();
     boolean wasOver = kept != null && kept.keptUntilMs() <= sim.clock.latestMillis();
     if (kept == null || isOver || (wasOver && found.isEmpty())) {
-      assertThat(found).as("the outcome of %s, which is over or never was", id).isEmpty();
+      assertThat(found)
+          .as("the idempotency record of %s, which is over or never was", id)
+          .isEmpty();
       if (isOver) {
-        sim.count("outcome whose time is up");
+        sim.count("idempotency record whose time is up");
       }
       return;
     }
-    assertThat(found).as("the outcome of %s", id).isPresent();
+    assertThat(found).as("the idempotency record of %s", id).isPresent();
     CommittedIdempotencyRecord there = found.get();
     assertThat(there.revision()).as("revision of %s", id).isEqualTo(kept.revision());
     assertThat(there.timeMs()).as("time of %s", id).isEqualTo(kept.timeMs());
@@ -117,10 +119,10 @@ final class SimulatedIdempotency {
     long now = sim.clock.millis();
     long due = sim.attempt(() -> ends().stream().filter(end -> end.timeMs() <= now).count()).get();
     int removed = sim.attempt(() -> sim.store.store().expireIdempotencyRecords()).get();
-    assertThat(removed).as("outcomes removed").isEqualTo((int) due);
+    assertThat(removed).as("idempotency records removed").isEqualTo((int) due);
     assertThat(sim.attempt(this::ends).get()).allMatch(end -> end.timeMs() > now);
     if (removed > 0) {
-      sim.count("outcomes that are removed");
+      sim.count("idempotency records that are removed");
     }
   }
 
@@ -143,9 +145,9 @@ final class SimulatedIdempotency {
   void flushAndCount(SimulatedMaintenance maintenance) {
     maintenance.flush();
     List<End> ends = sim.attempt(this::ends).get();
-    assertThat(table().count()).as("outcomes counted").isEqualTo(ends.size());
+    assertThat(table().count()).as("idempotency records counted").isEqualTo(ends.size());
     assertThat(table().bytes())
-        .as("bytes of outcomes counted")
+        .as("bytes of idempotency records counted")
         .isEqualTo(ends.stream().mapToLong(End::bytes).sum());
   }
 }

@@ -489,13 +489,13 @@ final class SimulatedTransactions {
   }
 
   /** Runs a closure and keeps outcomes with it, unless making them fails. */
-  void execute(List<IdempotencyRecord> outcomes, boolean outcomesFail) {
+  void execute(List<IdempotencyRecord> records, boolean recordsFail) {
     boolean stalled = isStalled();
     Isolation isolation = random.nextBoolean() ? Isolation.SERIALIZABLE : Isolation.SNAPSHOT;
     ModelTransaction twin =
         new ModelTransaction(isolation, model.visible(), sim.clock.millis(), Long.MAX_VALUE);
     boolean givesUp = random.nextInt(10) == 0;
-    boolean onlyReads = !outcomes.isEmpty() && random.nextInt(3) == 0;
+    boolean onlyReads = !records.isEmpty() && random.nextInt(3) == 0;
     try {
       Simulation.Outcome<Executed<Long>> outcome =
           sim.attempt(
@@ -504,8 +504,8 @@ final class SimulatedTransactions {
                       .execute(
                           TransactionOptions.DEFAULTS.with(isolation),
                           view -> work(view, twin, onlyReads, givesUp),
-                          ahead -> checkAhead(ahead, twin, outcomes, outcomesFail)));
-      checkExecuted(twin, outcome, stalled, !outcomes.isEmpty());
+                          ahead -> checkAhead(ahead, twin, records, recordsFail)));
+      checkExecuted(twin, outcome, stalled, !records.isEmpty());
     } catch (GivenUp _) {
       sim.didNotCommit();
     }
@@ -514,16 +514,16 @@ final class SimulatedTransactions {
   private List<IdempotencyRecord> checkAhead(
       Executed<Long> ahead,
       ModelTransaction twin,
-      List<IdempotencyRecord> outcomes,
-      boolean outcomesFail) {
+      List<IdempotencyRecord> records,
+      boolean recordsFail) {
     assertThat(ahead.revision().value()).isEqualTo(twin.snapshot);
     List<Write> changes = twin.changes(model);
     assertThat(ahead.wrote()).isEqualTo(!changes.isEmpty());
-    if (outcomesFail) {
+    if (recordsFail) {
       throw new GivenUp();
     }
-    sim.willCommit(changes, outcomes, twin.deletedRanges(model));
-    return outcomes;
+    sim.willCommit(changes, records, twin.deletedRanges(model));
+    return records;
   }
 
   private long work(WriteView view, ModelTransaction twin, boolean onlyReads, boolean givesUp) {

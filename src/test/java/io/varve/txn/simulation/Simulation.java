@@ -179,13 +179,13 @@ final class Simulation {
 
   /** The same, with outcomes that are kept with it, and the ranges that some of them come from. */
   void willCommit(
-      Collection<Write> writes, List<IdempotencyRecord> outcomes, List<KeyRange> deletedRanges) {
+      Collection<Write> writes, List<IdempotencyRecord> records, List<KeyRange> deletedRanges) {
     pending =
         new ModelStore.ModelCommit(
             nextRevision,
             nextTimeMs(),
             ModelStore.byKey(writes),
-            List.copyOf(outcomes),
+            List.copyOf(records),
             deletedRanges);
   }
 

@@ -28,7 +28,7 @@ final class SimulationRun {
   private final ModelStore model;
   private final SimulatedReads reads;
   private final SimulatedTransactions transactions;
-  private final SimulatedIdempotency outcomes;
+  private final SimulatedIdempotency idempotency;
   private final SimulatedMaintenance maintenance;
   private final List<Operation> operations = new ArrayList<>();
 
@@ -47,7 +47,7 @@ final class SimulationRun {
     this.laziness = random.nextInt(10);
     this.reads = new SimulatedReads(sim);
     this.transactions = new SimulatedTransactions(sim);
-    this.outcomes = new SimulatedIdempotency(sim, transactions);
+    this.idempotency = new SimulatedIdempotency(sim, transactions);
     this.maintenance = new SimulatedMaintenance(sim, reads, transactions);
     add("begin", 24, transactions::begin);
     add("step of", 90, transactions::step);
@@ -56,10 +56,10 @@ final class SimulationRun {
     add("let time pass for transactions", 2, transactions::expire);
     add("expire keys", 10, transactions::expireKeys);
     add("execute", 40, transactions::execute);
-    add("send", 30, outcomes::send);
-    add("look up outcomes", 10, outcomes::lookUp);
-    add("expire outcomes", 8, outcomes::expire);
-    add("flush and count outcomes", 3, () -> outcomes.flushAndCount(maintenance));
+    add("send", 30, idempotency::send);
+    add("look up outcomes", 10, idempotency::lookUp);
+    add("expire outcomes", 8, idempotency::expire);
+    add("flush and count outcomes", 3, () -> idempotency.flushAndCount(maintenance));
     add("bulk load", 6, transactions::bulk);
     add("read latest", 8, reads::latest);
     add("read changes", 6, reads::changes);
@@ -97,8 +97,8 @@ final class SimulationRun {
       }
       at = "last comparison";
       inOneStep(reads::everything);
-      inOneStep(outcomes::lookUp);
-      inOneStep(() -> outcomes.flushAndCount(maintenance));
+      inOneStep(idempotency::lookUp);
+      inOneStep(() -> idempotency.flushAndCount(maintenance));
       at = "close";
       inOneStep(this::reopen);
       sim.open.clear();
@@ -309,7 +309,7 @@ final class SimulationRun {
     }
     lostRanges = ranges;
     checkInvariants();
-    outcomes.lookUp();
+    idempotency.lookUp();
     if (random.nextInt(3) == 0) {
       reads.everything();
     } else {

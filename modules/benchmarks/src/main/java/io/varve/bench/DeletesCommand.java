@@ -10,7 +10,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
 import io.varve.txn.BenchmarkStore;
-import io.varve.txn.KeyExpiry;
+import io.varve.txn.ExpiredKeyDeleter;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.options.TransactionOptions;
 import java.util.ArrayList;
@@ -216,7 +216,7 @@ final class DeletesCommand implements Callable<Integer> {
 
   /** Returns how many runs it took. */
   private int expireAll(BenchmarkStore store) {
-    KeyExpiry expiry = new KeyExpiry(store.store, store.manager);
+    ExpiredKeyDeleter expiry = new ExpiredKeyDeleter(store.store, store.manager);
     int runs = 1;
     for (int left = keys - expiry.expireOverdue(); left > 0; left -= expiry.expireOverdue()) {
       LockSupport.parkNanos(REST_NANOS);

@@ -202,6 +202,6 @@ final class RangesCommand implements Callable<Integer> {
     ConditionalTxn work =
         new ConditionalTxn(List.of(), List.of(new Operation.Pop(JOBS, 1)), List.of(), LIMITS);
     ConditionalTxn.Result result = manager.execute(TransactionOptions.DEFAULTS, work::run).result();
-    return !((OperationResult.Popped) result.outcomes().getFirst()).entries().isEmpty();
+    return !((OperationResult.Popped) result.results().getFirst()).entries().isEmpty();
   }
 }

@@ -57,7 +57,7 @@ public final class TestFaults {
   @Parameter(name = "key")
   @PostMapping("/test/claim")
   void claim(@RequestParam String key) {
-    claims.add(sessions.current().outcomes().claim(IdempotencyKey.id("", key)));
+    claims.add(sessions.current().idempotentRequests().claim(IdempotencyKey.id("", key)));
   }
 
   /** Lets go of all such claims. */

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes expired keys in ordinary transactions, so that watchers, mirrors and other nodes learn of
- * it. Until then, {@link ReadClock} hides them from readers. Used by one thread at a time.
+ * it. Until then, {@link ReadTimeClock} hides them from readers. Used by one thread at a time.
  */
-public final class KeyExpiry {
+public final class ExpiredKeyDeleter {
   /** The label of its commits. Clients cannot use labels that begin with {@code varve.}. */
   public static final String LABEL = "varve.expiry";
 
@@ -38,7 +38,7 @@ public final class KeyExpiry {
   private static final Duration RUN_TIME = Duration.ofSeconds(1);
 
   /** A smaller commit may succeed, and one key that cannot be deleted must not keep the others. */
-  private static final Set<ErrorCode> OF_SOME_KEYS =
+  private static final Set<ErrorCode> KEY_SPECIFIC_ERRORS =
       Set.of(
           ErrorCode.TRANSACTION_TOO_LARGE,
           ErrorCode.TRANSACTION_EXPIRED,
@@ -56,7 +56,7 @@ public final class KeyExpiry {
   private boolean isBehind;
   private @Nullable StoreException failure;
 
-  public KeyExpiry(MvccStore store, StoreTransactionManager transactions) {
+  public ExpiredKeyDeleter(MvccStore store, StoreTransactionManager transactions) {
     this.store = store;
     this.transactions = transactions;
   }
@@ -106,7 +106,7 @@ public final class KeyExpiry {
         stepKeys = Math.min(STEP_KEYS, stepKeys + stepKeys / 4 + 1);
         return done;
       } catch (StoreException e) {
-        if (!OF_SOME_KEYS.contains(e.code())) {
+        if (!KEY_SPECIFIC_ERRORS.contains(e.code())) {
           throw e;
         }
         if (failure == null && (due.size() == 1 || e.code() != ErrorCode.TRANSACTION_TOO_LARGE)) {

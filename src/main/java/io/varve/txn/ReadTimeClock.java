@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Gives snapshots of the present their read time, which hides expired keys. Thread-safe. */
-final class ReadClock {
+final class ReadTimeClock {
   /*
    * A renewal may be ordered just before its key expires, and become visible just after. A reader
    * in between must not find the key absent, or it would come back. So a commit that depends on an
@@ -45,13 +45,13 @@ final class ReadClock {
   private volatile long earliestMs = Long.MAX_VALUE;
 
   /** A limit delays expiries by at most {@code maxDelay}, even if the log hangs. */
-  ReadClock(InstantSource clock, Duration maxDelay) {
+  ReadTimeClock(InstantSource clock, Duration maxDelay) {
     this.clock = clock;
     this.maxDelayMs = maxDelay.toMillis();
   }
 
   /** Opens a snapshot of the newest state, and returns it without the keys that have expired. */
-  Snapshot present(Supplier<Snapshot> newest) {
+  Snapshot snapshotNow(Supplier<Snapshot> newest) {
     long timeMs = clock.millis();
     List<Limit> passed = timeMs > earliestMs ? passedAt(timeMs) : List.of();
     Snapshot snapshot = newest.get();

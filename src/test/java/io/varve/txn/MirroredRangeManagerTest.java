@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests for {@link Mirrors}. */
+/** Tests for {@link MirroredRangeManager}. */
 @Timeout(60)
-final class MirrorsTest {
+final class MirroredRangeManagerTest {
   private static final MirroredRange BANK = range("bank", "bank/");
   private static final StoreId SOURCE = StoreId.of(7);
   private static final StoreId BEFORE_IT = StoreId.of(8);
@@ -41,7 +41,7 @@ final class MirrorsTest {
   private TransactionFixture fixture;
 
   @SuppressWarnings("NullAway.Init") // the same
-  private Mirrors mirrors;
+  private MirroredRangeManager mirrors;
 
   private static MirroredRange range(String mirror, String prefix) {
     return new MirroredRange(mirror, Key.of(prefix), Key.of("there/"));
@@ -68,7 +68,7 @@ final class MirrorsTest {
 
   private Revision apply(@Nullable MirrorPosition before, MirrorPosition after, String key) {
     List<Write> writes = List.of(new Write(Key.of(key), Value.of("v")));
-    return mirrors.begin("bank", before, after, WriteSet.of(writes), null).get();
+    return mirrors.commit("bank", before, after, WriteSet.of(writes), null).get();
   }
 
   @Test
@@ -125,7 +125,7 @@ final class MirrorsTest {
     }
     mirrors.attach(BANK, true);
 
-    assertThat(new KeyExpiry(fixture.store, fixture.manager).expireOverdue()).isEqualTo(2);
+    assertThat(new ExpiredKeyDeleter(fixture.store, fixture.manager).expireOverdue()).isEqualTo(2);
     assertThat(fixture.get("beside/2")).isNull();
     assertThat(fixture.get("bank/a")).isNull();
     Entry stored = fixture.manager.read(ReadPoint.STORED, view -> view.get(Key.of("bank/a")));
@@ -139,7 +139,7 @@ final class MirrorsTest {
     Value due = Value.of("v").expiringAt(1);
     List<Write> writes =
         IntStream.range(0, 101_000).mapToObj(i -> new Write(Key.of("bank/" + i), due)).toList();
-    var _ = mirrors.begin("bank", null, at(1, true), WriteSet.of(writes), null).get();
+    var _ = mirrors.commit("bank", null, at(1, true), WriteSet.of(writes), null).get();
     var _ = fixture.store.flush();
     var _ =
         fixture.manager.execute(
@@ -148,14 +148,14 @@ final class MirrorsTest {
               view.put(Key.of("own"), due.expiringAt(2));
               return true;
             });
-    assertThat(new KeyExpiry(fixture.store, fixture.manager).expireOverdue()).isOne();
+    assertThat(new ExpiredKeyDeleter(fixture.store, fixture.manager).expireOverdue()).isOne();
 
     apply(at(1, true), at(2, true), "bank/0");
-    assertThat(new KeyExpiry(fixture.store, fixture.manager).expireOverdue()).isZero();
+    assertThat(new ExpiredKeyDeleter(fixture.store, fixture.manager).expireOverdue()).isZero();
     assertThat(fixture.store.expired(1, _ -> true).getFirst().key()).isEqualTo(Key.of("bank/1"));
 
     mirrors.detach("bank");
-    assertThat(new KeyExpiry(fixture.store, fixture.manager).expireStep(10)).isEqualTo(10);
+    assertThat(new ExpiredKeyDeleter(fixture.store, fixture.manager).expireStep(10)).isEqualTo(10);
   }
 
   /** What is there belongs to other keys of the source. */
@@ -209,7 +209,7 @@ final class MirrorsTest {
     Value large = Value.of("v".repeat(TransactionFixture.SETTINGS.limits().maxValueBytes() + 1));
 
     List<Write> writes = List.of(new Write(Key.of(longest), large));
-    var _ = mirrors.begin("bank", null, at(1, true), WriteSet.of(writes), null).get();
+    var _ = mirrors.commit("bank", null, at(1, true), WriteSet.of(writes), null).get();
     StoreFailure.expect(
         ErrorCode.KEY_TOO_LARGE, () -> apply(at(1, true), at(2, true), longest + "k"));
     assertThat(mirrors.position("bank")).isEqualTo(at(1, true));

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link StateRecordCodec}. The bytes are on disk: never change an expected value. */
-final class StateRecordCodecTest {
+/** Tests for {@link MetadataRecordCodec}. The bytes are on disk: never change an expected value. */
+final class MetadataRecordCodecTest {
   private static final long REVISION = 258;
   private static final String ID = "00000000000000ff";
 

@@ -35,9 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests for {@link KeyExpiry}. */
+/** Tests for {@link ExpiredKeyDeleter}. */
 @Timeout(60)
-final class KeyExpiryTest {
+final class ExpiredKeyDeleterTest {
   @TempDir private Path directory;
   private final WriteAdmission admission = new WriteAdmission();
   private final AtomicInteger valuesRead = new AtomicInteger();
@@ -48,7 +48,7 @@ final class KeyExpiryTest {
 
   private MvccStore store;
   private StoreTransactionManager manager;
-  private KeyExpiry expiry;
+  private ExpiredKeyDeleter expiry;
 
   @BeforeEach
   void open() {
@@ -74,7 +74,7 @@ final class KeyExpiryTest {
             () -> nanos.addAndGet(tickNanos),
             admission,
             TransactionListener.NONE);
-    expiry = new KeyExpiry(store, manager);
+    expiry = new ExpiredKeyDeleter(store, manager);
   }
 
   @AfterEach

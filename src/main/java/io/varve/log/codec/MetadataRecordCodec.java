@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *                          |   empty for none | ranges of MirroredRangeCodec, to the end |
  * </pre>
  */
-final class StateRecordCodec {
+final class MetadataRecordCodec {
   private static final int KIND_HOLD = 2;
   private static final int KIND_SECRET = 3;
   private static final int KIND_RETENTION = 4;
@@ -42,7 +42,7 @@ final class StateRecordCodec {
   private static final int RELEASED_BYTES = Long.BYTES + 1;
   private static final int HELD_BYTES = RELEASED_BYTES + 3 * Long.BYTES;
 
-  private StateRecordCodec() {}
+  private MetadataRecordCodec() {}
 
   static int kind(LogRecord logged) {
     return switch (logged) {
@@ -51,7 +51,7 @@ final class StateRecordCodec {
       case LogRecord.RetentionChange _ -> KIND_RETENTION;
       case LogRecord.SafePointChange _ -> KIND_SAFE_POINT;
       case LogRecord.MirrorsChange _ -> KIND_MIRRORS;
-      case Commit _ -> throw noStateRecord();
+      case Commit _ -> throw notMetadata();
     };
   }
 
@@ -70,7 +70,7 @@ final class StateRecordCodec {
             + nameBytes
             + MirroredRangeCodec.encode(change.ranges()).length;
       }
-      case Commit _ -> throw noStateRecord();
+      case Commit _ -> throw notMetadata();
     };
   }
 
@@ -88,7 +88,7 @@ final class StateRecordCodec {
         Varints.put(target, name.length);
         target.put(name).put(MirroredRangeCodec.encode(change.ranges()));
       }
-      case Commit _ -> throw noStateRecord();
+      case Commit _ -> throw notMetadata();
     }
   }
 
@@ -137,10 +137,11 @@ final class StateRecordCodec {
               MirroredRangeCodec.decode(rest),
               name.isEmpty() ? null : name);
         }
-        default -> throw LogRecordCodec.damaged(revision, "has unknown kind " + head.kind(), null);
+        default ->
+            throw LogRecordCodec.corrupted(revision, "has unknown kind " + head.kind(), null);
       };
     } catch (IllegalArgumentException | ArithmeticException e) {
-      throw LogRecordCodec.damaged(revision, "holds a value that is out of range", e);
+      throw LogRecordCodec.corrupted(revision, "holds a value that is out of range", e);
     }
   }
 
@@ -153,7 +154,7 @@ final class StateRecordCodec {
           case HELD -> hold(id, rest, false);
           case HELD_WITH_LABEL -> hold(id, rest, true);
           default ->
-              throw LogRecordCodec.damaged(head.revision(), "has unknown flags " + flags, null);
+              throw LogRecordCodec.corrupted(head.revision(), "has unknown flags " + flags, null);
         };
     return new LogRecord.HoldChange(head.revision(), head.previous(), head.timeMs(), id, hold);
   }
@@ -184,7 +185,8 @@ final class StateRecordCodec {
     return text == null ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static IllegalStateException noStateRecord() {
-    return new IllegalStateException("A commit is written by LogRecordCodec.");
+  private static IllegalStateException notMetadata() {
+    return new IllegalStateException(
+        "A commit is not a metadata record; encode it with LogRecordCodec.");
   }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives priority to transactions that keep conflicting, so that they do not starve. Thread-safe.
  */
-final class Reservations {
+final class KeyReservations {
   /*
    * Such a transaction reserves the keys that its failed attempts have used. Commits that write one
    * of them wait until it is ordered. Conflicts are checked as always, so isolation does not depend
@@ -30,11 +30,11 @@ final class Reservations {
   /** The open reservations, oldest first. */
   private final List<Reservation> open = new CopyOnWriteArrayList<>();
 
-  private final ReadClock readClock;
+  private final ReadTimeClock readClock;
   private final Duration lifetime;
 
   /** Each reservation lapses after {@code lifetime}. */
-  Reservations(ReadClock readClock, Duration lifetime) {
+  KeyReservations(ReadTimeClock readClock, Duration lifetime) {
     this.readClock = readClock;
     this.lifetime = lifetime;
   }
@@ -69,7 +69,7 @@ final class Reservations {
     private final CountDownLatch released = new CountDownLatch(1);
     private final long lapseNanos = System.nanoTime() + lifetime.toNanos();
     private volatile KeyRanges keys = KeyRanges.NONE;
-    private ReadClock.@Nullable Limit readTimeLimit;
+    private ReadTimeClock.@Nullable Limit readTimeLimit;
 
     /**
      * Reserves {@code used} too, and waits for older reservations of these keys. If the transaction

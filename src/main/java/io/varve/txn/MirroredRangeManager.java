@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Attaches and detaches the ranges of mirrors, and commits their writes and positions. Thread-safe.
  */
-public final class Mirrors {
+public final class MirroredRangeManager {
   private final MvccStore store;
   private final Committer committer;
 
   private final TransactionLimits limits;
 
-  Mirrors(MvccStore store, Committer committer, TransactionLimits limits) {
+  MirroredRangeManager(MvccStore store, Committer committer, TransactionLimits limits) {
     this.store = store;
     this.committer = committer;
 
@@ -64,7 +64,7 @@ public final class Mirrors {
     boolean isKnown = after.removeIf(own -> isOf(range.mirror(), own));
     for (MirroredRange other : before) {
       if (isOf(range.mirror(), other) && !other.prefix().equals(range.prefix())) {
-        throw MirrorErrors.elsewhere(other);
+        throw MirrorErrors.prefixChanged(other);
       }
       if (!isOf(range.mirror(), other) && other.overlaps(range)) {
         throw MirrorErrors.overlapping(range, other);
@@ -123,7 +123,7 @@ public final class Mirrors {
     // A member of the cluster runs an older version, or cannot be asked.
     List<IdempotencyRecord> records = new ArrayList<>(2);
     if (resetMirror != null) {
-      records.add(MirrorPosition.none(resetMirror));
+      records.add(MirrorPosition.cleared(resetMirror));
     }
     records.add(MirroredRangeTable.legacyRecord(ranges));
     var _ = committer.commit(CommitRequest.blind(WriteSet.NONE, records, null, null)).await();
@@ -152,10 +152,10 @@ public final class Mirrors {
     }
     origins.add(store.lineageId());
     if (origins.contains(mirror)) {
-      throw MirrorErrors.circle();
+      throw MirrorErrors.cycle();
     }
     if (copied != null) {
-      throw MirrorErrors.notReady(copied);
+      throw MirrorErrors.sourceStillCopying(copied);
     }
     return List.copyOf(origins);
   }
@@ -178,25 +178,25 @@ public final class Mirrors {
         throw MirrorErrors.notWhole(mirrored);
       }
       if (read.value() < whole.revision()) {
-        throw MirrorErrors.notWholeThen(mirrored, new Revision(whole.revision()));
+        throw MirrorErrors.notWholeAtRevision(mirrored, new Revision(whole.revision()));
       }
     }
   }
 
-  /** The id of the outcome kept by the commit that completed a copy. */
+  /** The id of the idempotency record kept by the commit that completed a copy. */
   private static IdempotencyId wholeId(String mirror) {
     return IdempotencyId.of("varve", "whole " + mirror);
   }
 
   /** The position of a mirror, in commits that may not be visible yet; null if it has not begun. */
   public @Nullable MirrorPosition position(String mirror) {
-    CommittedIdempotencyRecord kept = store.idempotency().find(MirrorPosition.idOf(mirror));
-    return kept == null ? null : MirrorPosition.of(kept.record());
+    CommittedIdempotencyRecord stored = store.idempotency().find(MirrorPosition.idOf(mirror));
+    return stored == null ? null : MirrorPosition.of(stored.record());
   }
 
   /**
    * Returns the write that changes only the expiry of a mirrored key, or null if the key is missing
-   * after the commits that were begun so far. Must be passed to the next {@link #begin}.
+   * after the commits that were begun so far. Must be passed to the next {@link #commit}.
    */
   public @Nullable Write renewal(Key key, long expiresAtMs) {
     Value renewed = store.renewNewest(key, expiresAtMs);
@@ -211,20 +211,20 @@ public final class Mirrors {
    *
    * @param changes the changes in its range; empty to move only the position
    */
-  public Supplier<Revision> begin(
+  public Supplier<Revision> commit(
       String mirror,
       @Nullable MirrorPosition before,
       MirrorPosition after,
       WriteSet changes,
       @Nullable String label) {
     changes.writes().forEach(write -> limits.check(write.key()));
-    List<IdempotencyRecord> outcomes = new ArrayList<>(2);
-    outcomes.add(after.toOutcome(mirror));
+    List<IdempotencyRecord> records = new ArrayList<>(2);
+    records.add(after.toRecord(mirror));
     if (after.whole() && (before == null || !before.whole())) {
-      outcomes.add(IdempotencyRecord.of(wholeId(mirror), MirrorPosition.FOR_EVER, new byte[0]));
+      records.add(IdempotencyRecord.of(wholeId(mirror), MirrorPosition.FOREVER, new byte[0]));
     }
     CommitRequest request =
-        CommitRequest.blind(changes, outcomes, null, label)
+        CommitRequest.blind(changes, records, null, label)
             .byOwner(OwnedRange.mirrorOwner(mirror), () -> requireAt(mirror, before));
     return committer.commit(request).requireOrdered();
   }
