@@ -317,6 +317,7 @@ final class ClusterBootstrap {
   }
 
   private static StoreException cannotJoin(Member member, String why) {
-    return StoreErrors.unavailable("Node " + member.id() + " cannot join: " + why + ".");
+    return StoreErrors.unavailable(
+        "Node " + member.id() + " cannot join: " + (why.endsWith(".") ? why : why + "."));
   }
 }

@@ -33,11 +33,14 @@ final class LeaderTransfer {
   private final AtomicBoolean isSteppingDown = new AtomicBoolean();
 
   LeaderTransfer(
-      ClusterSettings settings, LocalRaftServer node, PeerRegistry peers, ClusterMonitor watch) {
+      ClusterSettings settings,
+      LocalRaftServer node,
+      PeerRegistry peers,
+      ClusterMonitor clusterMonitor) {
     this.settings = settings;
     this.node = node;
     this.peers = peers;
-    this.clusterMonitor = watch;
+    this.clusterMonitor = clusterMonitor;
   }
 
   /** Transfers leadership to a node that can lead at once, or leaves the choice to an election. */

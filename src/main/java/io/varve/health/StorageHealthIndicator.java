@@ -32,11 +32,11 @@ public final class StorageHealthIndicator implements HealthIndicator {
   /**
    * Asks the store in use.
    *
-   * @param patience how long a read may take
+   * @param timeout how long a read may take
    */
-  public StorageHealthIndicator(StoreManager sessions, Duration patience) {
+  public StorageHealthIndicator(StoreManager sessions, Duration timeout) {
     this.sessions = sessions;
-    this.timeout = patience;
+    this.timeout = timeout;
   }
 
   @Override

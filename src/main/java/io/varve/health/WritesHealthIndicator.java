@@ -16,9 +16,9 @@ public final class WritesHealthIndicator implements HealthIndicator {
   private final StoreManager sessions;
   private final WriteMonitor monitor;
 
-  public WritesHealthIndicator(StoreManager sessions, WriteMonitor watch) {
+  public WritesHealthIndicator(StoreManager sessions, WriteMonitor monitor) {
     this.sessions = sessions;
-    this.monitor = watch;
+    this.monitor = monitor;
   }
 
   @Override

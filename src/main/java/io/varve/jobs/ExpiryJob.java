@@ -35,7 +35,7 @@ public final class ExpiryJob implements Job<Integer> {
         List.of(
             now.registry()::expireOverdue,
             now.transactions()::expireOverdue,
-            now.leases()::expireOverdue,
+            now.pageSnapshots()::expireOverdue,
             now.store()::expireIdempotencyRecords,
             now.store().holds()::expireOverdue,
             keys::expireOverdue);

@@ -48,21 +48,21 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
    * Creates the monitor.
    *
    * @param directories of the store and of its log, which may be on two disks
-   * @param makeRoom is called when a disk or quota alarm starts or changes, and again from time to
-   *     time while it lasts; must return at once
+   * @param reclaimSpace is called when a disk or quota alarm starts or changes, and again from time
+   *     to time while it lasts; must return at once
    */
   public WriteMonitor(
       StoreManager sessions,
       WriteAdmission admission,
       WriteRules rules,
       List<Path> directories,
-      Consumer<WriteMonitorStats> makeRoom,
+      Consumer<WriteMonitorStats> reclaimSpace,
       LongSupplier nanoTime) {
     this.sessions = sessions;
     this.admission = admission;
     this.rules = rules;
     this.directories = List.copyOf(directories);
-    this.reclaimSpace = makeRoom;
+    this.reclaimSpace = reclaimSpace;
     this.nanoTime = nanoTime;
   }
 

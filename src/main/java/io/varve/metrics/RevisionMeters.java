@@ -139,7 +139,7 @@ public final class RevisionMeters implements MeterBinder {
         .description("Age of the oldest snapshot that is not a hold; 0 if there is none")
         .register(registry);
     holder("transaction", s -> seconds(s.transactions().oldestAgeNanos()), registry);
-    holder("page", s -> seconds(s.leases().oldestAgeNanos()), registry);
+    holder("page", s -> seconds(s.pageSnapshots().oldestAgeNanos()), registry);
     holder("hold", s -> oldestHold(s), registry);
   }
 

@@ -204,8 +204,8 @@ public final class StoreManager implements AutoCloseable {
     return current().registry();
   }
 
-  public PageSnapshots leases() {
-    return current().leases();
+  public PageSnapshots pageSnapshots() {
+    return current().pageSnapshots();
   }
 
   /** The id of the store in use, or of the last one. */

@@ -21,7 +21,7 @@ public record StoreSession(
     StoreTransactionManager transactions,
     TransactionRegistry registry,
     IdempotentRequests idempotentRequests,
-    PageSnapshots leases,
+    PageSnapshots pageSnapshots,
     ChangeFeed feed,
     byte[] newSecret) {
   /**
@@ -42,21 +42,21 @@ public record StoreSession(
   /** Closes the session cleanly: flushes all acknowledged commits and closes the engine. */
   void close() {
     feed.end(FeedEndReason.SHUTTING_DOWN);
-    leases.close();
+    pageSnapshots.close();
     transactions.close();
   }
 
   /** Closes the session for a successor; later callers fail with {@code reason}. */
   void closeToBeReplaced(String reason) {
     feed.end(FeedEndReason.STORE_REPLACED);
-    leases.close();
+    pageSnapshots.close();
     transactions.closeToBeReplaced(reason);
   }
 
   /** Ends the session after a failure, without writing anything. */
   void abandon(String reason) {
     feed.end(FeedEndReason.STORE_REPLACED);
-    leases.close();
+    pageSnapshots.close();
     transactions.abandon(reason);
   }
 }

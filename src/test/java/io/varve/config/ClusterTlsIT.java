@@ -144,7 +144,7 @@ final class ClusterTlsIT {
     for (String restore : List.of("restore", "%72estore")) {
       var post = to(1, "/v1/admin/checkpoints/any/" + restore).POST(BodyPublishers.ofString("{}"));
       HttpResponse<String> refused = send(shared, post.header("Content-Type", "application/json"));
-      assertThat(refused.body()).contains("begin a new group");
+      assertThat(refused.body()).contains("start a new cluster");
       assertThat(refused.statusCode()).isEqualTo(403);
     }
   }

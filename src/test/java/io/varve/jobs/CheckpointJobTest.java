@@ -108,14 +108,14 @@ final class CheckpointJobTest {
   @Test
   void runOnce_countsADamagedOneAsAFailureAndDeletesNothing() {
     CheckpointJob job = job(1, true);
-    CheckpointManifest sound = run(job);
+    CheckpointManifest valid = run(job);
     engine.failsAfter = engine.reads + 1;
     StoreFailure.expect(ErrorCode.CHECKPOINT_DAMAGED, () -> run(job));
-    assertThat(ids()).hasSize(2).contains(sound.id());
+    assertThat(ids()).hasSize(2).contains(valid.id());
     CheckpointStats stats = job.stats();
     assertThat(stats.runs()).isEqualTo(1);
     assertThat(stats.failures()).isEqualTo(1);
-    assertThat(stats.last()).isEqualTo(sound);
+    assertThat(stats.last()).isEqualTo(valid);
     assertThat(stats.lastError()).contains("CHECKPOINT_DAMAGED");
   }
 

@@ -125,7 +125,7 @@ final class PruneThenCompactTaskTest {
   }
 
   @Test
-  void compactionThatHadNoRoom_followsAfterARestart() {
+  void compactionThatHadNoDiskSpace_followsAfterARestart() {
     load("m/", 8, Value.NEVER);
     var _ = StoreCommits.deleteRange(store, DOOMED);
     freeBytes = 1 << 20;

@@ -140,7 +140,7 @@ final class SpaceReclaimerTest {
   }
 
   @Test
-  void compacts_onceMuchWasPruned_andThereIsRoomForIt() {
+  void compacts_onceMuchWasPruned_andTheDiskHasSpaceForIt() {
     put("x".repeat(1_000));
     put("2");
     store.flush();
@@ -148,7 +148,7 @@ final class SpaceReclaimerTest {
 
     maker.accept(seen(1_000, 10_000));
     runBegun();
-    assertThat(compacted).as("no room for a second copy").isZero();
+    assertThat(compacted).as("no space for a second copy").isZero();
     maker.accept(seen(50_000, 40_000));
     runBegun();
     assertThat(compacted).as("next to nothing was pruned").isZero();

@@ -161,7 +161,7 @@ final class StoreJobsTest {
             nanoTime::get)) {
       ExpiryJob job = new ExpiryJob(sessions);
       try (var _ = sessions.transactions().begin(TransactionOptions.DEFAULTS)) {
-        sessions.leases().renew(put(sessions.transactions(), "1"));
+        sessions.pageSnapshots().renew(put(sessions.transactions(), "1"));
         nanoTime.addAndGet(Duration.ofSeconds(9).toNanos());
         sessions
             .registry()

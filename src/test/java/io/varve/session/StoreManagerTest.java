@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 final class StoreManagerTest {
   private static final Key KEY = Key.of("k");
-  private static final IdempotencyId OUTCOME = IdempotencyId.of("test", "request");
+  private static final IdempotencyId REQUEST = IdempotencyId.of("test", "request");
 
   @TempDir private Path directory;
 
@@ -161,7 +161,7 @@ final class StoreManagerTest {
               view.put(KEY, Value.of(value));
               return true;
             },
-            _ -> List.of(IdempotencyRecord.of(OUTCOME, Duration.ofHours(1), new byte[] {(byte) 1})))
+            _ -> List.of(IdempotencyRecord.of(REQUEST, Duration.ofHours(1), new byte[] {(byte) 1})))
         .revision();
   }
 
@@ -222,7 +222,7 @@ final class StoreManagerTest {
             all.transactions()
                 .<Revision>read(new ReadPoint.AtRevision(first), ReadView::readRevision))
         .isEqualTo(first);
-    assertThat(all.store().idempotency().find(OUTCOME))
+    assertThat(all.store().idempotency().find(REQUEST))
         .isNotNull()
         .satisfies(kept -> assertThat(kept.revision()).isEqualTo(second.value()));
     assertThat(all.store().status().revisions().lost()).isEmpty();

@@ -53,6 +53,7 @@ public final class ConsistencyChecker implements AutoCloseable {
   public record Host(
       LocalRaftServer node, ExecutorService supervisor, Runnable transferLeadership) {}
 
+  /** Creates a checker that does nothing until {@link #start}. */
   public ConsistencyChecker(
       ClusterSettings settings,
       ReplicatedStore store,

@@ -18,6 +18,7 @@ public final class MemberLifecycle {
     return shutdownPhase;
   }
 
+  /** Sets the phase that this node reports in its handshakes. */
   public void enter(ShutdownPhase next) {
     shutdownPhase = next;
   }

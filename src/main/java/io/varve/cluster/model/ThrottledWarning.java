@@ -14,10 +14,12 @@ public final class ThrottledWarning {
   private String last = "";
   private long lastNanos;
 
+  /** Creates a warning that is written to {@code log}. */
   public ThrottledWarning(Logger log) {
     this.log = log;
   }
 
+  /** Logs {@code message}, unless it repeats the last one or follows it too soon. */
   public void log(String message) {
     long now = System.nanoTime();
     if (last.isEmpty() || (!message.equals(last) && now - lastNanos >= MIN_PAUSE_NANOS)) {

@@ -61,6 +61,7 @@ public final class PeerClient {
   private final InstantSource clock;
   private final @Nullable GrpcTlsConfig tls;
 
+  /** Creates a client; {@code clock} is compared with the clocks of the other nodes. */
   public PeerClient(ClusterSettings settings, InstantSource clock) {
     this.settings = settings;
     this.clock = clock;

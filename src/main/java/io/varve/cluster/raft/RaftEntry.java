@@ -21,6 +21,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * @param records one or more, each naming the one before it
  */
 public record RaftEntry(long term, List<LogRecord> records) {
+  /** The bytes before the records: kind and term. */
   public static final int HEAD_BYTES = 1 + Long.BYTES;
 
   private static final byte KIND_RECORDS = 1;

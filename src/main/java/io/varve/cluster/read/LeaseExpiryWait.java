@@ -26,6 +26,7 @@ public final class LeaseExpiryWait {
   @GuardedBy("this")
   private long awaitedIndex = -1;
 
+  /** Creates the wait of a node; {@code sleeper} is {@link #sleep} except in tests. */
   public LeaseExpiryWait(
       LongSupplier currentTerm, LongSupplier commitIndex, Consumer<Duration> sleeper) {
     this.currentTerm = currentTerm;

@@ -41,6 +41,7 @@ public final class AppliedIndexTracker {
     this.sessions = sessions;
   }
 
+  /** Returns the last entry that was applied. */
   public AppliedIndex applied() {
     return applied;
   }

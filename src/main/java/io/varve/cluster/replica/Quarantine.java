@@ -113,6 +113,7 @@ public final class Quarantine {
     return isClosed || isAwaitingCopy;
   }
 
+  /** Sets whether a repair is fetching a copy, during which the Raft log is not trimmed. */
   public void setAwaitingCopy(boolean isAwaiting) {
     isAwaitingCopy = isAwaiting;
   }

@@ -61,6 +61,7 @@ public final class RaftStateMachine extends BaseStateMachine {
   /** The term of the last change of members, which every leader begins with. */
   private long startedTerm;
 
+  /** Creates a state machine that continues from the flushed position of {@code store}. */
   public RaftStateMachine(
       ReplicatedStore store, OnLeading onLeading, Runnable onLogFailure, BooleanSupplier isFirst) {
     this.store = store;

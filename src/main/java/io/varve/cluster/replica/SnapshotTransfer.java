@@ -77,14 +77,14 @@ final class SnapshotTransfer implements StateMachineStorage {
   /**
    * Creates the snapshot storage of a store.
    *
-   * @param maker copies the engine's files to a directory, and returns their position in the Raft
+   * @param creator copies the engine's files to a directory, and returns their position in the Raft
    *     log
    */
-  SnapshotTransfer(Path dataDirectory, Function<Path, AppliedIndex> maker) {
+  SnapshotTransfer(Path dataDirectory, Function<Path, AppliedIndex> creator) {
     // Ratis 3.3.0 sends files under a relative path in a way that the receiver refuses.
     this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
     this.directory = this.dataDirectory.resolve(DIRECTORY);
-    this.creator = maker;
+    this.creator = creator;
   }
 
   /**

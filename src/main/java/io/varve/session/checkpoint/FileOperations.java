@@ -44,8 +44,8 @@ final class FileOperations {
 
   private final StepListener listener;
 
-  FileOperations(StepListener watch) {
-    this.listener = watch;
+  FileOperations(StepListener listener) {
+    this.listener = listener;
   }
 
   /** Announces a step that is not performed by this class. */

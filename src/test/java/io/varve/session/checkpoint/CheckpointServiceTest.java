@@ -132,14 +132,14 @@ final class CheckpointServiceTest {
   @Test
   void create_whileAnotherRuns() {
     List<StoreException> refused = new ArrayList<>();
-    FileOperations watched =
+    FileOperations observed =
         new FileOperations(
             (what, _) -> {
               if (what.equals("checkpoint")) {
                 refused.add(LowPriorityRunner.call(this::refusal));
               }
             });
-    service = fixture.service(watched);
+    service = fixture.service(observed);
     create(CheckpointOrigin.MANUAL);
     assertThat(refused).hasSize(1);
     assertThat(refused.getFirst().context()).containsEntry("job", "checkpoint");
@@ -151,7 +151,7 @@ final class CheckpointServiceTest {
   }
 
   @Test
-  void verify_ofASoundOne() {
+  void verify_ofAValidOne() {
     CheckpointManifest manifest = create(CheckpointOrigin.MANUAL);
     Map<String, String> before = CheckpointFixture.bytes(pathOf(manifest));
     fixture.work(new Random(2), 50);
@@ -247,7 +247,7 @@ final class CheckpointServiceTest {
   }
 
   @Test
-  void verify_seesAnotherContentUnderSoundSums() throws Exception {
+  void verify_seesAnotherContentUnderValidChecksums() throws Exception {
     CheckpointManifest manifest = create(CheckpointOrigin.MANUAL);
     fixture.put("k", "more");
     CheckpointManifest later = create(CheckpointOrigin.MANUAL);
@@ -377,7 +377,7 @@ final class CheckpointServiceTest {
   }
 
   @Test
-  void retain_neverDeletesTheNewestSoundOne() throws Exception {
+  void retain_neverDeletesTheNewestValidOne() throws Exception {
     List<CheckpointManifest> made = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       made.add(create(CheckpointOrigin.SCHEDULED));
@@ -389,12 +389,12 @@ final class CheckpointServiceTest {
         .containsExactly(made.get(3).id(), made.get(1).id());
     damage(made.get(1));
     service = fixture.service();
-    assertThat(service.retain(1)).as("nothing is sound").isZero();
+    assertThat(service.retain(1)).as("nothing is valid").isZero();
     assertThat(service.list()).hasSize(2);
   }
 
   @Test
-  void retain_doesNotCountDamagedOnes_evenIfTheyWereSoundBefore() throws Exception {
+  void retain_doesNotCountDamagedOnes_evenIfTheyWereValidBefore() throws Exception {
     List<String> ids = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       fixture.put("k", "v" + i);
@@ -420,7 +420,7 @@ final class CheckpointServiceTest {
   /** A digest reads neither the metadata nor blocks that have only old versions. */
   @ParameterizedTest
   @EnumSource(ColumnFamily.class)
-  void damagedBlock_isFoundByCreate_andByVerifyUnderSoundSums(ColumnFamily family)
+  void damagedBlock_isFoundByCreate_andByVerifyUnderValidChecksums(ColumnFamily family)
       throws Exception {
     Random random = new Random(3);
     for (int i = 0; i < 100; i++) {
@@ -450,7 +450,7 @@ final class CheckpointServiceTest {
 
   /** RocksDB takes an invalid last record for a torn write, and opens an older state. */
   @Test
-  void verify_seesADamagedEndOfTheManifestUnderSoundSums() throws Exception {
+  void verify_seesADamagedEndOfTheManifestUnderValidChecksums() throws Exception {
     CheckpointManifest made = create(CheckpointOrigin.MANUAL);
     Path database = pathOf(made).resolve("db");
     Path manifest = database.resolve(Files.readString(database.resolve("CURRENT")).strip());

@@ -90,7 +90,7 @@ final class EveryCallFuzzIT {
     Random random = new Random(SEED + call.toString().hashCode());
     Map<String, String> known = prepare(call);
     boolean isReached = false;
-    try (var connection = new FuzzIT.Connection(ports.get(isOfGroup(call) ? 1 : 0))) {
+    try (var connection = new FuzzIT.Connection(ports.get(isOfCluster(call) ? 1 : 0))) {
       int requests =
           call.operation().has("parameters") || call.operation().has("requestBody") ? REQUESTS : 1;
       for (int i = 0; i < requests || (!isReached && i < MAX_UNTIL_REACHED); i++) {
@@ -105,7 +105,7 @@ final class EveryCallFuzzIT {
     assertThat(isReached).as("a request got past the checks of %s", call).isTrue();
   }
 
-  private static boolean isOfGroup(FuzzCall call) {
+  private static boolean isOfCluster(FuzzCall call) {
     return call.path().matches(".*/(cluster|mirrors).*");
   }
 

@@ -141,7 +141,7 @@ final class EntriesController {
   /** Renews the lease on the revision of a page if another page may follow. */
   private EntryPageReader.EntriesResponse renewLease(EntryPageReader.EntriesResponse page) {
     if (page.nextPageToken() != null) {
-      stores.leases().renew(new Revision(page.revision()));
+      stores.pageSnapshots().renew(new Revision(page.revision()));
     }
     return page;
   }

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Holds one worker to its share of a rate. All workers have the same beat, so they still meet in
- * conflicts and in groups of commits. A worker that is late makes up for one second at most.
+ * conflicts and in batches of commits. A worker that is late makes up for one second at most.
  */
 final class RatePacer {
   private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();

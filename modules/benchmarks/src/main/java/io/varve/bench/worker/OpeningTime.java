@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record OpeningTime(double engineMillis, double storeMillis, long revision) {
   private static final Durability DURABILITY = Durability.SYNC_ON_INTERVAL;
 
-  /** Enough to fill the groups that are logged together; a record is one commit all the same. */
+  /** Enough to fill the batches that are logged together; a record is one commit all the same. */
   private static final int FILL_THREADS = 32;
 
   /** So much that nobody asks for a flush. */
