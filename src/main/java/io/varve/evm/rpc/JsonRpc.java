@@ -98,7 +98,8 @@ public final class JsonRpc {
    *
    * @return the JSON of the response, in parts to be sent in order; empty if all calls are
    *     notifications
-   * @throws StoreException if the host refuses the request; then none of its calls has run
+   * @throws io.varve.model.StoreException if the host refuses the request; then none of its calls
+   *     has run
    */
   public List<byte[]> handle(byte[] body, RpcHost host) {
     Request request =

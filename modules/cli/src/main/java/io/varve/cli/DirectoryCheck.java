@@ -12,7 +12,7 @@ public interface DirectoryCheck {
    *
    * @param logs the directory of the commit logs
    * @param checkpoints the directory of the checkpoints
-   * @return whether no damage was found
+   * @return whether no corruption was found
    */
   boolean run(Path directory, Path logs, Path checkpoints, PrintStream out);
 }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * the thread's stack at any depth of calls.
  *
  * <p>The machine does not pay the tip, and reads the coinbase only if the transaction names it.
- * Otherwise all transactions of a block would conflict. The caller adds {@link Done#tip}.
+ * Otherwise all transactions of a block would conflict. The caller adds {@link
+ * ExecutionResult.Done#tip}.
  *
  * <p>A transaction holds at most about 2 bytes of heap for each unit of gas, by filling transient
  * storage, or 1.2 by the jump destinations of the code that it calls. Memory can be cheaper, but
