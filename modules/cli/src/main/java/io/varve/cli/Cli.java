@@ -42,8 +42,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "Without a command, the jar starts the server and takes settings as arguments,",
       "such as --server.port=9090.",
       "",
-      "Exit codes: 0 success, 1 not found, 2 usage error, 3 conflict or failed condition,",
-      "4 access denied, 5 unavailable."
+      "Exit codes: 0 success, 1 not found, 2 usage error,",
+      "3 conflict or failed condition, 4 access denied, 5 unavailable."
     })
 public final class Cli {
   private static final List<Class<?>> COMMANDS =
