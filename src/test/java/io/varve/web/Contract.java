@@ -90,6 +90,9 @@ final class Contract {
       return; // of the actuator or the Swagger UI
     }
     checkProblem(response);
+    if (path.startsWith("/v1/admin/sync")) {
+      return; // the deprecated path of the mirrors, which the document does not list
+    }
     boolean isRawValue = isRawValue(method, path, requestHeaders, response);
     boolean isStream = !isRawValue && isStream(response);
     if (isStream) {

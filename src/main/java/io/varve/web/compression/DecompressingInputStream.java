@@ -60,7 +60,7 @@ public final class DecompressingInputStream extends InputStream {
       count = decoder().read(target, offset, length);
     } catch (EOFException _) {
       source.rethrowFailure();
-      throw StoreErrors.malformed(FIELD, "The body ends in the middle of its encoded data.");
+      throw StoreErrors.malformed(FIELD, "The compressed body is truncated. Send all of it again.");
     } catch (ZipException _) {
       throw corrupt();
     }
@@ -101,7 +101,8 @@ public final class DecompressingInputStream extends InputStream {
   }
 
   private static StoreException corrupt() {
-    return StoreErrors.malformed(FIELD, "The body is not in this encoding.");
+    return StoreErrors.malformed(
+        FIELD, "The body does not match its Content-Encoding. Compress it, or remove the header.");
   }
 
   private static int readByte(InputStream input) throws IOException {
@@ -155,7 +156,7 @@ public final class DecompressingInputStream extends InputStream {
       if (bytesWithoutOutput > MAX_BYTES_WITHOUT_OUTPUT
           || bytes > MAX_BYTES_WITHOUT_OUTPUT + MAX_INPUT_RATIO * outputBytes) {
         throw StoreErrors.malformed(
-            FIELD, "The body is far longer encoded than decoded. Send it uncompressed.");
+            FIELD, "The body is far longer compressed than decompressed. Send it uncompressed.");
       }
       return count;
     }

@@ -40,6 +40,7 @@ public final class DelegatingServletInputStream extends ServletInputStream {
 
   @Override
   public void setReadListener(ReadListener listener) {
-    throw new IllegalStateException("a request that is not asynchronous has no listener");
+    throw new IllegalStateException(
+        "This request body supports only blocking reads, so it takes no ReadListener.");
   }
 }

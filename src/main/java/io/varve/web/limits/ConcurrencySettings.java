@@ -7,7 +7,7 @@ import org.hibernate.validator.constraints.time.DurationMin;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Limits on the calls that run at a time, and on those that wait for their turn.
+ * Limits on the calls that run at a time, and on those that wait for a permit.
  *
  * @param reads maximum concurrent reads of keys
  * @param writes maximum concurrent write requests, including those that await their sync

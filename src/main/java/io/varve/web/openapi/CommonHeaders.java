@@ -83,7 +83,8 @@ final class CommonHeaders {
   /** A reference to the header of this name in the components. */
   static Header reference(String name) {
     if (!ALL.containsKey(name)) {
-      throw new IllegalArgumentException("There is no header " + name + ".");
+      throw new IllegalArgumentException(
+          "The OpenAPI document defines no header " + name + ". Add it to CommonHeaders.");
     }
     return new Header().$ref("#/components/headers/" + name);
   }

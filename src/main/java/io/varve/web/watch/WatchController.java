@@ -124,8 +124,8 @@ final class WatchController {
       description =
           "For a store that mirrors the range: its original id, from before any restore. The caller"
               + " must then have access to the whole range, and the range must not come from that"
-              + " store. The log after a snapshot is kept until it has been sent, for an hour at"
-              + " most.",
+              + " store. The log after a snapshot is retained until it has been sent, for an hour"
+              + " at most.",
       example = "3f2a9c01d4e5b678")
   @Parameter(
       name = "follower",

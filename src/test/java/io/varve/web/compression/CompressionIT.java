@@ -154,7 +154,7 @@ final class CompressionIT {
     byte[] whole = gzip(line("c/1"));
     byte[] half = Arrays.copyOf(whole, whole.length - 4);
     Response ended = api.send("POST", "/v1/bulk", half, TYPE, NDJSON, ENCODING, "gzip");
-    assertThat(ended.body()).contains("\"done\":false", "The body ends in the middle");
+    assertThat(ended.body()).contains("\"done\":false", "The compressed body is truncated");
   }
 
   @Test
@@ -205,12 +205,21 @@ final class CompressionIT {
     assertProblem(
         cut,
         Problem.malformed(
-            ENCODING, "The body ends in the middle of its encoded data.", "/v1/kv/half"));
+            ENCODING, "The compressed body is truncated. Send all of it again.", "/v1/kv/half"));
     Response plain = api.send("PUT", "/v1/kv/half", LONG_TEXT, ENCODING, "gzip");
     assertProblem(
-        plain, Problem.malformed(ENCODING, "The body is not in this encoding.", "/v1/kv/half"));
+        plain,
+        Problem.malformed(
+            ENCODING,
+            "The body does not match its Content-Encoding. Compress it, or remove the header.",
+            "/v1/kv/half"));
     Response txn = api.send("POST", "/v1/txn", "{}", TYPE, JSON, ENCODING, "gzip");
-    assertProblem(txn, Problem.malformed(ENCODING, "The body is not in this encoding.", "/v1/txn"));
+    assertProblem(
+        txn,
+        Problem.malformed(
+            ENCODING,
+            "The body does not match its Content-Encoding. Compress it, or remove the header.",
+            "/v1/txn"));
     assertThat(api.get("/v1/kv/half").status()).isEqualTo(404);
   }
 

@@ -74,7 +74,7 @@ final class DecompressingInputStreamTest {
     byte[] whole = isGzip ? gzip(TEXT) : deflate(TEXT, false);
     ContentCoding coding = isGzip ? ContentCoding.GZIP : ContentCoding.DEFLATE;
     for (int length = 0; length < whole.length; length++) {
-      assertMalformed(Arrays.copyOf(whole, length), coding, "The body ends in the middle");
+      assertMalformed(Arrays.copyOf(whole, length), coding, "The compressed body is truncated");
     }
   }
 
@@ -93,7 +93,10 @@ final class DecompressingInputStreamTest {
 
   @Test
   void plainText_isRefused() {
-    assertMalformed(TEXT, ContentCoding.GZIP, "The body is not in this encoding.");
+    assertMalformed(
+        TEXT,
+        ContentCoding.GZIP,
+        "The body does not match its Content-Encoding. Compress it, or remove the header.");
   }
 
   @Test
@@ -106,7 +109,9 @@ final class DecompressingInputStreamTest {
       }
     }
     assertMalformed(
-        coded.toByteArray(), ContentCoding.DEFLATE, "The body is not in this encoding.");
+        coded.toByteArray(),
+        ContentCoding.DEFLATE,
+        "The body does not match its Content-Encoding. Compress it, or remove the header.");
   }
 
   @Test

@@ -33,7 +33,7 @@ final class FlushResponseValveIT {
   private final WebServer server;
   private final Stall stall;
 
-  enum Place {
+  enum PausePoint {
     AFTER_THE_SERVLET,
     AFTER_ALL_VALVES
   }
@@ -45,7 +45,7 @@ final class FlushResponseValveIT {
 
   @ParameterizedTest
   @EnumSource
-  void write_thatIsCommitted_getsItsResponse(Place place) {
+  void write_thatIsCommitted_getsItsResponse(PausePoint place) {
     Api api = new Api(server.getPort());
     CompletableFuture<Api.Response> response =
         CompletableFuture.supplyAsync(() -> api.put("/v1/kv/" + place, "value"));
@@ -78,11 +78,11 @@ final class FlushResponseValveIT {
 
     @Override
     public void customize(TomcatServletWebServerFactory server) {
-      server.addContextValves(at(Place.AFTER_THE_SERVLET));
-      server.addEngineValves(at(Place.AFTER_ALL_VALVES));
+      server.addContextValves(at(PausePoint.AFTER_THE_SERVLET));
+      server.addEngineValves(at(PausePoint.AFTER_ALL_VALVES));
     }
 
-    private ValveBase at(Place place) {
+    private ValveBase at(PausePoint place) {
       return new ValveBase(true) {
         @Override
         public void invoke(Request request, Response response)
