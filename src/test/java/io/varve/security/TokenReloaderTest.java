@@ -118,7 +118,7 @@ final class TokenReloaderTest {
     assertThat(output).contains("reloaded the tokens; they are now app (reader), next (admin).");
     readOnce(() -> Map.of("next", token(TEST_HASH, "metrics")));
     assertThat(owner("password")).isNull();
-    assertThat(output).contains("known are next (metrics).").doesNotContain(TEST_HASH);
+    assertThat(output).contains("they are now next (metrics).").doesNotContain(TEST_HASH);
     assertThat(reload().failures()).isZero();
   }
 
