@@ -83,9 +83,9 @@ final class DiskFullIT {
 
   private void assertReadable(List<String> keys) throws IOException {
     for (String key : keys) {
-      Response answer = api.get("/v1/kv/" + key);
-      if (answer.status() != 200) {
-        throw new AssertionError(key + ": " + answer.body() + "\n" + server.log());
+      Response response = api.get("/v1/kv/" + key);
+      if (response.status() != 200) {
+        throw new AssertionError(key + ": " + response.body() + "\n" + server.log());
       }
     }
   }
@@ -95,7 +95,7 @@ final class DiskFullIT {
     patiently().until(() -> api.get("/actuator/health/writes").status() == 200);
   }
 
-  /** Its own data fills the disk: nothing fails, and deleting makes room. */
+  /** Its own data fills the disk: nothing fails, and deleting frees space. */
   @Test
   void store_thatFillsTheDisk_refusesWrites_untilKeysAreDeleted() throws Exception {
     List<String> written = fillUntilTheAlarmStays();
@@ -125,14 +125,14 @@ final class DiskFullIT {
         .until(
             () -> {
               String key = "k" + written.size();
-              Response answer = put(key);
-              if (answer.status() == 201) {
+              Response response = put(key);
+              if (response.status() == 201) {
                 written.add(key);
                 return false;
               }
-              assertThat(answer.status()).as(answer.body()).isEqualTo(507);
-              assertThat(answer.json().get("code").asString()).isEqualTo("DISK_FULL");
-              assertThat(answer.json().get("retryable").asBoolean()).isTrue();
+              assertThat(response.status()).as(response.body()).isEqualTo(507);
+              assertThat(response.json().get("code").asString()).isEqualTo("DISK_FULL");
+              assertThat(response.json().get("retryable").asBoolean()).isTrue();
               return healthAndMetersTell();
             });
     return written;
@@ -147,7 +147,7 @@ final class DiskFullIT {
 
   /** Somebody else fills the disk to the last byte, under the feet of the engine. */
   @Test
-  void disk_thatSomebodyElseFills_refusesWrites_untilItHasRoom() throws Exception {
+  void disk_thatSomebodyElseFills_refusesWrites_untilItHasSpace() throws Exception {
     List<String> written = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       assertThat(put("k" + i).status()).isEqualTo(201);
@@ -173,12 +173,12 @@ final class DiskFullIT {
 
   /** After a kill, so that the start has commits to replay and no file to spare. */
   @Test
-  void start_withoutAFreeByte_servesReads_untilThereIsRoom() throws Exception {
+  void start_withoutAFreeByte_servesReads_untilThereIsSpace() throws Exception {
     assertThat(put("before").status()).isEqualTo(201);
     server.kill();
     Path ballast = disk.resolve("ballast");
     fill(ballast);
-    Files.createSymbolicLink(temp.resolve("data"), disk.resolve("data")); // its output needs room
+    Files.createSymbolicLink(temp.resolve("data"), disk.resolve("data")); // its output needs space
     server = ServerProcess.start(temp, "again", List.of(), "--varve.testing.reopen-delay=50ms");
     api = server.api();
 

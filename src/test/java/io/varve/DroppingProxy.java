@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stands between clients and a server and drops one answer in so many: the server has done its
- * work, and the client sees its connection closed instead of the answer.
+ * Stands between clients and a server and drops one response in so many: the server has done its
+ * work, and the client sees its connection closed instead of the response.
  */
 final class DroppingProxy implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -25,7 +25,7 @@ final class DroppingProxy implements AutoCloseable {
   private final Random random;
   private final ServerSocket listener;
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger answers = new AtomicInteger();
+  private final AtomicInteger responses = new AtomicInteger();
   private final AtomicInteger dropped = new AtomicInteger();
   private final AtomicInteger replayed = new AtomicInteger();
   private final AtomicInteger conflicts = new AtomicInteger();
@@ -43,9 +43,9 @@ final class DroppingProxy implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** Answers of the server. */
-  int answers() {
-    return answers.get();
+  /** Responses of the server. */
+  int responses() {
+    return responses.get();
   }
 
   /** Those that no client saw. */
@@ -74,7 +74,7 @@ final class DroppingProxy implements AutoCloseable {
     }
   }
 
-  /** Carries requests and answers to and fro, one at a time, until one side ends. */
+  /** Carries requests and responses to and fro, one at a time, until one side ends. */
   private void serve(Socket client) {
     try (client;
         Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
@@ -91,8 +91,8 @@ final class DroppingProxy implements AutoCloseable {
           return;
         }
         server.getOutputStream().write(request.bytes());
-        RawMessage answer = RawMessage.readAnswer(replies, request.method());
-        goesOn = answer != null && pass(answer, client);
+        RawMessage response = RawMessage.readResponse(replies, request.method());
+        goesOn = response != null && pass(response, client);
       }
     } catch (IOException _) {
       // One of them is gone; the other one finds its connection closed.
@@ -102,20 +102,20 @@ final class DroppingProxy implements AutoCloseable {
   }
 
   /** Whether the connection goes on. */
-  private boolean pass(RawMessage answer, Socket client) throws IOException {
-    answers.incrementAndGet();
-    if (answer.header("Idempotency-Replayed").equals("true")) {
+  private boolean pass(RawMessage response, Socket client) throws IOException {
+    responses.incrementAndGet();
+    if (response.header("Idempotency-Replayed").equals("true")) {
       replayed.incrementAndGet();
     }
-    if (answer.code().equals("TRANSACTION_CONFLICT")) {
+    if (response.code().equals("TRANSACTION_CONFLICT")) {
       conflicts.incrementAndGet();
     }
     if (random.nextInt(oneIn) == 0) {
       dropped.incrementAndGet();
       return false;
     }
-    client.getOutputStream().write(answer.bytes());
-    return !answer.isLast();
+    client.getOutputStream().write(response.bytes());
+    return !response.isLast();
   }
 
   @Override

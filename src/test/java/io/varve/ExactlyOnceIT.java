@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client repeats until it is answered happens once, whatever is lost on the way. */
+/** What a client repeats until it gets a response happens once, whatever is lost on the way. */
 @Tag("system")
 final class ExactlyOnceIT {
   private static final int CLIENTS = 16;
@@ -63,7 +63,7 @@ final class ExactlyOnceIT {
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = 42)
   @Timeout(value = 180, unit = TimeUnit.SECONDS)
-  void increments_throughLostAnswersAndKills_areCounted(long seed) throws Exception {
+  void increments_throughLostResponsesAndKills_areCounted(long seed) throws Exception {
     int port = FreePorts.find(1).getFirst();
     ServerProcess server = start("server-0", port);
     Queue<Long> values = new ConcurrentLinkedQueue<>();
@@ -90,7 +90,7 @@ final class ExactlyOnceIT {
       for (Future<?> client : clients) {
         client.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       }
-      assertThat(proxy.dropped()).isGreaterThan(proxy.answers() / ONE_IN / 2);
+      assertThat(proxy.dropped()).isGreaterThan(proxy.responses() / ONE_IN / 2);
       assertThat(proxy.replayed()).isPositive();
       assertThat(proxy.conflicts()).isPositive();
       assertThat(server.api().get("/v1/kv/" + COUNTER).body()).isEqualTo("" + INCREMENTS);
@@ -188,26 +188,26 @@ final class ExactlyOnceIT {
 
   /** By hand. */
   private static final class WithSocket implements Increments {
-    private final StubbornClient client;
+    private final RetryingClient client;
 
     WithSocket(int port) {
-      client = new StubbornClient(port, PATIENCE);
+      client = new RetryingClient(port, PATIENCE);
     }
 
     @Override
     public long inOneRequest(String name) throws Exception {
-      RawMessage answer;
+      RawMessage response;
       do {
-        answer =
+        response =
             client.send(
                 "POST",
                 "/v1/txn",
                 ADD,
                 "Content-Type: application/json",
                 "Idempotency-Key: " + name);
-      } while (answer.code().equals("TRANSACTION_CONFLICT"));
-      assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-      return answer.json().at("/results/0/add/value").asLong();
+      } while (response.code().equals("TRANSACTION_CONFLICT"));
+      assertThat(response.status()).as("%s", response).isEqualTo(200);
+      return response.json().at("/results/0/add/value").asLong();
     }
 
     /** Without a key: a commit can be repeated as it is. */

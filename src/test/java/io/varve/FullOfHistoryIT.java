@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Default settings and little room, filled by ten keys that are overwritten: what takes the room is
- * the change log and the history. Much less time than these may stay must do to get out of it.
+ * Default settings and little space, filled by ten keys that are overwritten: what takes the space
+ * is the change log and the history. Much less time than these may stay must do to get out of it.
  */
 @Timeout(300)
 final class FullOfHistoryIT {
@@ -39,14 +39,14 @@ final class FullOfHistoryIT {
   private int written;
 
   /** What there is little of. */
-  enum Room {
+  enum Limit {
     DISK,
     QUOTA
   }
 
-  private void start(Room room) throws Exception {
+  private void start(Limit limit) throws Exception {
     Path directory = temp.resolve("small");
-    if (room == Room.DISK) {
+    if (limit == Limit.DISK) {
       disk = SmallDisk.mount(directory, 400);
       running = ServerProcess.start(directory, "server", List.of());
     } else {
@@ -85,19 +85,19 @@ final class FullOfHistoryIT {
     return status.json().get("prune").get("runs").asInt();
   }
 
-  private void overwriteUntilFull(Room room) {
+  private void overwriteUntilFull(Limit limit) {
     for (int i = 0; i < ENOUGH; i++) {
-      Response answer = put();
-      if (answer.status() == 507) {
-        assertThat(answer.json().get("code").asString()).isEqualTo("DISK_FULL");
+      Response response = put();
+      if (response.status() == 507) {
+        assertThat(response.json().get("code").asString()).isEqualTo("DISK_FULL");
         Response health = api().get("/actuator/health/writes");
-        assertThat(health.json().get("details").get("alarm").asString()).isIn(room.name(), "NONE");
+        assertThat(health.json().get("details").get("alarm").asString()).isIn(limit.name(), "NONE");
         return;
       }
-      assertThat(answer.status()).as(answer.body()).isIn(200, 201);
+      assertThat(response.status()).as(response.body()).isIn(200, 201);
       written++;
     }
-    throw new AssertionError("It has more room than it should.");
+    throw new AssertionError("It has more space than it should.");
   }
 
   private void awaitWritable() {
@@ -116,39 +116,39 @@ final class FullOfHistoryIT {
   @Test
   @Tag("system")
   void firstAlarmOfTheQuota_endsByItself() throws Exception {
-    firstAlarmEndsByItself(Room.QUOTA);
+    firstAlarmEndsByItself(Limit.QUOTA);
   }
 
   @Test
   @Tag("lab")
   void firstAlarmOfTheDisk_endsByItself() throws Exception {
-    firstAlarmEndsByItself(Room.DISK);
+    firstAlarmEndsByItself(Limit.DISK);
   }
 
   @Test
   @Tag("system")
   void quotaAlarmThatStays_endsOnceKeysAreDeletedAndPruned() throws Exception {
-    alarmThatStaysEndsAfterPrune(Room.QUOTA);
+    alarmThatStaysEndsAfterPrune(Limit.QUOTA);
   }
 
   @Test
   @Tag("lab")
   void diskAlarmThatStays_endsOnceKeysAreDeletedAndPruned() throws Exception {
-    alarmThatStaysEndsAfterPrune(Room.DISK);
+    alarmThatStaysEndsAfterPrune(Limit.DISK);
   }
 
   /** No operator is needed: the log alone was too much. */
-  private void firstAlarmEndsByItself(Room room) throws Exception {
-    start(room);
-    overwriteUntilFull(room);
+  private void firstAlarmEndsByItself(Limit limit) throws Exception {
+    start(limit);
+    overwriteUntilFull(limit);
     awaitWritable();
     assertThat(server().log()).doesNotContain("The store is read-only");
   }
 
   /** Every version is younger than prune's keep-age: only who asks for it has them removed. */
-  private void alarmThatStaysEndsAfterPrune(Room room) throws Exception {
-    start(room);
-    overwriteUntilTheAlarmStays(room);
+  private void alarmThatStaysEndsAfterPrune(Limit limit) throws Exception {
+    start(limit);
+    overwriteUntilTheAlarmStays(limit);
     deleteAll();
     await().atMost(PATIENCE).until(() -> api().post("/v1/admin/flush", "").status() == 200);
     await()
@@ -162,10 +162,10 @@ final class FullOfHistoryIT {
     assertThat(server().log()).doesNotContain("The store is read-only");
   }
 
-  private void overwriteUntilTheAlarmStays(Room room) {
+  private void overwriteUntilTheAlarmStays(Limit limit) {
     boolean[] stays = {false};
     while (!stays[0]) {
-      overwriteUntilFull(room);
+      overwriteUntilFull(limit);
       int before = pruneRuns();
       await()
           .atMost(PATIENCE)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Stores that follow each other, as processes that are killed. */
+/** Stores that mirror each other, as processes that are killed. */
 @Timeout(300)
 @Tag("system")
 final class MirrorIT {
@@ -308,8 +308,8 @@ final class MirrorIT {
   }
 
   private static void tell(Api mirror, String what) {
-    Response answer = mirror.post("/v1/admin/mirrors/all/" + what, "");
-    assertThat(answer.status()).as(what).isEqualTo(204);
+    Response response = mirror.post("/v1/admin/mirrors/all/" + what, "");
+    assertThat(response.status()).as(what).isEqualTo(204);
   }
 
   private static void assertDeprecatedPathWorks(Api mirror) {

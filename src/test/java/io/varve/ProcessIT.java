@@ -100,8 +100,8 @@ final class ProcessIT {
       await().atMost(PATIENCE).until(() -> server.log().contains("Commencing graceful shutdown"));
       out.write("def".getBytes(StandardCharsets.US_ASCII));
       out.flush();
-      String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(answer).as(server.log()).startsWith("HTTP/1.1 201").contains("\"created\":true");
+      String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(response).as(server.log()).startsWith("HTTP/1.1 201").contains("\"created\":true");
     }
     assertThat(server.awaitExit()).isZero();
     assertThat(start("second").api().get("/v1/kv/slow").body()).isEqualTo("abcdef");
@@ -157,8 +157,8 @@ final class ProcessIT {
 
   /** This one included. */
   private static int activeRequests(Api api) {
-    Response answer = api.get("/actuator/metrics/http.server.requests.active");
-    return answer.json().get("measurements").get(0).get("value").asInt();
+    Response response = api.get("/actuator/metrics/http.server.requests.active");
+    return response.json().get("measurements").get(0).get("value").asInt();
   }
 
   private ServerProcess start(String name, String... arguments) throws IOException {

@@ -46,17 +46,18 @@ public final class RawMessage {
   }
 
   /**
-   * The next answer that is not a provisional one, or null where the connection ends instead.
+   * The next response that is not a provisional one, or null where the connection ends instead.
    *
-   * @param method of the request, since an answer to HEAD has no body
+   * @param method of the request, since a response to HEAD has no body
    */
-  public static @Nullable RawMessage readAnswer(InputStream in, String method) throws IOException {
-    Predicate<RawMessage> hasBody = answer -> !method.equals("HEAD") && !answer.isEndless();
-    RawMessage answer = read(in, hasBody);
-    while (answer != null && answer.status() < 200) {
-      answer = read(in, hasBody);
+  public static @Nullable RawMessage readResponse(InputStream in, String method)
+      throws IOException {
+    Predicate<RawMessage> hasBody = response -> !method.equals("HEAD") && !response.isEndless();
+    RawMessage response = read(in, hasBody);
+    while (response != null && response.status() < 200) {
+      response = read(in, hasBody);
     }
-    return answer;
+    return response;
   }
 
   /** Whether this is the beginning of a watch, whose body is left unread. */
@@ -85,8 +86,8 @@ public final class RawMessage {
   }
 
   private byte[] readBody(InputStream in, ByteArrayOutputStream bytes) throws IOException {
-    boolean isAnswer = startLine.startsWith("HTTP/");
-    if (isAnswer && (status() < 200 || status() == 204 || status() == 304)) {
+    boolean isResponse = startLine.startsWith("HTTP/");
+    if (isResponse && (status() < 200 || status() == 204 || status() == 304)) {
       return new byte[0];
     }
     if (header("Transfer-Encoding").toLowerCase(Locale.ROOT).equals("chunked")) {
@@ -97,10 +98,10 @@ public final class RawMessage {
       require(headers.getOrDefault("Content-Length", List.of()).size() == 1, "two lengths");
       return some(in, bytes, length(header("Content-Length"), 10));
     }
-    if (!isAnswer) {
+    if (!isResponse) {
       return new byte[0];
     }
-    require(header("Connection").equalsIgnoreCase("close"), "an answer without an end: " + this);
+    require(header("Connection").equalsIgnoreCase("close"), "a response without an end: " + this);
     byte[] rest = in.readAllBytes();
     bytes.writeBytes(rest);
     return rest;
@@ -168,7 +169,7 @@ public final class RawMessage {
     }
   }
 
-  /** Of an answer. */
+  /** Of a response. */
   public int status() throws IOException {
     require(startLine.matches("HTTP/1\\.1 [1-5][0-9][0-9]( .*)?"), startLine);
     return Integer.parseInt(startLine.substring(9, 12));

@@ -80,7 +80,7 @@ final class ServerCache {
   }
 
   /**
-   * Has a server answer some requests and end, which is when the JVM writes the cache. It is a node
+   * Has a server serve some requests and end, which is when the JVM writes the cache. It is a node
    * of a cluster, so that the cache has the classes of Ratis too.
    */
   private static void train(Path directory) throws IOException, InterruptedException {

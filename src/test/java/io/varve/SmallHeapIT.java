@@ -113,7 +113,7 @@ final class SmallHeapIT {
 
   @Test
   @Tag("system")
-  void everyCall_withTheLargestBody_isAnswered() throws Exception {
+  void everyCall_withTheLargestBody_getsAResponse() throws Exception {
     byte[] body =
         "{\"label\":\"€%s\"}".formatted("a".repeat(23 << 20)).getBytes(StandardCharsets.UTF_8);
     JsonNode paths = JsonMapper.shared().readTree(Path.of("docs", "openapi.json")).get("paths");

@@ -39,7 +39,7 @@ final class StreamsHeapIT {
    */
   private static final long STORE_BYTES = 220 * MIB;
 
-  /** What an answer may keep in addition, of whose body there are 150 MiB. */
+  /** What a response may keep in addition, of whose body there are 150 MiB. */
   private static final long STREAM_BYTES = 32 * MIB;
 
   @TempDir private static Path temp;

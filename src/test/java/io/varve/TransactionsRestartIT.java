@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of transactions, and of the answers kept under idempotency keys, in a restart. */
+/**
+ * What becomes of transactions, and of the responses stored under idempotency keys, in a restart.
+ */
 @Tag("system")
 final class TransactionsRestartIT {
   private static final String APPEND =
@@ -71,8 +73,8 @@ final class TransactionsRestartIT {
     api.get(nothingWritten + "/kv/kept");
     Response committedNothing = commit(nothingWritten);
     List<Supplier<Response>> writes = keyedWrites(beginToWrite());
-    List<Response> answers = writes.stream().map(Supplier::get).toList();
-    assertThat(answers).noneMatch(answer -> answer.status() >= 300);
+    List<Response> responses = writes.stream().map(Supplier::get).toList();
+    assertThat(responses).noneMatch(response -> response.status() >= 300);
     String open = begin();
     api.put(open + "/kv/never", "v");
     String rolledBack = begin();
@@ -82,7 +84,7 @@ final class TransactionsRestartIT {
     killAndStart();
     assertCommitted(transaction, committed);
     assertCommitted(nothingWritten, committedNothing);
-    assertReplayed(writes, answers);
+    assertReplayed(writes, responses);
     assertGone(open);
     assertGone(rolledBack);
     assertThat(api.get("/v1/kv/never").status()).isEqualTo(404);
@@ -94,7 +96,7 @@ final class TransactionsRestartIT {
     stopAndStart();
     assertCommitted(transaction, committed);
     assertCommitted(nothingWritten, committedNothing);
-    assertReplayed(writes, answers);
+    assertReplayed(writes, responses);
     assertReusedKeyIsRefused();
     assertThat(api.get("/v1/kv/kept").body()).isEqualTo("v");
     assertThat(api.get("/v1/kv/w/n").body()).isEqualTo("5");
@@ -102,15 +104,15 @@ final class TransactionsRestartIT {
   }
 
   private void assertGone(String transaction) {
-    for (Response answer :
+    for (Response response :
         List.of(
             api.get(transaction),
             api.get(transaction + "/kv/never"),
             api.put(transaction + "/kv/never", "v"),
             commit(transaction),
             api.send("POST", transaction + "/rollback", ""))) {
-      assertThat(answer.status()).isEqualTo(404);
-      assertThat(answer.json().get("code").asString()).isEqualTo("TRANSACTION_NOT_FOUND");
+      assertThat(response.status()).isEqualTo(404);
+      assertThat(response.json().get("code").asString()).isEqualTo("TRANSACTION_NOT_FOUND");
     }
   }
 
@@ -165,20 +167,20 @@ final class TransactionsRestartIT {
     String[] walOff = {"--spring.profiles.active=wal-off", "--varve.flush.interval=1h"};
     start(walOff);
     List<Supplier<Response>> writes = keyedWrites(beginToWrite());
-    List<Response> answers = writes.stream().map(Supplier::get).toList();
-    assertThat(answers).noneMatch(answer -> answer.status() >= 300);
+    List<Response> responses = writes.stream().map(Supplier::get).toList();
+    assertThat(responses).noneMatch(response -> response.status() >= 300);
     assertThat(api.post("/v1/admin/flush", "").status()).isEqualTo(200);
     Response unflushed = api.put("/v1/kv/w/lost", "v", "Idempotency-Key", "k-lost");
     assertThat(unflushed.status()).isEqualTo(201);
 
     started.getLast().kill();
     start(walOff);
-    assertReplayed(writes, answers);
+    assertReplayed(writes, responses);
     Response lost = api.put("/v1/kv/w/lost", "v", "Idempotency-Key", "k-lost");
     assertThat(lost.status()).as("lost with its commit").isEqualTo(201);
     assertThat(lost.header("Idempotency-Replayed")).isEmpty();
     stopAndStart(walOff);
-    assertReplayed(writes, answers);
+    assertReplayed(writes, responses);
     assertThat(api.put("/v1/kv/w/lost", "v", "Idempotency-Key", "k-lost").body())
         .isEqualTo(lost.body());
   }
@@ -189,9 +191,9 @@ final class TransactionsRestartIT {
     return transaction;
   }
 
-  private static void assertReplayed(List<Supplier<Response>> writes, List<Response> answers) {
+  private static void assertReplayed(List<Supplier<Response>> writes, List<Response> responses) {
     for (int i = 0; i < writes.size(); i++) {
-      Response first = answers.get(i);
+      Response first = responses.get(i);
       Response again = writes.get(i).get();
       assertThat(again.status()).as("write %d: %s", i, again.body()).isEqualTo(first.status());
       assertThat(again.bytes()).as("write %d", i).isEqualTo(first.bytes());

@@ -35,13 +35,13 @@ final class VarveApplicationIT {
     "/actuator/info, varve",
     "/actuator/prometheus, jvm_memory_used_bytes"
   })
-  void actuator_answers(String path, String expected) throws Exception {
+  void actuator_responses(String path, String expected) throws Exception {
     HttpResponse<String> response = get(path);
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(response.body()).contains(expected);
   }
 
-  /** Spring Boot alone answers 500 below a component that is not there. */
+  /** Spring Boot alone responds with 500 below a component that is not there. */
   @ParameterizedTest
   @CsvSource({
     "/actuator/health/none/storage, 404",

@@ -31,7 +31,7 @@ public enum ErrorCode {
   REVISION_LOST("Revision was lost", false),
   TRANSACTION_EXPIRED("Transaction expired", true),
   TRANSACTION_FINISHED("Transaction is finished", false),
-  RESPONSE_EXPIRED("Response is no longer kept", false),
+  RESPONSE_EXPIRED("Response is no longer stored", false),
   REQUEST_TIMEOUT("Request came too slowly", true),
   PRECONDITION_FAILED("Precondition failed", false),
   PRECONDITION_REQUIRED("Precondition required", false),

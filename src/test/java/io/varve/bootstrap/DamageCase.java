@@ -41,7 +41,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Damages one file of a store and starts it. The store must give no wrong value and destroy no
- * sound data. It must recover in full, or name the file and remedies, each of which is then
+ * valid data. It must recover in full, or name the file and remedies, each of which is then
  * applied.
  */
 @NullMarked
@@ -61,7 +61,7 @@ final class DamageCase {
 
   private final StoreImage image;
   private final FileDamage damage;
-  private final SweptStore swept;
+  private final StoreFixture swept;
   private final SortedMap<String, byte[]> damaged;
   private final List<StoreException> errors = new ArrayList<>();
   private volatile Instant now;
@@ -73,7 +73,7 @@ final class DamageCase {
     this.image = image;
     this.damage = damage;
     this.now = image.instant();
-    this.swept = new SweptStore(directory, () -> now, image.settings);
+    this.swept = new StoreFixture(directory, () -> now, image.settings);
     this.damaged = new TreeMap<>(image.files);
     damaged.computeIfPresent(damage.file(), (_, content) -> damage.applyTo(content));
   }
@@ -130,9 +130,9 @@ final class DamageCase {
     return Outcome.REFUSED;
   }
 
-  // What a store answers.
+  // What a store returns.
 
-  /** Each answer is right, or an error that is collected. */
+  /** Each result is right, or an error that is collected. */
   private void compareReads(MvccStore store) {
     long visible = store.visible().value();
     long safePoint = store.status().revisions().prunedTo().value();
@@ -219,7 +219,7 @@ final class DamageCase {
     assertThat(store.status().revisions().prunedTo().value()).isLessThanOrEqualTo(image.prunedTo);
     assertContent(store, image.newest);
     assertThat(store.holds().list()).hasSize(image.holds);
-    image.outcomes.forEach(
+    image.idempotencyIds.forEach(
         (revision, id) ->
             assertThat(store.idempotency().find(id)).as("at %d", revision).isNotNull());
   }
@@ -282,9 +282,9 @@ final class DamageCase {
       swept.write("db/CURRENT", (current.group(1) + "\n").getBytes(US_ASCII));
       assertRecovered(swept.start());
     }
-    if (message.contains(SweptStore.ACCEPT_LOSS)) {
+    if (message.contains(StoreFixture.ACCEPT_LOSS)) {
       apply("accept-data-loss");
-      MvccStore store = swept.start(SweptStore.ACCEPT_LOSS);
+      MvccStore store = swept.start(StoreFixture.ACCEPT_LOSS);
       boolean hasAllFlushed = store.visible().value() >= image.flushed;
       assertThat(hasAllFlushed || damage.fileName().startsWith("MANIFEST")).isTrue();
       assertWorks(store, store.visible().value());
@@ -314,7 +314,7 @@ final class DamageCase {
     assertWorks(store, checkpoint.revision());
   }
 
-  /** With the sound file put back after the start, the store has everything. */
+  /** With the valid file put back after the start, the store has everything. */
   private void assertNothingDestroyed() {
     swept.kill();
     if (damage.fileKind().matches("db/(MANIFEST.*|CURRENT)")) {

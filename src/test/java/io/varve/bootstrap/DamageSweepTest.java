@@ -76,7 +76,7 @@ final class DamageSweepTest {
 
   private static boolean isSwept(StoreImage image, FileDamage damage) {
     if (damage.file().startsWith("checkpoints/")) {
-      // The first checkpoint stays sound, as the other one that the error advises.
+      // The first checkpoint stays valid, as the other one that the error advises.
       return (image.history == History.KILLED || image.history == History.PRUNED)
           && damage.file().contains(image.checkpoint().id());
     }

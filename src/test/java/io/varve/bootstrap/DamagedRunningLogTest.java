@@ -38,7 +38,7 @@ final class DamagedRunningLogTest {
   @ParameterizedTest
   @EnumSource(names = {"FLIPPED_BIT", "TRUNCATED", "DELETED"})
   void costsNoCommit_andStopsNoPrune(FileDamage.Kind kind) {
-    try (SweptStore swept = new SweptStore(directory, () -> now, List.of())) {
+    try (StoreFixture swept = new StoreFixture(directory, () -> now, List.of())) {
       MvccStore store = swept.start();
       writeEachKeyTwice(store);
       Map.Entry<String, byte[]> second =
@@ -56,7 +56,7 @@ final class DamagedRunningLogTest {
       assertThat(pruned.versions()).isEqualTo(KEYS);
       assertThat(pruned.complete()).isTrue();
       assertThat(swept.warnings).singleElement().asString().contains(damage.fileName());
-      assertThat(store.damage()).as("the store itself is sound").isNull();
+      assertThat(store.damage()).as("the store itself is valid").isNull();
       writeEachKeyTwice(store); // in files that the trim has given back
       assertThat(swept.start().state()).isEqualTo(StoreState.OPEN);
       assertThat(swept.read()).doesNotContainKey(damage.file());

@@ -54,7 +54,7 @@ final class StoreImage implements InstantSource {
   final History history;
   final List<String> settings = new ArrayList<>();
   final NavigableMap<Long, NavigableMap<Key, Entry>> states = new TreeMap<>();
-  final NavigableMap<Long, IdempotencyId> outcomes = new TreeMap<>();
+  final NavigableMap<Long, IdempotencyId> idempotencyIds = new TreeMap<>();
   final List<CheckpointManifest> checkpoints = new ArrayList<>();
   final SortedMap<String, byte[]> files;
   final long newest;
@@ -73,7 +73,7 @@ final class StoreImage implements InstantSource {
     } else if (history == History.STOPPED) {
       settings.add("varve.wal.enabled=false");
     }
-    try (SweptStore swept = new SweptStore(directory, this, settings)) {
+    try (StoreFixture swept = new StoreFixture(directory, this, settings)) {
       swept.start();
       checkpoints.add(swept.checkpoints().create(CheckpointOrigin.MANUAL));
       live(swept);
@@ -91,7 +91,7 @@ final class StoreImage implements InstantSource {
     }
   }
 
-  private void live(SweptStore swept) {
+  private void live(StoreFixture swept) {
     if (history == History.EMPTY) {
       return;
     }
@@ -128,8 +128,8 @@ final class StoreImage implements InstantSource {
     for (int i = 0; i < count; i++) {
       now = now.plusMillis(300);
       if (i % 5 == 2) {
-        IdempotencyId id = new IdempotencyId(1, outcomes.size());
-        outcomes.put(
+        IdempotencyId id = new IdempotencyId(1, idempotencyIds.size());
+        idempotencyIds.put(
             StoreCommits.keep(store, IdempotencyRecord.of(id, LONG, bytes(outcomeBytes))), id);
       }
       Key key = Key.of("key-" + random.nextInt(KEYS));

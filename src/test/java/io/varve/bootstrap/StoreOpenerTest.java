@@ -60,7 +60,7 @@ final class StoreOpenerTest {
   }
 
   @Test
-  void fullDisk_servesReads_andTakesWritesOnceThereIsRoom() {
+  void fullDisk_servesReads_andTakesWritesOnceThereIsSpace() {
     StoreOpener opener = opener(Durability.SYNC_ON_INTERVAL);
     MvccStore killed = opener.open(MvccListener.NONE, null);
     long revision = StoreCommits.commit(killed, WRITE);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Callers with client certificates get the same answers from each node of a cluster. */
+/** Callers with client certificates get the same responses from each node of a cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class CertificateCallersIT {
   private static final int SIZE = 3;
@@ -122,14 +122,14 @@ final class CertificateCallersIT {
         request.headers(headers);
       }
       // The cluster may choose a leader at this moment.
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           await()
               .pollDelay(Duration.ZERO)
               .atMost(PATIENCE)
               .until(
                   () -> client.send(request.build(), BodyHandlers.ofString()),
                   got -> got.statusCode() != 503);
-      assertThat(answer.statusCode()).as("node %s: %s", node, answer.body()).isEqualTo(status);
+      assertThat(response.statusCode()).as("node %s: %s", node, response.body()).isEqualTo(status);
     }
   }
 

@@ -155,14 +155,14 @@ final class ClusterTlsIT {
     TestCertificate shared = TestCertificate.make(temp, "nodes");
     startAll(shared);
     for (int node = 0; node < SIZE; node++) {
-      RawMessage answer = drip(TestCertificate.client(shared, null), node);
-      assertThat(answer).isNotNull();
-      assertThat(answer.status()).as("node %s", node).isEqualTo(408);
-      assertThat(answer.code()).isEqualTo("REQUEST_TIMEOUT");
+      RawMessage response = drip(TestCertificate.client(shared, null), node);
+      assertThat(response).isNotNull();
+      assertThat(response.status()).as("node %s", node).isEqualTo(408);
+      assertThat(response.code()).isEqualTo("REQUEST_TIMEOUT");
     }
   }
 
-  /** Sends a body byte by byte until there is an answer. */
+  /** Sends a body byte by byte until there is a response. */
   private @Nullable RawMessage drip(SSLContext client, int node) throws IOException {
     try (Socket socket =
             client
@@ -185,7 +185,7 @@ final class ClusterTlsIT {
               0,
               20,
               TimeUnit.MILLISECONDS);
-      return RawMessage.readAnswer(socket.getInputStream(), "PUT");
+      return RawMessage.readResponse(socket.getInputStream(), "PUT");
     }
   }
 
@@ -202,9 +202,9 @@ final class ClusterTlsIT {
     TestCertificate known = TestCertificate.make(temp, "known");
     TestCertificate stranger = TestCertificate.make(temp, "stranger");
     var _ = start(0, known, known);
-    assertThat(answers(0, TestCertificate.client(known, known))).isTrue();
-    assertThat(answers(0, TestCertificate.client(known, stranger))).isFalse();
-    assertThat(answers(0, TestCertificate.client(known, null))).isFalse();
+    assertThat(responds(0, TestCertificate.client(known, known))).isTrue();
+    assertThat(responds(0, TestCertificate.client(known, stranger))).isFalse();
+    assertThat(responds(0, TestCertificate.client(known, null))).isFalse();
   }
 
   /** The authority changes while the nodes run, in the order that docs/operate/cluster.md gives. */
@@ -216,18 +216,18 @@ final class ClusterTlsIT {
 
     for (int node = 0; node < SIZE; node++) {
       install(node, old, old, renewed);
-      awaitAnswer(node, TestCertificate.client(old, renewed), true);
+      awaitResponse(node, TestCertificate.client(old, renewed), true);
     }
     for (int node = 0; node < SIZE; node++) {
       install(node, renewed, old, renewed);
-      awaitAnswer(node, TestCertificate.client(renewed, old), true);
+      awaitResponse(node, TestCertificate.client(renewed, old), true);
     }
     for (int node = 0; node < SIZE; node++) {
       SSLContext earlier = TestCertificate.client(renewed, old);
-      assertThat(answers(node, earlier)).isTrue();
+      assertThat(responds(node, earlier)).isTrue();
       install(node, renewed, renewed);
       // It may not resume its session either.
-      awaitAnswer(node, earlier, false);
+      awaitResponse(node, earlier, false);
     }
 
     // Open connections stay, so a node that starts again shows whether new ones work.
@@ -254,12 +254,12 @@ final class ClusterTlsIT {
         .until(() -> send(server, to(reader, key + "?consistency=local")).body().equals("value"));
   }
 
-  private void awaitAnswer(int node, SSLContext client, boolean expected) {
-    await().atMost(PATIENCE).until(() -> answers(node, client) == expected);
+  private void awaitResponse(int node, SSLContext client, boolean expected) {
+    await().atMost(PATIENCE).until(() -> responds(node, client) == expected);
   }
 
   /** Returns whether a node speaks HTTP/2 with a client on the port for its cluster. */
-  private boolean answers(int node, SSLContext client) throws IOException {
+  private boolean responds(int node, SSLContext client) throws IOException {
     try (SSLSocket socket =
         (SSLSocket)
             client

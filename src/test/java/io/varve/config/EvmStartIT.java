@@ -210,7 +210,7 @@ final class EvmStartIT {
   }
 
   @Test
-  void cluster_answersOnEveryNodeWhicheverLeads() {
+  void cluster_responsesOnEveryNodeWhicheverLeads() {
     List<Integer> ports = FreePorts.find(9);
     try (var first = startNode(0, ports);
         var second = startNode(1, ports);

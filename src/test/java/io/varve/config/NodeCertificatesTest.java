@@ -52,7 +52,7 @@ final class NodeCertificatesTest {
   /** Returns whether the client accepts the certificate of the server, or resumes a session. */
   private static boolean accepts(SSLContext client, SSLServerSocket server, String protocol)
       throws IOException {
-    CompletableFuture<Void> answered =
+    CompletableFuture<Void> responded =
         CompletableFuture.runAsync(
             () -> {
               try (SSLSocket accepted = (SSLSocket) server.accept()) {
@@ -68,7 +68,7 @@ final class NodeCertificatesTest {
     } catch (SSLHandshakeException _) {
       return false;
     } finally {
-      answered.join();
+      responded.join();
     }
   }
 }

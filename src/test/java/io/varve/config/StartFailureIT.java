@@ -99,14 +99,15 @@ final class StartFailureIT {
   }
 
   @Test
-  void badSetting_namesIt(CapturedOutput output) {
+  void badSettingUnderItsOldName_warns_andNamesTheNewOne(CapturedOutput output) {
     Throwable failure =
         catchThrowable(
-            () -> start(temp.resolve("unused"), "--varve.memtable.max-bytes=32MB").close());
+            () -> start(temp.resolve("unused"), "--varve.overlay.max-bytes=32MB").close());
     assertThat(failure).isNotNull();
     assertThat(output.getAll())
         .contains("APPLICATION FAILED TO START")
-        .contains("varve.memtable.max-bytes")
+        .containsOnlyOnce("The setting varve.overlay.max-bytes is deprecated")
+        .contains("'varve.memtable.max-bytes'")
         .contains("It must be above varve.flush.max-bytes");
   }
 

@@ -99,9 +99,9 @@ final class TlsIT {
     try (var service = start()) {
       URI probe = actuator(service).resolve("/readyz");
       for (URI uri : List.of(api(service), actuator(service), probe)) {
-        HttpResponse<String> answer = get(uri, server, null);
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().allValues("Strict-Transport-Security"))
+        HttpResponse<String> response = get(uri, server, null);
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().allValues("Strict-Transport-Security"))
             .containsExactly("max-age=31536000");
         assertThatThrownBy(() -> get(uri, stranger, null)).isInstanceOf(SSLException.class);
         assertSaysNothingInPlainText(uri.getPort());
@@ -117,9 +117,9 @@ final class TlsIT {
           .write(
               "GET /v1/status HTTP/1.1\r\nHost: localhost\r\n\r\n"
                   .getBytes(StandardCharsets.US_ASCII));
-      String answer =
+      String response =
           new String(plain.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-      assertThat(answer).doesNotContain("200").doesNotContainIgnoringCase("varve");
+      assertThat(response).doesNotContain("200").doesNotContainIgnoringCase("varve");
     }
   }
 

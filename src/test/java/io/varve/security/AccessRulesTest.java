@@ -399,7 +399,8 @@ final class AccessRulesTest {
   void settingsOfAnotherMode_areRefused() {
     String issuer = "varve.security.jwt.issuer-uri=https://issuer.example.com";
     assertRefused("varve.security.mode is none: they would have no effect", LOOPBACK, issuer);
-    assertRefused("mode is token: they would have no effect", LOOPBACK, TOKEN_MODE, TOKEN, ROLES, issuer);
+    assertRefused(
+        "mode is token: they would have no effect", LOOPBACK, TOKEN_MODE, TOKEN, ROLES, issuer);
     String mode = "varve.security.mode=jwt";
     assertRefused("mode is jwt: they would have no effect", LOOPBACK, mode, issuer, TOKEN, ROLES);
     assertRefused("no issuer is configured", LOOPBACK, mode);

@@ -206,10 +206,10 @@ final class JwtIT {
   @Test
   void badTokens_openNothing_andAreNotLogged(CapturedOutput output) throws Exception {
     for (Map.Entry<String, String> bad : badTokens().entrySet()) {
-      Response answer = api.get("/v1/kv/a/none", "Authorization", "Bearer " + bad.getValue());
-      assertThat(answer.status()).as(bad.getKey()).isEqualTo(401);
-      assertThat(answer.body()).as(bad.getKey()).contains("UNAUTHENTICATED");
-      assertThat(answer.header("WWW-Authenticate")).isEqualTo("Bearer");
+      Response response = api.get("/v1/kv/a/none", "Authorization", "Bearer " + bad.getValue());
+      assertThat(response.status()).as(bad.getKey()).isEqualTo(401);
+      assertThat(response.body()).as(bad.getKey()).contains("UNAUTHENTICATED");
+      assertThat(response.header("WWW-Authenticate")).isEqualTo("Bearer");
       String signature = bad.getValue().substring(bad.getValue().lastIndexOf('.') + 1);
       if (signature.length() > 3) {
         assertThat(output.getAll()).doesNotContain(signature);
@@ -277,14 +277,14 @@ final class JwtIT {
         String token =
             late.sign(
                 late.claims("x").claim("roles", "reader").claim("varve_prefixes", "a/").build());
-        Response answer = api(other).get("/v1/kv/a/none", "Authorization", "Bearer " + token);
-        assertThat(answer.status()).isEqualTo(503);
-        assertThat(answer.body()).contains("STORE_UNAVAILABLE", "\"retryable\":true");
+        Response response = api(other).get("/v1/kv/a/none", "Authorization", "Bearer " + token);
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(response.body()).contains("STORE_UNAVAILABLE", "\"retryable\":true");
         assertThat(get(api(other), "/livez", "")).isEqualTo(200);
         late.recover();
         await().atMost(PATIENCE).until(() -> get(api(other), "/v1/kv/a/none", token) == 404);
         late.fail();
-        assertThat(get(api(other), "/v1/kv/a/none", token)).as("keys are kept").isEqualTo(404);
+        assertThat(get(api(other), "/v1/kv/a/none", token)).as("keys are cached").isEqualTo(404);
       }
     }
   }

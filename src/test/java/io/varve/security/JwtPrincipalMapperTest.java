@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
 
-/** Who is the owner of a token, and what he may do, by its claims. */
+/** Who is the owner of a token, and what they may do, by its claims. */
 final class JwtPrincipalMapperTest {
   private static final KeyRange A = KeyRange.prefix(Key.of("a/"));
   private static final KeyRange B = KeyRange.prefix(Key.of("b/"));

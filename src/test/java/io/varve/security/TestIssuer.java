@@ -50,7 +50,7 @@ final class TestIssuer implements AutoCloseable {
     issuer.server.createContext(
         "/realm/.well-known/openid-configuration",
         exchange ->
-            issuer.answer(
+            issuer.respond(
                 exchange,
                 "{\"issuer\":\"%s\",\"jwks_uri\":\"%s/keys\"}"
                     .formatted(issuer.uri(), issuer.uri())));
@@ -58,14 +58,14 @@ final class TestIssuer implements AutoCloseable {
         "/realm/keys",
         exchange -> {
           issuer.fetches.incrementAndGet();
-          issuer.answer(exchange, new JWKSet(issuer.keys).toString());
+          issuer.respond(exchange, new JWKSet(issuer.keys).toString());
         });
     issuer.server.start();
     issuer.addKey(rsaKey("one"));
     return issuer;
   }
 
-  private void answer(HttpExchange exchange, String body) throws IOException {
+  private void respond(HttpExchange exchange, String body) throws IOException {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
     try (exchange) {
       exchange.sendResponseHeaders(down ? 503 : 200, bytes.length);
@@ -102,7 +102,7 @@ final class TestIssuer implements AutoCloseable {
     return keys.getFirst().toRSAKey();
   }
 
-  /** Answers nothing of use from now on. */
+  /** Responds with nothing of use from now on. */
   void fail() {
     down = true;
   }

@@ -50,7 +50,7 @@ public final class OpenConnection implements AutoCloseable {
 
   /** The next response; null where the server has closed the connection. */
   public @Nullable RawMessage readResponse(String method) throws IOException {
-    return RawMessage.readAnswer(in, method);
+    return RawMessage.readResponse(in, method);
   }
 
   /** Sends a whole request; its response. */

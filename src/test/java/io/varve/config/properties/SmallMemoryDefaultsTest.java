@@ -51,7 +51,7 @@ final class SmallMemoryDefaultsTest {
     assertThat(engine.blockCacheBytes()).isBetween(16 * MIB, 128 * MIB);
     assertThat(engine.metaWriteBufferBytes()).isBetween(MIB, 4 * MIB);
     assertThat(engine.blockCacheBytes())
-        .as("pages of the log have room beside the cache")
+        .as("pages of the log have space beside the cache")
         .isLessThanOrEqualTo(MemoryBudget.engineBytes(heapMib * MIB, limitMib * MIB) * 3 / 4);
   }
 
@@ -94,7 +94,7 @@ final class SmallMemoryDefaultsTest {
    */
   @ParameterizedTest
   @CsvSource({"700", "1024", "4096", "8191", "16384"})
-  void smallDisk_hasRoomForMaintenanceInItsReserve(long diskMib) {
+  void smallDisk_hasSpaceForMaintenanceInItsReserve(long diskMib) {
     Map<String, Object> values =
         SmallMemoryDefaults.fitting(16_384 * MIB, 65_536 * MIB, diskMib * MIB);
     long flush = bind(StoreProperties.class, "varve", values).flush().maxBytes().toBytes();

@@ -267,7 +267,7 @@ final class FuzzIT {
         if (!request.isWhole()) {
           used.shutdownOutput();
         }
-        response = RawMessage.readAnswer(in, request.method());
+        response = RawMessage.readResponse(in, request.method());
       } catch (SocketException _) {
         // It has hung up.
       }

@@ -22,7 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** A start that would open the service to everybody ends before the store is touched. */
 @ExtendWith(OutputCaptureExtension.class)
-final class AccessStartIT {
+final class SecurityStartIT {
   /** Of the token "password". */
   private static final String HASH =
       "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8";

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A client of a few lines that sends a request again until it has an answer. For one thread. */
-final class StubbornClient implements AutoCloseable {
+/** A client of a few lines that sends a request again until it has a response. For one thread. */
+final class RetryingClient implements AutoCloseable {
   private static final long PAUSE_MS = 20;
   private static final Set<String> TRANSIENT =
       Set.of("IDEMPOTENCY_IN_PROGRESS", "TRANSACTION_BUSY");
@@ -20,16 +20,16 @@ final class StubbornClient implements AutoCloseable {
   private final int port;
   private final Duration patience;
   private @Nullable Socket socket;
-  private InputStream answers = InputStream.nullInputStream();
+  private InputStream responses = InputStream.nullInputStream();
 
-  /** Fails when a request has no answer for so long. */
-  StubbornClient(int port, Duration patience) {
+  /** Fails when a request has no response for so long. */
+  RetryingClient(int port, Duration patience) {
     this.port = port;
     this.patience = patience;
   }
 
   /**
-   * Sends a request until something answers that does not ask for patience.
+   * Sends a request until its response is not a transient error.
    *
    * @param headers whole lines
    */
@@ -44,12 +44,12 @@ final class StubbornClient implements AutoCloseable {
     head.append("Content-Length: ").append(bytes.length).append("\r\n\r\n").append(body);
     long deadline = System.nanoTime() + patience.toNanos();
     while (true) {
-      RawMessage answer = tryOnce(method, head.toString());
-      if (answer != null) {
-        return answer;
+      RawMessage response = tryOnce(method, head.toString());
+      if (response != null) {
+        return response;
       }
       if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("no answer to " + method + " " + target);
+        throw new AssertionError("no response to " + method + " " + target);
       }
       TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
     }
@@ -64,22 +64,24 @@ final class StubbornClient implements AutoCloseable {
         socket = connected;
         connected.setTcpNoDelay(true);
         connected.setSoTimeout((int) patience.toMillis());
-        answers = new BufferedInputStream(connected.getInputStream());
+        responses = new BufferedInputStream(connected.getInputStream());
       }
       connected.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-      RawMessage answer = RawMessage.readAnswer(answers, method);
-      if (answer == null || answer.isLast()) {
+      RawMessage response = RawMessage.readResponse(responses, method);
+      if (response == null || response.isLast()) {
         hangUp();
       }
-      return answer == null || isTransient(answer) ? null : answer;
+      return response == null || isTransient(response) ? null : response;
     } catch (IOException _) {
       hangUp();
       return null;
     }
   }
 
-  private static boolean isTransient(RawMessage answer) throws IOException {
-    return answer.status() == 429 || answer.status() == 503 || TRANSIENT.contains(answer.code());
+  private static boolean isTransient(RawMessage response) throws IOException {
+    return response.status() == 429
+        || response.status() == 503
+        || TRANSIENT.contains(response.code());
   }
 
   private void hangUp() {

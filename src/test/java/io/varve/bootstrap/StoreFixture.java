@@ -35,7 +35,7 @@ import org.springframework.util.FileSystemUtils;
 
 /** A data directory, and the steps that the service takes to start on it, without a server. */
 @NullMarked
-final class SweptStore implements AutoCloseable, MvccListener {
+final class StoreFixture implements AutoCloseable, MvccListener {
   static final String ACCEPT_LOSS = "varve.recovery.accept-data-loss=true";
 
   private static final long SEGMENT_BYTES = 16 << 10;
@@ -48,7 +48,7 @@ final class SweptStore implements AutoCloseable, MvccListener {
   private final Map<String, String> properties = new HashMap<>();
   private @Nullable MvccStore store;
 
-  SweptStore(Path directory, InstantSource clock, List<String> settings) {
+  StoreFixture(Path directory, InstantSource clock, List<String> settings) {
     this.directory = directory;
     this.clock = clock;
     properties.put("varve.data-dir", directory.toString());
