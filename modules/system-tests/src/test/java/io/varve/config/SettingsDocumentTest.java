@@ -56,7 +56,9 @@ final class SettingsDocumentTest {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Returns {@code varve.log} for {@code varve.log.dir}, and {@code varve} for a top-level name. */
+  /**
+   * Returns {@code varve.log} for {@code varve.log.dir}, and {@code varve} for a top-level name.
+   */
   private static String prefix(JsonNode setting) {
     String[] parts = name(setting).split("\\.", -1);
     return parts.length > 2 ? "varve." + parts[1] : "varve";
@@ -84,8 +86,6 @@ final class SettingsDocumentTest {
   }
 
   private static String sentence(String text) {
-    return text.substring(0, 1).toUpperCase(Locale.ROOT)
-        + text.substring(1)
-        + ".";
+    return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1) + ".";
   }
 }
