@@ -24,7 +24,7 @@ final class ConflictDetector {
    * the same result. Ranges are checked as ranges: remembering only the keys that a scan returned
    * would let phantoms through.
    *
-   * The check runs on the commits in a memtable, never on the disk. These include ordered commits
+   * The check runs on the commits in the memtables, never on the disk. These include ordered commits
    * that are not yet logged or visible: if one of them is lost in a crash, so is everything that
    * was ordered after it.
    *

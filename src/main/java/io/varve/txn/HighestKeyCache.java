@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the highest generated key of prefixes where a lookup has to skip other keys, such as
+ * Caches the highest generated key of prefixes where a lookup has to skip other keys, such as
  * {@code log/2026-01-01}. Changed under the commit lock, read without it.
  */
 final class HighestKeyCache {
@@ -22,7 +22,7 @@ final class HighestKeyCache {
     return byPrefix.get(prefix);
   }
 
-  /** Begins to follow a prefix. Evicts an arbitrary one if the cache is full. */
+  /** Adds a prefix. Evicts an arbitrary one if the cache is full. */
   void put(Key prefix, Key highest) {
     if (byPrefix.size() >= MAX_PREFIXES && !byPrefix.containsKey(prefix)) {
       byPrefix.remove(byPrefix.keySet().iterator().next());

@@ -183,7 +183,7 @@ public final class MirroredRangeManager {
     }
   }
 
-  /** The id of the idempotency record kept by the commit that completed a copy. */
+  /** The id of the idempotency record stored by the commit that completed a copy. */
   private static IdempotencyId wholeId(String mirror) {
     return IdempotencyId.of("varve", "whole " + mirror);
   }

@@ -143,15 +143,15 @@ final class ActiveSegmentOpener {
   private List<Segment> retainedBefore(SegmentHeader first) {
     List<Segment> all = found.segments();
     Segment holder = all.get(found.writeAfter());
-    List<Segment> kept = new ArrayList<>(all.subList(0, found.writeAfter()));
+    List<Segment> retained = new ArrayList<>(all.subList(0, found.writeAfter()));
     if (holder.header().nonce() == first.predecessor()) {
-      kept.add(new Segment(files, holder.header(), holder.fileBytes(), found.writeFrom()));
+      retained.add(new Segment(files, holder.header(), holder.fileBytes(), found.writeFrom()));
     }
-    return kept;
+    return retained;
   }
 
-  private void removeAllBut(List<Segment> kept) throws IOException {
-    List<String> names = kept.stream().map(Segment::name).toList();
+  private void removeAllBut(List<Segment> retained) throws IOException {
+    List<String> names = retained.stream().map(Segment::name).toList();
     for (String name : files.list()) {
       if (names.contains(name)) {
         continue;

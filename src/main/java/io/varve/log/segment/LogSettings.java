@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * How a log is kept in files.
+ * The settings of a {@link SegmentedCommitLog}.
  *
  * @param identity whose log it is
  * @param segmentBytes the size that segment files grow to; one that holds a larger record is larger

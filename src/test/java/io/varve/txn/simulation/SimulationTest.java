@@ -50,7 +50,7 @@ final class SimulationTest {
   @ParameterizedTest(name = "seed={0}")
   @MethodSource("seeds")
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
-  void storeAnswersAsTheModelDoes(long seed) {
+  void storeBehavesAsTheModelDoes(long seed) {
     // Four seeds of five in the heap, where power can fail; the fifth on files.
     boolean onRocksDb = seed % 5 == 0;
     var random = new Random(seed);
