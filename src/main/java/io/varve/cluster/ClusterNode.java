@@ -84,7 +84,7 @@ public final class ClusterNode implements AutoCloseable {
       PeerRegistry peers,
       ClusterBootstrap bootstrap,
       ClusterMonitor clusterMonitor,
-      NodeSelfCheck selfCheck,
+      MembershipAndClockCheck selfCheck,
       ReadIndex reads,
       LeaderTransfer transfer,
       MemberStateMonitor stateMonitor,
@@ -116,7 +116,7 @@ public final class ClusterNode implements AutoCloseable {
    */
   public void start(StoreManager sessions) {
     PeerClient peerClient = new PeerClient(settings, clock);
-    if (NodeSelfCheck.isIdTaken(peerClient, settings, "")) {
+    if (MembershipAndClockCheck.isIdTaken(peerClient, settings, "")) {
       throw StoreErrors.unavailable(duplicateIdMessage());
     }
     store.start(sessions);
@@ -140,7 +140,7 @@ public final class ClusterNode implements AutoCloseable {
     var reads = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
     servePeers(node, peerClient, peers, reads);
     var bootstrap = new ClusterBootstrap(settings, node, peerClient, store);
-    var selfCheck = new NodeSelfCheck(settings, node, peers, peerClient, clock);
+    var selfCheck = new MembershipAndClockCheck(settings, node, peers, peerClient, clock);
     var transfer = new LeaderTransfer(settings, node, peers, monitor);
     var host = new ConsistencyChecker.Host(node, ticker, this::transferLeadership);
     return new Running(

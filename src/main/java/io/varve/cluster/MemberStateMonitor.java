@@ -42,13 +42,13 @@ final class MemberStateMonitor implements AutoCloseable {
   private final LocalRaftServer node;
   private final PeerRegistry peers;
   private final ClusterMonitor clusterMonitor;
-  private final NodeSelfCheck selfCheck;
+  private final MembershipAndClockCheck selfCheck;
   private final LeaderTransfer transfer;
   private final ReplicatedStore store;
   private final MemberLifecycle lifecycle;
   private final BooleanSupplier isDiskFull;
   private final LeaderStallDetector detector = new LeaderStallDetector(PERIOD);
-  private final LostAckRecovery acknowledgments;
+  private final FollowerAckRefresher acknowledgments;
   private final AtomicLong stalls = new AtomicLong();
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(
@@ -62,7 +62,7 @@ final class MemberStateMonitor implements AutoCloseable {
       LocalRaftServer node,
       PeerRegistry peers,
       ClusterMonitor clusterMonitor,
-      NodeSelfCheck selfCheck,
+      MembershipAndClockCheck selfCheck,
       LeaderTransfer transfer,
       ReplicatedStore store,
       MemberLifecycle lifecycle,
@@ -76,7 +76,7 @@ final class MemberStateMonitor implements AutoCloseable {
     this.store = store;
     this.lifecycle = lifecycle;
     this.isDiskFull = isDiskFull;
-    this.acknowledgments = new LostAckRecovery(node, peers, transfer, PERIOD);
+    this.acknowledgments = new FollowerAckRefresher(node, peers, transfer, PERIOD);
   }
 
   void start() {

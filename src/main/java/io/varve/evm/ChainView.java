@@ -178,16 +178,17 @@ public final class ChainView {
   }
 
   /** Runs {@code work} on the state after a block. Throws MISSING_STATE if that was pruned. */
-  public <T extends @Nullable Object> T state(Block block, Function<BlockState, T> work) {
+  public <T extends @Nullable Object> T state(Block block, Function<HistoricalState, T> work) {
     return after(
         block,
         past ->
-            work.apply(new BlockState(past, past.accounts(), context(block.header()), deadline())));
+            work.apply(
+                new HistoricalState(past, past.accounts(), context(block.header()), deadline())));
   }
 
   /** Runs {@code work} on the newest state, with the number and the time of the next block. */
-  public <T extends @Nullable Object> T pendingState(Function<BlockState, T> work) {
-    return work.apply(new BlockState(this, accounts(), nextContext(now()), deadline()));
+  public <T extends @Nullable Object> T pendingState(Function<HistoricalState, T> work) {
+    return work.apply(new HistoricalState(this, accounts(), nextContext(now()), deadline()));
   }
 
   /** Executes a transaction again, for {@code tracer}. Throws MISSING_STATE and LIMIT. */

@@ -17,7 +17,8 @@ public record IdempotencyRecord(IdempotencyId id, long keepMs, byte[] content) {
   public IdempotencyRecord {
     if (keepMs < 1) {
       throw new IllegalArgumentException(
-          "An idempotency record must be retained for at least 1 ms.");
+          "An idempotency record must be retained for at least 1 ms. Raise"
+              + " varve.idempotency.keep-requests or keep-transactions.");
     }
   }
 

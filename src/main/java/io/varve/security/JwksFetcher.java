@@ -77,7 +77,7 @@ record JwksFetcher(@Nullable String issuer, @Nullable URI keys) implements JwksC
         throw new IOException("the discovery document names another issuer than issuer-uri");
       }
       if (!(metadata.get("jwks_uri") instanceof String url)) {
-        throw new IOException("the discovery document has no jwks_uri");
+        throw new IOException("the discovery document has no jwks_uri; set jwk-set-uri");
       }
       URI keys = URI.create(url);
       if (issuer.startsWith("https:") && !"https".equals(keys.getScheme())) {
@@ -94,7 +94,8 @@ record JwksFetcher(@Nullable String issuer, @Nullable URI keys) implements JwksC
     try {
       request = HttpRequest.newBuilder(url).timeout(RESPONSE_TIMEOUT).build();
     } catch (IllegalArgumentException _) {
-      throw new IOException("the address of the keys is not an HTTP URL");
+      throw new IOException(
+          "the issuer's jwks_uri is not an HTTP URL; correct it there, or set jwk-set-uri");
     }
     // The timeout of the request ends with the first bytes; this one covers the whole response.
     CompletableFuture<HttpResponse<byte[]>> response =

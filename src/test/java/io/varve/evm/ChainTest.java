@@ -438,7 +438,7 @@ final class ChainTest {
     return transaction(0, PAYEE, ZERO, "", 0).withGasLimit(0);
   }
 
-  private static BlockState running(BlockState state, String code) {
+  private static HistoricalState running(HistoricalState state, String code) {
     return state.with(
         Map.of(PAYEE, new StateOverride(null, null, Data.parse(code), false, Map.of())));
   }

@@ -186,7 +186,7 @@ public final class TestChain implements AutoCloseable {
     return chain.read(ChainView::head);
   }
 
-  public <T> T at(Block block, Function<BlockState, T> work) {
+  public <T> T at(Block block, Function<HistoricalState, T> work) {
     return chain.read(view -> view.state(block, work));
   }
 

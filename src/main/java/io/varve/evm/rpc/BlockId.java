@@ -1,9 +1,9 @@
 package io.varve.evm.rpc;
 
 import io.varve.evm.Block;
-import io.varve.evm.BlockState;
 import io.varve.evm.Chain;
 import io.varve.evm.ChainView;
+import io.varve.evm.HistoricalState;
 import io.varve.evm.model.Word;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +65,7 @@ sealed interface BlockId {
   }
 
   /** Applies {@code work} to the state after this block. */
-  default <T> T read(Chain chain, Function<BlockState, T> work) {
+  default <T> T read(Chain chain, Function<HistoricalState, T> work) {
     return chain.read(
         view -> this == Tag.PENDING ? view.pendingState(work) : view.state(require(view), work));
   }

@@ -2,8 +2,8 @@ package io.varve.evm.rpc;
 
 import static io.varve.evm.rpc.JsonObject.quantity;
 
-import io.varve.evm.BlockState;
 import io.varve.evm.Chain;
+import io.varve.evm.HistoricalState;
 import io.varve.evm.Receipt;
 import io.varve.evm.StateOverride;
 import io.varve.evm.machine.ExecutionResult;
@@ -39,7 +39,7 @@ final class CallMethods {
   }
 
   private RpcMethod simulation(
-      String name, BlockId fallback, BiFunction<BlockState, TransactionRequest, Object> work) {
+      String name, BlockId fallback, BiFunction<HistoricalState, TransactionRequest, Object> work) {
     return new RpcMethod(
         name, MethodKind.CALL, 3, params -> simulate(params, fallback, params.at(2), work));
   }
@@ -49,7 +49,7 @@ final class CallMethods {
       Params params,
       BlockId fallback,
       Param overrides,
-      BiFunction<BlockState, TransactionRequest, T> work) {
+      BiFunction<HistoricalState, TransactionRequest, T> work) {
     var request = new TransactionRequest(params.at(0), chain.settings().chainId());
     Map<Address, StateOverride> changed = overrides.map(Param::address, CallMethods::override);
     return params
@@ -80,13 +80,13 @@ final class CallMethods {
     }
   }
 
-  private static Data call(BlockState state, TransactionRequest request) {
+  private static Data call(HistoricalState state, TransactionRequest request) {
     return ExecutionErrors.requireSuccess(
         state.call(request.toSimulate(state), request.from(), null));
   }
 
   /** Repeats the call until its list stays the same, or the deadline of {@code state} passes. */
-  private static JsonObject accessList(BlockState state, TransactionRequest request) {
+  private static JsonObject accessList(HistoricalState state, TransactionRequest request) {
     List<Transaction.Access> list = request.accessList();
     while (true) {
       var tracer = new AccessListTracer();

@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import io.varve.evm.BlockState;
+import io.varve.evm.HistoricalState;
 import io.varve.evm.machine.ExecutionResult;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Word;
@@ -45,7 +45,7 @@ final class ExecutionErrors {
   }
 
   /** Returns the gas limit that a transaction needs. Throws if it fails with every limit. */
-  static long estimateGas(BlockState state, TransactionRequest request) {
+  static long estimateGas(HistoricalState state, TransactionRequest request) {
     var estimate = state.estimateGas(request.toSimulate(state), request.from());
     requireSuccess(estimate.execution());
     return estimate.gas();

@@ -2,7 +2,7 @@ package io.varve.evm.rpc;
 
 import static io.varve.evm.rpc.JsonObject.quantity;
 
-import io.varve.evm.BlockState;
+import io.varve.evm.HistoricalState;
 import io.varve.evm.crypto.Secp256k1;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Authorization;
@@ -44,12 +44,12 @@ final class TransactionRequest {
   }
 
   /** Returns the transaction for a simulation, which is free unless it names a fee. */
-  Transaction toSimulate(BlockState state) {
+  Transaction toSimulate(HistoricalState state) {
     return toSimulate(state, accessList());
   }
 
   /** Returns the transaction for a simulation with another access list. */
-  Transaction toSimulate(BlockState state, List<Transaction.Access> accessList) {
+  Transaction toSimulate(HistoricalState state, List<Transaction.Access> accessList) {
     boolean hasTip = amount("maxPriorityFeePerGas").signum() > 0;
     return complete(
         state.account(from()).nonce(),

@@ -38,7 +38,8 @@ public final class KeyPrefixParser {
       return Base64.getUrlDecoder().decode(text);
     } catch (IllegalArgumentException _) {
       // The message of the original exception quotes part of the text.
-      throw new IllegalArgumentException("is not base64url after " + BASE64);
+      throw new IllegalArgumentException(
+          "is not base64url (letters, digits, - and _) after " + BASE64);
     }
   }
 }

@@ -28,7 +28,7 @@ final class RocksDbHandles {
 
   /** Takes ownership of {@code handle} and returns it. */
   <T extends AbstractNativeReference> T own(T handle) {
-    newestFirst.push(NativeHandles.track(handle));
+    newestFirst.push(NativeLeakDetector.track(handle));
     return handle;
   }
 
@@ -58,7 +58,7 @@ final class RocksDbHandles {
 
   private static @Nullable RocksDBException close(AbstractNativeReference handle) {
     if (!(handle instanceof RocksDB db)) {
-      NativeHandles.close(handle);
+      NativeLeakDetector.close(handle);
       return null;
     }
     try {
@@ -67,7 +67,7 @@ final class RocksDbHandles {
     } catch (RocksDBException e) {
       return e;
     } finally {
-      NativeHandles.untrack(db);
+      NativeLeakDetector.untrack(db);
     }
   }
 }

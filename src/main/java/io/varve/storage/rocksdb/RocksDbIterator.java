@@ -34,8 +34,8 @@ final class RocksDbIterator implements StorageIterator {
     this.damage = damage;
     this.barrier = barrier;
     this.entry = entry;
-    this.options = NativeHandles.track(options);
-    this.cursor = NativeHandles.track(db.newIterator(family, options));
+    this.options = NativeLeakDetector.track(options);
+    this.cursor = NativeLeakDetector.track(db.newIterator(family, options));
   }
 
   @Override
@@ -121,8 +121,8 @@ final class RocksDbIterator implements StorageIterator {
     }
     closed = true;
     try {
-      NativeHandles.close(cursor);
-      NativeHandles.close(options);
+      NativeLeakDetector.close(cursor);
+      NativeLeakDetector.close(options);
     } finally {
       barrier.exit(entry);
     }

@@ -388,7 +388,7 @@ public final class RocksDbStorageService implements StorageService {
               db.getLongProperty("rocksdb.background-errors"),
               db.getLongProperty("rocksdb.is-write-stopped") != 0,
               directory.freeBytes(),
-              NativeHandles.open(),
+              NativeLeakDetector.open(),
               options.statistics().read());
         });
   }

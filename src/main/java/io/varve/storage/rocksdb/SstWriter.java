@@ -102,7 +102,7 @@ final class SstWriter implements SortedRowWriter {
       Path path = Path.of(filePrefix + files.size() + ".sst");
       files.add(path);
       bytesInFile = 0;
-      writer = NativeHandles.track(new SstFileWriter(format.fileSystem(), format.options()));
+      writer = NativeLeakDetector.track(new SstFileWriter(format.fileSystem(), format.options()));
       writer.open(path.toString());
     }
     return writer;
@@ -117,7 +117,7 @@ final class SstWriter implements SortedRowWriter {
 
   private void closeWriter() {
     if (writer != null) {
-      NativeHandles.close(writer);
+      NativeLeakDetector.close(writer);
       writer = null;
     }
   }

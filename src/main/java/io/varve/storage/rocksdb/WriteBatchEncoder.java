@@ -78,7 +78,8 @@ final class WriteBatchEncoder {
   private int id(ColumnFamily family) {
     Integer id = familyIds.get(family);
     if (id == null) {
-      throw new IllegalArgumentException("No id for column family " + family + ".");
+      throw new IllegalArgumentException(
+          "The column family " + family + " is not open. This is a bug; report it.");
     }
     return id;
   }

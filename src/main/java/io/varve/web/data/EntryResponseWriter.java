@@ -15,7 +15,7 @@ import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.http.SecurityHeaders;
-import io.varve.web.json.JsonOutput;
+import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
@@ -112,10 +112,11 @@ public final class EntryResponseWriter {
     }
     if (form == Representation.ENTRY) {
       ByteBudget.Share share = ByteBudget.of(request);
-      JsonOutput body =
+      BudgetedJsonWriter body =
           pools.workIf(
               entry.value().length() > WorkPools.LARGE_BYTES,
-              () -> JsonOutput.of(share, out -> writer.writeValue(out, EntryJson.of(entry))));
+              () ->
+                  BudgetedJsonWriter.of(share, out -> writer.writeValue(out, EntryJson.of(entry))));
       response.setContentType(negotiation.entryType());
       body.sendAsBody(response);
     } else {

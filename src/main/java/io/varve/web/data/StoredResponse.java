@@ -6,7 +6,7 @@ import io.varve.model.IdempotencyRecord;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.web.idempotency.RequestFingerprint;
-import io.varve.web.json.JsonOutput;
+import io.varve.web.json.BudgetedJsonWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,7 +60,7 @@ public record StoredResponse(
    * Returns the bytes of {@code body}, or null if it is too long to be stored. For a large one,
    * {@code reserve} first receives its length, and may throw.
    */
-  static byte @Nullable [] template(JsonOutput.Content body, LongConsumer reserve) {
+  static byte @Nullable [] template(BudgetedJsonWriter.Content body, LongConsumer reserve) {
     try {
       var small = new BoundedBuffer();
       body.writeTo(small);

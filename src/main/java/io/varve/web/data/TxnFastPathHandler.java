@@ -2,8 +2,8 @@ package io.varve.web.data;
 
 import io.varve.web.input.BodySizeLimit;
 import io.varve.web.input.UndeclaredInputInterceptor;
+import io.varve.web.json.BudgetedJsonReader;
 import io.varve.web.json.JsonErrorTranslator;
-import io.varve.web.json.JsonInput;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
@@ -94,7 +94,7 @@ final class TxnFastPathHandler implements HttpRequestHandler {
   private TxnRequest parse(InputStream json, ByteBudget.Share share) throws IOException {
     TxnRequest body;
     try {
-      body = (TxnRequest) JsonInput.parse(reader, json, null, share, limit.bytes());
+      body = (TxnRequest) BudgetedJsonReader.parse(reader, json, null, share, limit.bytes());
     } catch (JacksonException e) {
       throw JsonErrorTranslator.of(e);
     }

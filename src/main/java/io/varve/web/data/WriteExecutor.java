@@ -20,7 +20,7 @@ import io.varve.web.http.EntityTags;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.idempotency.IdempotencyKey;
 import io.varve.web.idempotency.RequestFingerprint;
-import io.varve.web.json.JsonOutput;
+import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
@@ -251,7 +251,7 @@ public final class WriteExecutor {
     }
 
     private List<IdempotencyRecord> toRecords(
-        WriteResponse response, JsonOutput.Content body, long read) {
+        WriteResponse response, BudgetedJsonWriter.Content body, long read) {
       byte[] template = StoredResponse.template(body, this::reserve);
       StoredResponse stored =
           template == null
@@ -321,9 +321,9 @@ public final class WriteExecutor {
     ByteBudget.Share share = ByteBudget.of(request);
     long durable = stores.durable().value();
     WriteResponse result = responseFactory.create(done.result(), done.revision().value(), durable);
-    JsonOutput body =
+    BudgetedJsonWriter body =
         share.bytes() > WorkPools.LARGE_BYTES
-            ? pools.next(() -> JsonOutput.of(share, body(result, done)))
+            ? pools.next(() -> BudgetedJsonWriter.of(share, body(result, done)))
             : null;
     setHeaders(response, result.status(), result.hasEtag(), done.revision());
     if (body == null) {
@@ -333,7 +333,7 @@ public final class WriteExecutor {
     }
   }
 
-  private JsonOutput.Content body(WriteResponse response, Executed<?> done) {
+  private BudgetedJsonWriter.Content body(WriteResponse response, Executed<?> done) {
     return out -> writer.writeValue(withGeneratedKeys(out, done), response.body());
   }
 

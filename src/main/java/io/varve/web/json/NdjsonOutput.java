@@ -56,11 +56,11 @@ public final class NdjsonOutput {
   /**
    * The lines of {@code values}. Does not touch the response, so that a pool can serialize them.
    */
-  public static JsonOutput lines(
+  public static BudgetedJsonWriter lines(
       ByteBudget.Share share, ObjectWriter writer, Collection<?> values) {
     ObjectWriter lines =
         writer.without(SerializationFeature.FLUSH_AFTER_WRITE_VALUE).withRootValueSeparator("\n");
-    return JsonOutput.of(
+    return BudgetedJsonWriter.of(
         share,
         out -> {
           try (SequenceWriter sequence = lines.writeValues(out)) {
@@ -73,7 +73,7 @@ public final class NdjsonOutput {
   }
 
   /** Adds lines. Throws where the client is gone. */
-  public void write(JsonOutput lines) throws IOException {
+  public void write(BudgetedJsonWriter lines) throws IOException {
     var _ = lines.sendTo(out);
   }
 

@@ -1,7 +1,7 @@
 package io.varve.web.json;
 
+import io.varve.web.limits.Bulkhead;
 import io.varve.web.limits.ByteBudget;
-import io.varve.web.limits.ConcurrencyLimit;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import jakarta.servlet.ServletRequest;
@@ -63,7 +63,8 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
     try {
       return pools.<Object, IOException>workIf(
           body.isBuffered(),
-          () -> JsonInput.parse(reader, body.body(), charset, share, limits.requestBytes()));
+          () ->
+              BudgetedJsonReader.parse(reader, body.body(), charset, share, limits.requestBytes()));
     } catch (JacksonException e) {
       throw JsonErrorTranslator.of(e);
     }
@@ -78,9 +79,11 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
       throws IOException {
     if (response instanceof OffloadableResponse pooled) {
       ServletRequest request = currentRequest();
-      ConcurrencyLimit.Call<JsonOutput, RuntimeException> write =
-          () -> JsonOutput.of(ByteBudget.of(request), out -> writer.writeValue(out, response));
-      JsonOutput body =
+      Bulkhead.Call<BudgetedJsonWriter, RuntimeException> write =
+          () ->
+              BudgetedJsonWriter.of(
+                  ByteBudget.of(request), out -> writer.writeValue(out, response));
+      BudgetedJsonWriter body =
           WorkPools.isLarge(request, pooled.itemCount()) ? pools.next(write) : write.run();
       if (body.length() >= 0) {
         message.getHeaders().setContentLength(body.length());

@@ -24,8 +24,9 @@ import tools.jackson.databind.type.LogicalType;
 @Configuration(proxyBeanMethods = false)
 final class StrictJsonConfiguration {
   /**
-   * Has the parser count tokens, for {@link JsonInput}, and bounds the strings that it keeps in the
-   * heap. Keys and values are not among them: {@link Utf8StringCollector} takes those part by part.
+   * Has the parser count tokens, for {@link BudgetedJsonReader}, and bounds the strings that it
+   * keeps in the heap. Keys and values are not among them: {@link Utf8StringCollector} takes those
+   * part by part.
    */
   private static final class Constraints extends StreamReadConstraints {
     private static final long serialVersionUID = 1;

@@ -28,20 +28,16 @@ final class BulkheadMeters implements MeterBinder {
         .limits()
         .forEach(
             (kind, limit) -> {
-              gauge("varve.inflight", limit, ConcurrencyLimit::running, "Running calls, by class")
+              gauge("varve.inflight", limit, Bulkhead::running, "Running calls, by class")
                   .tag("class", kind)
                   .register(registry);
-              gauge(
-                      "varve.inflight.waiting",
-                      limit,
-                      ConcurrencyLimit::waiting,
-                      "Queued calls, by class")
+              gauge("varve.inflight.waiting", limit, Bulkhead::waiting, "Queued calls, by class")
                   .tag("class", kind)
                   .register(registry);
               gauge(
                       "varve.inflight.limit",
                       limit,
-                      ConcurrencyLimit::maxRunning,
+                      Bulkhead::maxRunning,
                       "Calls that may run at a time, by class")
                   .tag("class", kind)
                   .register(registry);

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * a slow client takes nothing from the others but the bytes it holds, see {@link ByteBudget}.
  */
 public final class Bulkheads {
-  private final ConcurrencyLimit reads;
-  private final ConcurrencyLimit writes;
-  private final ConcurrencyLimit scans;
-  private final ConcurrencyLimit bulkLoads;
-  private final ConcurrencyLimit streams;
+  private final Bulkhead reads;
+  private final Bulkhead writes;
+  private final Bulkhead scans;
+  private final Bulkhead bulkLoads;
+  private final Bulkhead streams;
 
   public Bulkheads(ConcurrencySettings settings, LongSupplier nanoTime) {
     this.reads = limit("reads", settings.reads(), settings, nanoTime);
@@ -26,50 +26,50 @@ public final class Bulkheads {
     this.streams = limit("streamed scans", settings.streams(), settings, nanoTime);
   }
 
-  private static ConcurrencyLimit limit(
+  private static Bulkhead limit(
       String kind, int maxRunning, ConcurrencySettings settings, LongSupplier nanoTime) {
-    return new ConcurrencyLimit(kind, maxRunning, settings.waiting(), settings.maxWait(), nanoTime);
+    return new Bulkhead(kind, maxRunning, settings.waiting(), settings.maxWait(), nanoTime);
   }
 
   /** The limits, by the name of their kind in a metric. */
-  Map<String, ConcurrencyLimit> limits() {
+  Map<String, Bulkhead> limits() {
     return Map.of(
         "read", reads, "write", writes, "scan", scans, "bulk", bulkLoads, "stream", streams);
   }
 
   /** Reads a few keys. Throws {@code TOO_MANY_REQUESTS}, like every call but {@link #bulkStep}. */
-  public <T extends @Nullable Object, E extends Exception> T read(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T read(Bulkhead.Call<T, E> call)
       throws E {
     return reads.run(call);
   }
 
   /** Runs and commits a transaction. */
-  public <T extends @Nullable Object, E extends Exception> T write(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T write(Bulkhead.Call<T, E> call)
       throws E {
     return writes.run(call);
   }
 
   /** Reads a page. {@link WorkPools} provides its thread. */
-  public <T extends @Nullable Object, E extends Exception> T scan(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T scan(Bulkhead.Call<T, E> call)
       throws E {
     return scans.run(call);
   }
 
   /** Runs a step of an admitted bulk load, on lines that have been received. */
-  public <T extends @Nullable Object, E extends Exception> T bulkStep(
-      ConcurrencyLimit.Call<T, E> call) throws E {
+  public <T extends @Nullable Object, E extends Exception> T bulkStep(Bulkhead.Call<T, E> call)
+      throws E {
     return bulkLoads.runAdmitted(call);
   }
 
   /** Admits a bulk load. */
-  public <T extends @Nullable Object, E extends Exception> T bulkLoad(
-      ConcurrencyLimit.Call<T, E> call) throws E {
+  public <T extends @Nullable Object, E extends Exception> T bulkLoad(Bulkhead.Call<T, E> call)
+      throws E {
     return bulkLoads.run(call);
   }
 
   /** Writes a stream of entries, which lasts as long as the client reads. */
-  public <T extends @Nullable Object, E extends Exception> T stream(
-      ConcurrencyLimit.Call<T, E> call) throws E {
+  public <T extends @Nullable Object, E extends Exception> T stream(Bulkhead.Call<T, E> call)
+      throws E {
     return streams.run(call);
   }
 }

@@ -61,7 +61,7 @@ public final class WorkPool implements AutoCloseable {
    * pool it runs at once: a task must not wait for another task. Throws {@code TOO_MANY_REQUESTS}
    * if the queue is full.
    */
-  public <T extends @Nullable Object, E extends Exception> T run(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T run(Bulkhead.Call<T, E> call)
       throws E {
     if (!isInPool() && maxWaiting <= waiting() && running() >= threads) {
       throw rejection();
@@ -73,8 +73,7 @@ public final class WorkPool implements AutoCloseable {
    * Like {@link #run}, but is never refused: for what has begun, such as the next step of a stream
    * or the response of a write that is committed. Limits on what may begin bound how many wait.
    */
-  <T extends @Nullable Object, E extends Exception> T runNext(ConcurrencyLimit.Call<T, E> call)
-      throws E {
+  <T extends @Nullable Object, E extends Exception> T runNext(Bulkhead.Call<T, E> call) throws E {
     if (isInPool()) {
       return call.run();
     }
@@ -101,15 +100,15 @@ public final class WorkPool implements AutoCloseable {
   /** A call and its result. The first thread to claim it runs it or drops it. */
   private static final class Task<T extends @Nullable Object, E extends Exception>
       implements Runnable {
-    private final ConcurrencyLimit.Call<T, E> call;
+    private final Bulkhead.Call<T, E> call;
     private final Ewma mean;
     private final AtomicBoolean claimed = new AtomicBoolean();
     private final CountDownLatch done = new CountDownLatch(1);
 
     /** Written before the latch opens and read after it. */
-    private ConcurrencyLimit.@Nullable Call<T, E> completion;
+    private Bulkhead.@Nullable Call<T, E> completion;
 
-    Task(ConcurrencyLimit.Call<T, E> call, Ewma mean) {
+    Task(Bulkhead.Call<T, E> call, Ewma mean) {
       this.call = call;
       this.mean = mean;
     }
@@ -166,7 +165,7 @@ public final class WorkPool implements AutoCloseable {
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
-      ConcurrencyLimit.Call<T, E> ended = completion;
+      Bulkhead.Call<T, E> ended = completion;
       if (ended == null) {
         throw new IllegalStateException(
             "A pool task has finished without a result or an exception.");

@@ -43,38 +43,38 @@ public final class WorkPools implements AutoCloseable {
   }
 
   /** Runs a task that only computes and reads: it scans, parses, writes JSON or hashes. */
-  public <T extends @Nullable Object, E extends Exception> T work(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T work(Bulkhead.Call<T, E> call)
       throws E {
     return work.run(observed(call));
   }
 
   /** Like {@link #work}, but never refused: for the next step of work that has begun. */
-  public <T extends @Nullable Object, E extends Exception> T next(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T next(Bulkhead.Call<T, E> call)
       throws E {
     return work.runNext(observed(call));
   }
 
   /** Like {@link #work} if {@code isLong}; otherwise runs the call on the calling thread. */
   public <T extends @Nullable Object, E extends Exception> T workIf(
-      boolean isLong, ConcurrencyLimit.Call<T, E> call) throws E {
+      boolean isLong, Bulkhead.Call<T, E> call) throws E {
     return isLong ? work(call) : call.run();
   }
 
   /** Runs and commits a transaction that is large or scans. It may wait for the log. */
-  public <T extends @Nullable Object, E extends Exception> T write(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T write(Bulkhead.Call<T, E> call)
       throws E {
     return writes.run(observed(call));
   }
 
   /** Runs maintenance that was asked for, which may take minutes. */
-  public <T extends @Nullable Object, E extends Exception> T job(ConcurrencyLimit.Call<T, E> call)
+  public <T extends @Nullable Object, E extends Exception> T job(Bulkhead.Call<T, E> call)
       throws E {
     return jobs.run(observed(call));
   }
 
   /** Makes the current observation of the calling thread the parent of those in the task. */
-  private <T extends @Nullable Object, E extends Exception> ConcurrencyLimit.Call<T, E> observed(
-      ConcurrencyLimit.Call<T, E> call) {
+  private <T extends @Nullable Object, E extends Exception> Bulkhead.Call<T, E> observed(
+      Bulkhead.Call<T, E> call) {
     Observation parent = WorkPool.isInPool() ? null : observations.getCurrentObservation();
     if (parent == null) {
       return call;

@@ -1,7 +1,7 @@
 package io.varve.web.watch;
 
 import io.varve.model.StoreId;
-import io.varve.web.json.JsonOutput;
+import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
@@ -74,8 +74,8 @@ final class WatchOutput {
   }
 
   /** Lines or events of any length, whose keys and values are in {@code share}. Only computes. */
-  JsonOutput encode(List<? extends WatchJson> lines, ByteBudget.Share share) {
-    return JsonOutput.of(
+  BudgetedJsonWriter encode(List<? extends WatchJson> lines, ByteBudget.Share share) {
+    return BudgetedJsonWriter.of(
         share,
         target -> {
           for (WatchJson line : lines) {
@@ -111,7 +111,7 @@ final class WatchOutput {
   }
 
   /** As {@link #write(byte[])}. */
-  void write(JsonOutput lines) {
+  void write(BudgetedJsonWriter lines) {
     try {
       bytes += lines.sendTo(response.getOutputStream());
     } catch (IOException e) {

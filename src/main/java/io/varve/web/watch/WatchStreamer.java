@@ -18,7 +18,7 @@ import io.varve.txn.ReadView;
 import io.varve.web.auth.StreamCredentials;
 import io.varve.web.data.EntryJson;
 import io.varve.web.data.scan.EntryStreamWriter;
-import io.varve.web.json.JsonOutput;
+import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
@@ -304,7 +304,7 @@ final class WatchStreamer {
    * @param lines the encoded entries
    * @param rest what is left of the range, or null
    */
-  private record Step(JsonOutput lines, @Nullable KeyRange rest) {}
+  private record Step(BudgetedJsonWriter lines, @Nullable KeyRange rest) {}
 
   /** What is left of a {@link Watcher.Batch} once its events are sent. */
   private record BatchProgress(long upTo, long logBytes) {}

@@ -15,27 +15,29 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 public final class NoLeaks implements BeforeEachCallback, AfterEachCallback {
   private static final Namespace NAMESPACE = Namespace.create(NoLeaks.class);
 
-  private record Before(long open, Set<NativeHandles.Opened> opened) {}
+  private record Before(long open, Set<NativeLeakDetector.Opened> opened) {}
 
   @Override
   public void beforeEach(ExtensionContext context) {
     context
         .getStore(NAMESPACE)
-        .put(Before.class, new Before(NativeHandles.open(), Set.copyOf(NativeHandles.stacks())));
+        .put(
+            Before.class,
+            new Before(NativeLeakDetector.open(), Set.copyOf(NativeLeakDetector.stacks())));
   }
 
   @Override
   public void afterEach(ExtensionContext context) {
     Before before = context.getStore(NAMESPACE).remove(Before.class, Before.class);
-    if (before == null || NativeHandles.open() == before.open()) {
+    if (before == null || NativeLeakDetector.open() == before.open()) {
       return;
     }
-    Set<NativeHandles.Opened> left = new HashSet<>(NativeHandles.stacks());
+    Set<NativeLeakDetector.Opened> left = new HashSet<>(NativeLeakDetector.stacks());
     left.removeAll(before.opened());
-    throw leak(NativeHandles.open() - before.open(), List.copyOf(left));
+    throw leak(NativeLeakDetector.open() - before.open(), List.copyOf(left));
   }
 
-  private static AssertionError leak(long count, List<NativeHandles.Opened> left) {
+  private static AssertionError leak(long count, List<NativeLeakDetector.Opened> left) {
     var error = new AssertionError("The test changed the number of native objects by " + count);
     left.forEach(error::addSuppressed);
     return error;

@@ -93,7 +93,9 @@ record ConnectionSettings(List<URI> urls, @Nullable String token) {
     try {
       return Files.readString(tokenFile).strip();
     } catch (IOException _) { // its message may quote the content
-      throw new CommandException(ExitCode.USAGE, "Cannot read the token file " + tokenFile + '.');
+      throw new CommandException(
+          ExitCode.USAGE,
+          "Cannot read the token file " + tokenFile + ". Check its path and permissions.");
     }
   }
 

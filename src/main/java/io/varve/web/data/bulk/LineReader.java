@@ -2,7 +2,7 @@ package io.varve.web.data.bulk;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
-import io.varve.web.json.JsonInput;
+import io.varve.web.json.BudgetedJsonReader;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import java.io.ByteArrayInputStream;
@@ -174,13 +174,13 @@ final class LineReader {
     }
   }
 
-  /** Parses the line as {@link JsonInput#parse} does. */
+  /** Parses the line as {@link BudgetedJsonReader#parse} does. */
   <T> @Nullable T read(ObjectReader json, Class<T> type, ByteBudget.Share share)
       throws IOException {
     return type.cast(
         length <= WorkPools.LARGE_BYTES
             ? json.<@Nullable Object>readValue(buffer, start, length)
-            : JsonInput.parse(
+            : BudgetedJsonReader.parse(
                 json, new ByteArrayInputStream(buffer, start, length), null, share, maxBytes));
   }
 }

@@ -7,7 +7,7 @@ import io.varve.model.ScanPage;
 import io.varve.model.StoreException;
 import io.varve.txn.ReadView;
 import io.varve.web.data.EntryJson;
-import io.varve.web.json.JsonOutput;
+import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
@@ -101,7 +101,7 @@ public final class EntryStreamWriter {
    * @param entries the number of entries
    * @param rest the range that is left, or null
    */
-  private record Step(JsonOutput lines, int entries, @Nullable KeyRange rest) {}
+  private record Step(BudgetedJsonWriter lines, int entries, @Nullable KeyRange rest) {}
 
   /**
    * Reads one step; nothing of the engine is held once it returns. Throws TOO_MANY_REQUESTS if a

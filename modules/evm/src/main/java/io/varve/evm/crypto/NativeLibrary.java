@@ -53,7 +53,8 @@ final class NativeLibrary {
       } catch (RuntimeException | Error e) {
         throw e;
       } catch (Throwable e) {
-        throw new IllegalStateException("A C function cannot throw a checked exception.", e);
+        throw new IllegalStateException(
+            "A native call has thrown a checked exception. This is a bug; report it.", e);
       }
     }
   }

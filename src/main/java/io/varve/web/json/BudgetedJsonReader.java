@@ -19,7 +19,7 @@ import tools.jackson.databind.ObjectReader;
  * Parses a JSON body within the byte budget. The objects of a body may take twenty times its bytes,
  * so they are counted and limited while they are made. Used by one thread.
  */
-public final class JsonInput extends FilterInputStream {
+public final class BudgetedJsonReader extends FilterInputStream {
   /** A value is collected in parts, which are then joined: two copies besides the body. */
   private static final int PARSER_COPIES = 2;
 
@@ -41,7 +41,7 @@ public final class JsonInput extends FilterInputStream {
   private long countedTokens = FREE_TOKENS;
   private long copyBytes;
 
-  private JsonInput(InputStream body, ByteBudget.Share share, long maxBytes) {
+  private BudgetedJsonReader(InputStream body, ByteBudget.Share share, long maxBytes) {
     super(body);
     this.share = share;
     this.maxTokens = Math.max(MIN_TOKEN_LIMIT, maxBytes / LIMIT_BYTES_PER_TOKEN);
@@ -62,7 +62,7 @@ public final class JsonInput extends FilterInputStream {
       ByteBudget.Share share,
       long maxBytes)
       throws IOException {
-    JsonInput input = new JsonInput(body, share, maxBytes);
+    BudgetedJsonReader input = new BudgetedJsonReader(body, share, maxBytes);
     try (JsonParser parser =
         charset == null
             ? reader.createParser(input)

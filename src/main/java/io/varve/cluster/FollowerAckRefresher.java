@@ -15,13 +15,13 @@ import org.slf4j.LoggerFactory;
  * Recovers from a lost acknowledgment: makes followers acknowledge their entries again. Used by one
  * thread, which it never blocks.
  */
-final class LostAckRecovery {
+final class FollowerAckRefresher {
   /*
    * Ratis 3.3.0 learns what a follower has only from the response to an entry, not from heartbeats.
    * If a connection breaks after the entry has arrived, it waits for the response to the next one.
    * But the store proposes the next entry only when this one is committed.
    */
-  private static final Logger log = LoggerFactory.getLogger(LostAckRecovery.class);
+  private static final Logger log = LoggerFactory.getLogger(FollowerAckRefresher.class);
 
   /** The time for the size of an entry is added: heartbeats would wait behind a second one. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -31,7 +31,7 @@ final class LostAckRecovery {
   private final LeaderTransfer transfer;
   private final LeaderStallDetector detector;
 
-  LostAckRecovery(
+  FollowerAckRefresher(
       LocalRaftServer node, PeerRegistry peers, LeaderTransfer transfer, Duration checkPeriod) {
     this.node = node;
     this.peers = peers;

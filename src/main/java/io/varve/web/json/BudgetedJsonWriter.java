@@ -18,7 +18,7 @@ import tools.jackson.core.JacksonException;
  * the values in it. So it is buffered only if the budget allows that; otherwise it is written
  * straight to the client. Used by one thread at a time.
  */
-public final class JsonOutput {
+public final class BudgetedJsonWriter {
   /** The longest buffer: twice a page. */
   private static final long MAX_BUFFER_BYTES = 8 << 20;
 
@@ -34,7 +34,7 @@ public final class JsonOutput {
   private final Content content;
   private final @Nullable Buffer buffer;
 
-  private JsonOutput(Content content, @Nullable Buffer buffer) {
+  private BudgetedJsonWriter(Content content, @Nullable Buffer buffer) {
     this.content = content;
     this.buffer = buffer;
   }
@@ -43,14 +43,14 @@ public final class JsonOutput {
    * Buffers {@code content} in {@code share} if the budget allows. Only computes, so it suits a
    * pool. The caller has added the keys and values in {@code content} to the share.
    */
-  public static JsonOutput of(ByteBudget.Share share, Content content) {
+  public static BudgetedJsonWriter of(ByteBudget.Share share, Content content) {
     Buffer buffer = new Buffer(share);
     try {
       write(content, buffer);
-      return new JsonOutput(content, buffer);
+      return new BudgetedJsonWriter(content, buffer);
     } catch (IOException _) {
       buffer.release();
-      return new JsonOutput(content, null);
+      return new BudgetedJsonWriter(content, null);
     }
   }
 

@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Tests for {@link ConcurrencyLimit}. */
-final class ConcurrencyLimitTest {
+/** Tests for {@link Bulkhead}. */
+final class BulkheadTest {
   private final AtomicLong nanos = new AtomicLong();
 
-  private ConcurrencyLimit limit(int maxRunning, int maxWaiting, Duration maxWait) {
-    return new ConcurrencyLimit("reads", maxRunning, maxWaiting, maxWait, nanos::get);
+  private Bulkhead limit(int maxRunning, int maxWaiting, Duration maxWait) {
+    return new Bulkhead("reads", maxRunning, maxWaiting, maxWait, nanos::get);
   }
 
   private static boolean hold(CountDownLatch latch) {
@@ -33,7 +33,7 @@ final class ConcurrencyLimitTest {
 
   @Test
   void run_givesThePermitBack_whateverHappens() {
-    ConcurrencyLimit one = limit(1, 0, Duration.ZERO);
+    Bulkhead one = limit(1, 0, Duration.ZERO);
     for (int i = 0; i < 3; i++) {
       assertThat(one.run(() -> "done")).isEqualTo("done");
       assertThatThrownBy(
@@ -49,7 +49,7 @@ final class ConcurrencyLimitTest {
 
   @Test
   void run_full_refusesWhoMayNotWait() throws Exception {
-    ConcurrencyLimit one = limit(1, 0, Duration.ofMinutes(1));
+    Bulkhead one = limit(1, 0, Duration.ofMinutes(1));
     CountDownLatch end = new CountDownLatch(1);
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Boolean> running = executor.submit(() -> one.run(() -> hold(end)));
@@ -72,7 +72,7 @@ final class ConcurrencyLimitTest {
 
   @Test
   void run_full_letsWhoWaitedIn() throws Exception {
-    ConcurrencyLimit one = limit(1, 1, Duration.ofMinutes(1));
+    Bulkhead one = limit(1, 1, Duration.ofMinutes(1));
     CountDownLatch end = new CountDownLatch(1);
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Boolean> running = executor.submit(() -> one.run(() -> hold(end)));
@@ -89,7 +89,7 @@ final class ConcurrencyLimitTest {
 
   @Test
   void run_waitedForTooLong_isRefused() throws Exception {
-    ConcurrencyLimit one = limit(1, 1, Duration.ofMillis(1));
+    Bulkhead one = limit(1, 1, Duration.ofMillis(1));
     CountDownLatch end = new CountDownLatch(1);
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Boolean> running = executor.submit(() -> one.run(() -> hold(end)));
@@ -103,7 +103,7 @@ final class ConcurrencyLimitTest {
 
   @Test
   void refusal_tellsWhenTheQueueWillBeGone() throws Exception {
-    ConcurrencyLimit two = limit(2, 0, Duration.ZERO);
+    Bulkhead two = limit(2, 0, Duration.ZERO);
     for (int i = 0; i < 500; i++) { // until the mean has come close to ten seconds
       two.run(() -> nanos.addAndGet(Duration.ofSeconds(10).toNanos()));
     }

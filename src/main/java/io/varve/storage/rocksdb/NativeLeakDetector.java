@@ -11,8 +11,8 @@ import org.rocksdb.AbstractNativeReference;
  * With assertions enabled, as in tests, it also records where each was opened. Does not count
  * objects that a try-with-resources closes within one method. Thread-safe.
  */
-final class NativeHandles {
-  private static final boolean KEEP_STACKS = NativeHandles.class.desiredAssertionStatus();
+final class NativeLeakDetector {
+  private static final boolean KEEP_STACKS = NativeLeakDetector.class.desiredAssertionStatus();
   private static final LongAdder OPEN = new LongAdder();
 
   @GuardedBy("STACKS")
@@ -28,7 +28,7 @@ final class NativeHandles {
     }
   }
 
-  private NativeHandles() {}
+  private NativeLeakDetector() {}
 
   /** Counts {@code handle} until {@link #close} and returns it. */
   static <T extends AbstractNativeReference> T track(T handle) {

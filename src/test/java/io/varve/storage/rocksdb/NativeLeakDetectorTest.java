@@ -17,9 +17,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksObject;
 import org.rocksdb.WriteOptions;
 
-/** Tests for {@link NativeHandles} and {@link RocksDbHandles}. */
+/** Tests for {@link NativeLeakDetector} and {@link RocksDbHandles}. */
 @ExtendWith(NoLeaks.class)
-final class NativeHandlesTest {
+final class NativeLeakDetectorTest {
   @TempDir Path directory;
 
   static {
@@ -28,33 +28,33 @@ final class NativeHandlesTest {
 
   @Test
   void open_countsWhatIsTracked() {
-    long before = NativeHandles.open();
+    long before = NativeLeakDetector.open();
 
-    ReadOptions handle = NativeHandles.track(new ReadOptions());
-    assertThat(NativeHandles.open()).isEqualTo(before + 1);
-    NativeHandles.close(handle);
+    ReadOptions handle = NativeLeakDetector.track(new ReadOptions());
+    assertThat(NativeLeakDetector.open()).isEqualTo(before + 1);
+    NativeLeakDetector.close(handle);
 
-    assertThat(NativeHandles.open()).isEqualTo(before);
+    assertThat(NativeLeakDetector.open()).isEqualTo(before);
     assertThat(handle.isOwningHandle()).isFalse();
   }
 
   @Test
   void stacks_showWhereAHandleWasOpened() {
-    ReadOptions handle = NativeHandles.track(new ReadOptions());
+    ReadOptions handle = NativeLeakDetector.track(new ReadOptions());
     try {
-      assertThat(NativeHandles.stacks())
+      assertThat(NativeLeakDetector.stacks())
           .anySatisfy(
               opened -> {
                 assertThat(opened).hasMessageStartingWith("ReadOptions was opened here");
                 isOfThisTest(opened);
               });
     } finally {
-      NativeHandles.close(handle);
+      NativeLeakDetector.close(handle);
     }
-    assertThat(NativeHandles.stacks()).noneSatisfy(NativeHandlesTest::isOfThisTest);
+    assertThat(NativeLeakDetector.stacks()).noneSatisfy(NativeLeakDetectorTest::isOfThisTest);
   }
 
-  private static void isOfThisTest(NativeHandles.Opened opened) {
+  private static void isOfThisTest(NativeLeakDetector.Opened opened) {
     assertThat(opened.getStackTrace())
         .extracting(StackTraceElement::getMethodName)
         .contains("stacks_showWhereAHandleWasOpened");

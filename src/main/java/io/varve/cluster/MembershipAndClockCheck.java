@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * Checks twice a second whether this node was removed, its clock is skewed, or another process has
  * its id. Thread-safe.
  */
-final class NodeSelfCheck implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(NodeSelfCheck.class);
+final class MembershipAndClockCheck implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MembershipAndClockCheck.class);
 
   private static final long INTERVAL_MS = 500;
 
@@ -48,7 +48,7 @@ final class NodeSelfCheck implements AutoCloseable {
   /** Whether this process began without a cluster, and is no member yet. Used by one task. */
   private boolean isJoining;
 
-  NodeSelfCheck(
+  MembershipAndClockCheck(
       ClusterSettings settings,
       LocalRaftServer node,
       PeerRegistry peers,

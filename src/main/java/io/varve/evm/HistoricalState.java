@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The accounts after a block, and simulated calls on them. All calls share one deadline, after
  * which they throw LIMIT. Valid only within {@link ChainView#state}.
  */
-public final class BlockState {
+public final class HistoricalState {
   /** An estimate is above the least sufficient gas by at most one part in so many. */
   private static final int PRECISION = 64;
 
@@ -49,7 +49,7 @@ public final class BlockState {
    */
   public record Estimate(long gas, ExecutionResult execution) {}
 
-  BlockState(ChainView chain, WorldState state, BlockContext context, Runnable checkDeadline) {
+  HistoricalState(ChainView chain, WorldState state, BlockContext context, Runnable checkDeadline) {
     this.chain = chain;
     this.state = state;
     this.context = context;
@@ -102,10 +102,10 @@ public final class BlockState {
   }
 
   /** Returns this state with overrides, which {@link #storage} and {@link #proof} do not show. */
-  public BlockState with(Map<Address, StateOverride> overrides) {
+  public HistoricalState with(Map<Address, StateOverride> overrides) {
     StateOverlay overridden = new StateOverlay(state);
     overrides.forEach((address, override) -> override.applyTo(overridden, address));
-    return new BlockState(chain, overridden, context, checkDeadline);
+    return new HistoricalState(chain, overridden, context, checkDeadline);
   }
 
   /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A refused call is told when to retry: after the time that the waiting calls will take, by the
  * mean duration of recent calls.
  */
-public final class ConcurrencyLimit {
+public final class Bulkhead {
   private final String kind;
   private final int maxRunning;
   private final int maxWaiting;
@@ -27,8 +27,7 @@ public final class ConcurrencyLimit {
   private final Ewma mean = new Ewma();
 
   /** Creates a limit; messages name {@code kind}, which is a plural. */
-  ConcurrencyLimit(
-      String kind, int maxRunning, int maxWaiting, Duration maxWait, LongSupplier nanoTime) {
+  Bulkhead(String kind, int maxRunning, int maxWaiting, Duration maxWait, LongSupplier nanoTime) {
     this.kind = kind;
     this.maxRunning = maxRunning;
     this.maxWaiting = maxWaiting;
