@@ -141,7 +141,7 @@ public record StoreProperties(
    * Which superseded versions are retained, and when the others are removed.
    *
    * @param interval time between two scheduled prunes
-   * @param keepVersions newest versions of each key that are always retained
+   * @param keepVersions newest versions of each existing key that are retained at any age
    * @param keepAge how long a version is retained after it was superseded
    * @param budget maximum duration of one prune; the next one resumes its work
    */
