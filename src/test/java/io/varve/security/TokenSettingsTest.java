@@ -159,7 +159,8 @@ final class TokenSettingsTest {
     assertThat(refusal(token("reader", List.of("b64:"), null)))
         .hasMessage(start + "has a prefix that has nothing after b64:.");
     assertThat(refusal(token("reader", List.of("b64:?"), null)))
-        .hasMessage(start + "has a prefix that is not base64url after b64:.");
+        .hasMessage(
+            start + "has a prefix that is not base64url (letters, digits, - and _) after b64:.");
     assertThat(refusal(token("reader", List.of("\ud800"), null)))
         .hasMessage(start + "has a prefix that has an unpaired surrogate.");
     assertThat(refusal(token("reader", List.of("123456789"), null)))
