@@ -28,14 +28,15 @@ import org.slf4j.LoggerFactory;
 /** Bootstraps a cluster, and adds and removes its members. */
 final class ClusterBootstrap {
   /*
-   * The first of the members in the settings bootstraps the cluster, alone and with the store that it
-   * has, and then adds the others, one after the other. Each gets a snapshot of the store first. So
-   * the store of a cluster has one origin, and a store that has run alone becomes a cluster in the same
-   * way.
+   * The first of the members in the settings bootstraps the cluster, alone and with the store that
+   * it has, and then adds the others, one after the other. Each gets a snapshot of the store first.
+   * So the store of a cluster has one origin, and a store that has run alone becomes a cluster in
+   * the same way.
    *
    * A member that has lost its disk looks like one that was never there. If it could vote, the
-   * cluster might lose writes that it has acknowledged. So a node without a cluster never bootstraps one unless all others respond that they have none either, and it never makes itself a member: it
-   * waits until it is made one.
+   * cluster might lose writes that it has acknowledged. So a node without a cluster never
+   * bootstraps one unless all others respond that they have none either, and it never makes itself
+   * a member: it waits until it is made one.
    *
    * Ratis takes the whole list of members with each change. So changes are made under the lock of
    * this object: otherwise one could undo another.
@@ -150,7 +151,9 @@ final class ClusterBootstrap {
               .formatted(settings.nodeId()));
     } else if (!inCluster.isEmpty()) {
       logOnce(
-          "Node %s does not bootstrap a cluster, because node %s already belongs to one. If this node has lost its disk, the leader must add it again. If its store is the right one, empty the data directories of the other nodes"
+          ("Node %s does not bootstrap a cluster, because node %s already belongs to one. If this"
+               + " node has lost its disk, the leader must add it again. If its store is the right"
+               + " one, empty the data directories of the other nodes")
               .formatted(settings.nodeId(), inCluster.getFirst()));
     } else {
       bootstrap();
@@ -170,7 +173,8 @@ final class ClusterBootstrap {
     } catch (IOException e) {
       log.debug("Cannot reach node {}", other.describe(), e);
       return isFirst
-          ? "Cannot reach node %s (%s), and bootstrapping needs all members. Start that node, or check its address; retrying"
+          ? ("Cannot reach node %s (%s), and bootstrapping needs all members. Start that node, or"
+                  + " check its address; retrying")
               .formatted(other.describe(), e.getMessage())
           : null;
     }

@@ -69,7 +69,8 @@ final class LeaderTransfer {
     MemberStatus next = status(id).orElseThrow(ClusterBootstrap::noSuchMember);
     if (isFarBehind(next)) {
       throw StoreErrors.unavailable(
-          "Node %s is %s Raft entries behind the leader; the limit for a transfer is %s. Try again when it has caught up."
+          ("Node %s is %s Raft entries behind the leader; the limit for a transfer is %s. Try again"
+                  + " when it has caught up.")
               .formatted(id, next.missingEntries(), MAX_MISSING_ENTRIES));
     }
     if (isOutOfService(next)) {

@@ -9,9 +9,9 @@ import java.time.Duration;
  */
 final class ReclaimBackoff {
   /*
-   * Deletes free space only once they are flushed and pruned, so the next attempt follows soon after
-   * a commit. Without commits, versions only become removable with time, and each pause is twice
-   * the previous one.
+   * Deletes free space only once they are flushed and pruned, so the next attempt follows soon
+   * after a commit. Without commits, versions only become removable with time, and each pause is
+   * twice the previous one.
    */
   private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();

@@ -37,8 +37,8 @@ public final class ScrubJob implements Job<Long> {
    * just written, and waits for the next pass. The position is saved after each run, so a service
    * that restarts often still gets through.
    *
-   * The store itself reacts to corruption of the engine's files, see MvccStore.stopIfDamaged, and the
-   * checkpoint service to that of a checkpoint. This job only reports.
+   * The store itself reacts to corruption of the engine's files, see MvccStore.stopIfDamaged, and
+   * the checkpoint service to that of a checkpoint. This job only reports.
    */
 
   /** The time between two runs. */

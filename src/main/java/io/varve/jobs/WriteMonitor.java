@@ -164,7 +164,8 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
           "The store has %s bytes. Delete keys, or raise varve.disk.max-store-bytes."
               .formatted(reading.storeBytes());
       case STALL ->
-          "Compaction is behind, with %s files in level 0 and %s bytes pending. Writes are delayed or refused until it catches up."
+          ("Compaction is behind, with %s files in level 0 and %s bytes pending. Writes are delayed"
+                  + " or refused until it catches up.")
               .formatted(reading.level0Files(), reading.compactionBytes());
       case NONE -> "";
     };

@@ -61,7 +61,8 @@ final class RepairTransfer {
       long index = store.copyTo(database).entry().getIndex();
       if (index < lowestIndex) {
         throw new IOException(
-            "The source node is behind: it has applied Raft entry %s, but the copy must include entry %s."
+            ("The source node is behind: it has applied Raft entry %s, but the copy must include"
+                    + " entry %s.")
                 .formatted(index, lowestIndex));
       }
       long highestIndex = store.position().applied().entry().getIndex();

@@ -41,9 +41,9 @@ final class StoreComparer {
    *   Verdict    | revision (8) | name of the verdict |
    *
    * The agreed revision is the leader's newest. Only committed entries are visible, so every node
-   * reaches that revision with the same state. Each opens a snapshot as soon as it has the revision,
-   * and the snapshot keeps it from prune. A node that has pruned it by then has no digest, and
-   * never a wrong one.
+   * reaches that revision with the same state. Each opens a snapshot as soon as it has the
+   * revision, and the snapshot keeps it from prune. A node that has pruned it by then has no
+   * digest, and never a wrong one.
    */
   private static final Logger log = LoggerFactory.getLogger(StoreComparer.class);
 

@@ -176,19 +176,23 @@ public record Handshake(
   public @Nullable String incompatibility(Member asked, Handshake here) {
     String who = "Node " + asked.describe();
     if (!nodeId.equals(asked.id())) {
-      return "Node %s responds in place of node %s. Make varve.cluster.members and varve.cluster.node-id agree on all nodes"
+      return ("Node %s responds in place of node %s. Make varve.cluster.members and"
+              + " varve.cluster.node-id agree on all nodes")
           .formatted(nodeId, asked.describe());
     }
     if (!clusterName.equals(here.clusterName)) {
-      return "%s belongs to the cluster \"%s\", not \"%s\". Set varve.cluster.name to the same value on all nodes"
+      return ("%s belongs to the cluster \"%s\", not \"%s\". Set varve.cluster.name to the same"
+              + " value on all nodes")
           .formatted(who, clusterName, here.clusterName);
     }
     if (format != here.format) {
-      return "%s writes Raft entries in format %s, and this node in format %s. Install the same version of Varve on both"
+      return ("%s writes Raft entries in format %s, and this node in format %s. Install the same"
+              + " version of Varve on both")
           .formatted(who, format, here.format);
     }
     if (isClockSkewed()) {
-      return "%s has a clock that is %s s %s the clock of this node; the limit is %s s. Synchronize the system clocks with NTP"
+      return ("%s has a clock that is %s s %s the clock of this node; the limit is %s s."
+              + " Synchronize the system clocks with NTP")
           .formatted(
               who,
               Math.abs(aheadMs) / 1000,
@@ -202,7 +206,8 @@ public record Handshake(
       return who + " has the data of another cluster. Start it with an empty data directory";
     }
     if (!isInCluster && !here.isInCluster && !members.equals(here.members)) {
-      return "%s lists the members %s, and this node lists %s. Set varve.cluster.members to the same value on all nodes"
+      return ("%s lists the members %s, and this node lists %s. Set varve.cluster.members to the"
+              + " same value on all nodes")
           .formatted(who, members, here.members);
     }
     return null;

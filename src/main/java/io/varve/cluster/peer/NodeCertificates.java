@@ -47,7 +47,8 @@ public final class NodeCertificates {
       context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(
-          "Cannot set up %s between the nodes. Check the SSL bundle that varve.cluster.ssl-bundle names."
+          ("Cannot set up %s between the nodes. Check the SSL bundle that varve.cluster.ssl-bundle"
+                  + " names.")
               .formatted(protocol),
           e);
     }

@@ -196,14 +196,16 @@ public final class PeerClient {
   private static String reason(StatusRuntimeException failure, Duration timeout) {
     Status status = failure.getStatus();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof UnknownHostException) {
-        return "unknown host";
-      } else if (cause instanceof NoRouteToHostException) {
-        return "no route to host";
-      } else if (cause instanceof ConnectException) {
-        return "connection refused";
-      } else if (cause instanceof SSLException) {
-        return "TLS handshake failed: " + cause.getMessage();
+      String known =
+          switch (cause) {
+            case UnknownHostException _ -> "unknown host";
+            case NoRouteToHostException _ -> "no route to host";
+            case ConnectException _ -> "connection refused";
+            case SSLException tls -> "TLS handshake failed: " + tls.getMessage();
+            default -> "";
+          };
+      if (!known.isEmpty()) {
+        return known;
       }
     }
     return switch (status.getCode()) {

@@ -29,14 +29,15 @@ public final class Quarantine {
    *   REPAIR     exists during a quarantine; holds the reason, for operators
    *   POSITION   | term (8) | index (8) | revision (8) | CRC-32C of these (4) |
    *
-   * POSITION repeats the position that the store has persisted, and is written before the Raft log is
-   * trimmed up to it. So the Raft server can start without a store that opens, and goes on voting
-   * and acknowledging entries.
+   * POSITION repeats the position that the store has persisted, and is written before the Raft log
+   * is trimmed up to it. So the Raft server can start without a store that opens, and goes on
+   * voting and acknowledging entries.
    *
    * REPAIR is deleted only when the copy is open. A crash at any earlier point repeats the repair.
    *
-   * Corruption in an open store is only recorded, in memory. The store is served until a verified copy has
-   * arrived: all nodes may have the same corruption, since their files are copies of each other.
+   * Corruption in an open store is only recorded, in memory. The store is served until a verified
+   * copy has arrived: all nodes may have the same corruption, since their files are copies of each
+   * other.
    */
   private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
 

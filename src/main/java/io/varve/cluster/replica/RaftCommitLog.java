@@ -31,10 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftCommitLog implements CommitLog {
   /*
-   * Records queue up while a batch of them is in flight, and are proposed together once that is committed. Several batches at a time would be smaller, each with a sync on every member: with 32
-   * writers, two at a time made a fifth fewer commits, and four a third fewer. Any failure ends the
-   * log, since it is unknown which records the others have. The store is then opened again, as a
-   * follower.
+   * Records queue up while a batch of them is in flight, and are proposed together once that is
+   * committed. Several batches at a time would be smaller, each with a sync on every member: with
+   * 32 writers, two at a time made a fifth fewer commits, and four a third fewer. Any failure ends
+   * the log, since it is unknown which records the others have. The store is then opened again, as
+   * a follower.
    */
 
   /** The most bytes of a batch, unless it is a single append that is larger. */

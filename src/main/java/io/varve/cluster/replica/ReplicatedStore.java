@@ -41,8 +41,8 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    * proposal of its own log, which notifies the waiting callers. While it follows, each is appended
    * to its log and applied.
    *
-   * Commits that a leader has ordered, but the cluster has not committed, are in its memtable and may
-   * never take effect. So when it stops leading, the store is opened again from its own log.
+   * Commits that a leader has ordered, but the cluster has not committed, are in its memtable and
+   * may never take effect. So when it stops leading, the store is opened again from its own log.
    * Entries wait meanwhile.
    */
   private static final Logger log = LoggerFactory.getLogger(ReplicatedStore.class);

@@ -27,15 +27,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotTransfer implements StateMachineStorage {
   /*
-   * Ratis sends the files of a snapshot. At the other end it puts them in the same place, all at once
-   * when they have arrived and their checksums match. They must be on the disk of the store, where
-   * hard links and a rename do the rest:
+   * Ratis sends the files of a snapshot. At the other end it puts them in the same place, all at
+   * once when they have arrived and their checksums match. They must be on the disk of the store,
+   * where hard links and a rename do the rest:
    *
    *   group-copy/sent/db    a snapshot that is sent
    *   group-copy.tmp/       a snapshot that is arriving
    *   group-copy/sent/db    a snapshot that has arrived; it has no file "own" beside it
    *
-   * A process that is killed in between leaves a snapshot that has arrived: the next start installs it.
+   * A process that is killed in between leaves a snapshot that has arrived: the next start installs
+   * it.
    */
   static final String DIRECTORY = "group-copy";
   private static final String ARRIVING = "group-copy.tmp";
