@@ -187,7 +187,7 @@ final class ClientExamplesIT {
         Files.readString(Path.of("src/test/java/io/varve/client/ClientExamplesIT.java"))
             + Files.readString(tests.resolve("TokenTest.java"))
             + Files.readString(tests.resolve("TlsTest.java"))
-            + Files.readString(tests.resolve("NodesTest.java"))
+            + Files.readString(tests.resolve("NodeSelectorTest.java"))
             + Files.readString(containerTests.resolve("TestClientIT.java"));
     List<String> shown = new ArrayList<>();
     Matcher blocks = JAVA.matcher(Files.readString(document));
