@@ -11,6 +11,7 @@ import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.NoLeaks;
@@ -266,7 +267,7 @@ final class CheckpointServiceTest {
     CheckpointManifest readable = create(CheckpointOrigin.SCHEDULED);
     fixture.put("k", "more");
     CheckpointManifest newer = create(CheckpointOrigin.SCHEDULED);
-    ForeignCheckpoints.convert(pathOf(newer), 5);
+    ForeignCheckpoints.convert(pathOf(newer), StoreFormat.NEWEST + 1);
 
     assertThat(service.retain(1)).isZero();
 
