@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.check.CheckCommand;
 import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.model.StoreException;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +15,22 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +157,78 @@ final class ClusterRefusalsTest {
       await().atMost(TestCluster.TIMEOUT).until(() -> !leader.member().isLeader());
       assertThat(cluster.leader()).isNotSameAs(leader);
       assertThat(log.count("The clock of this node is more than 10 s away")).isEqualTo(1);
+    }
+  }
+
+  /** The leader of a cluster that this node has left still sends to its address. */
+  @Test
+  void requestForAnEarlierDiskOfThisNode_isRefused() {
+    try (TestCluster cluster = TestCluster.start(temp, 1)) {
+      Node node = cluster.leader();
+      long term = node.member().status().term();
+      UUID raftGroup = UUID.nameUUIDFromBytes("test".getBytes(StandardCharsets.UTF_8));
+      RaftRpcRequestProto header =
+          RaftRpcRequestProto.newBuilder()
+              .setRequestorId(Member.peerId("n2", "other").toByteString())
+              .setReplyId(Member.peerId("n1", "earlier").toByteString())
+              .setRaftGroupId(
+                  RaftGroupIdProto.newBuilder()
+                      .setId(RaftGroupId.valueOf(raftGroup).toByteString()))
+              .build();
+      ManagedChannel channel =
+          NettyChannelBuilder.forAddress("localhost", node.settings().port())
+              .usePlaintext()
+              .build();
+      try {
+        var raft = RaftServerProtocolServiceGrpc.newStub(channel);
+        var entries = new FirstResponse<AppendEntriesReplyProto>();
+        raft.appendEntries(entries)
+            .onNext(
+                AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(header)
+                    .setLeaderTerm(term + 100)
+                    .build());
+        var snapshot = new FirstResponse<InstallSnapshotReplyProto>();
+        raft.installSnapshot(snapshot)
+            .onNext(
+                InstallSnapshotRequestProto.newBuilder()
+                    .setServerRequest(header)
+                    .setLeaderTerm(term + 100)
+                    .build());
+        var vote = new FirstResponse<RequestVoteReplyProto>();
+        raft.requestVote(
+            RequestVoteRequestProto.newBuilder()
+                .setServerRequest(header)
+                .setCandidateTerm(term + 100)
+                .build(),
+            vote);
+
+        assertThat(List.of(entries.text.join(), snapshot.text.join(), vote.text.join()))
+            .allMatch(text -> text.contains("The request is for node n1~earlier, but node n1~"));
+      } finally {
+        channel.shutdownNow();
+      }
+      assertThat(node.member().status().term()).isEqualTo(term);
+      node.put("key", "still served");
+    }
+  }
+
+  private static final class FirstResponse<T> implements StreamObserver<T> {
+    final CompletableFuture<String> text = new CompletableFuture<>();
+
+    @Override
+    public void onNext(T response) {
+      text.complete(String.valueOf(response));
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      text.complete(failure.toString());
+    }
+
+    @Override
+    public void onCompleted() {
+      text.complete("no response");
     }
   }
 
