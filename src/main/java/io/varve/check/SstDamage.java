@@ -1,7 +1,7 @@
 package io.varve.check;
 
 import io.varve.model.Key;
-import io.varve.mvcc.schema.VersionRowDecoder;
+import io.varve.mvcc.schema.VersionRowKeys;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -29,13 +29,13 @@ final class SstDamage {
     LongSummaryStatistics revisions = new LongSummaryStatistics();
     Consumer<byte[]> note =
         row -> {
-          if (VersionRowDecoder.key(row) != null) {
-            revisions.accept(VersionRowDecoder.revision(row));
+          if (VersionRowKeys.key(row) != null) {
+            revisions.accept(VersionRowKeys.revision(row));
           }
         };
     StorageFile.Rows lost = storage.locateDamage(file.name(), all, note);
-    Key last = VersionRowDecoder.key(lost.last());
-    Key first = VersionRowDecoder.key(lost.first());
+    Key last = VersionRowKeys.key(lost.last());
+    Key first = VersionRowKeys.key(lost.first());
     String keys =
         last == null
             ? "No key, but the flushed and the pruned revision."

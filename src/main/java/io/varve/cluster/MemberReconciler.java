@@ -1,10 +1,10 @@
 package io.varve.cluster;
 
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberLifecycle;
 import io.varve.cluster.model.MemberState;
-import io.varve.cluster.model.MembersFile;
 import io.varve.cluster.model.ShutdownPhase;
 import io.varve.cluster.model.ThrottledWarning;
 import io.varve.cluster.peer.Handshake;
@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the members of the cluster to those of the {@link MembersFile}, one at a time, while this
- * node leads.
+ * Changes the members of the cluster to those of the {@link DesiredMembersFile}, one at a time,
+ * while this node leads.
  *
  * <p>The nodes see a new list at different times, and a list may be a mistake. So the list alone
  * changes nothing: a node is added only if it responds, and removed only if it stops or is gone.
@@ -68,13 +68,13 @@ final class MemberReconciler implements AutoCloseable {
 
   /** Does nothing if the settings name no file. */
   void start() {
-    MembersFile file = settings.membersFile();
+    DesiredMembersFile file = settings.membersFile();
     if (file != null) {
       var _ = executor.scheduleWithFixedDelay(() -> run(file), 0, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
   }
 
-  private void run(MembersFile file) {
+  private void run(DesiredMembersFile file) {
     file.reload();
     List<String> failures = new ArrayList<>();
     List<Member> listed = file.members();

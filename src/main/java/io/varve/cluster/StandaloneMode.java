@@ -1,7 +1,7 @@
 package io.varve.cluster;
 
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.cluster.model.MembersFile;
+import io.varve.cluster.model.DesiredMembersFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how long a store with a {@link MembersFile} runs standalone. A store that has run
+ * Decides how long a store with a {@link DesiredMembersFile} runs standalone. A store that has run
  * standalone goes on so, also across restarts, until the file lists more nodes and these are
  * waiting for it. Loads no class of Ratis while there is no Raft log and only one node is listed.
  */
@@ -26,7 +26,7 @@ public final class StandaloneMode {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final Path marker;
-  private final MembersFile file;
+  private final DesiredMembersFile file;
   private final Supplier<ClusterSettings> settings;
   private final InstantSource clock;
 
@@ -38,7 +38,7 @@ public final class StandaloneMode {
    */
   public StandaloneMode(
       Path dataDirectory,
-      MembersFile file,
+      DesiredMembersFile file,
       Supplier<ClusterSettings> settings,
       InstantSource clock) {
     this.marker = dataDirectory.resolve(MARKER);

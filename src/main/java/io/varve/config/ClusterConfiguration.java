@@ -10,7 +10,7 @@ import io.varve.config.properties.StoreProperties;
 import io.varve.metrics.ClusterMeters;
 import io.varve.session.StoreManager;
 import io.varve.session.checkpoint.CheckpointEngine;
-import io.varve.web.forward.ClusterHttpSettings;
+import io.varve.web.forward.ForwardingTlsSettings;
 import io.varve.web.watch.ReadinessMonitor;
 import java.time.Duration;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -69,10 +69,10 @@ final class ClusterConfiguration {
    * cluster.
    */
   @Bean
-  ClusterHttpSettings clusterHttpSettings(
+  ForwardingTlsSettings clusterHttpSettings(
       ClusterProperties cluster, ServerProperties server, SslBundles bundles) {
     if (server.getSsl() == null || !server.getSsl().isEnabled()) {
-      return new ClusterHttpSettings(null);
+      return new ForwardingTlsSettings(null);
     }
     if (cluster.sslBundle() == null) {
       throw new InvalidConfigurationPropertyValueException(
@@ -81,7 +81,7 @@ final class ClusterConfiguration {
           "The HTTP API is encrypted, so the nodes need an SSL bundle to forward requests to the"
               + " leader. Set it to the name of a bundle below spring.ssl.bundle.");
     }
-    return new ClusterHttpSettings(
+    return new ForwardingTlsSettings(
         ClusterProperties.certificates(bundles, cluster.sslBundle()).forHttp());
   }
 

@@ -3,7 +3,7 @@ package io.varve.config;
 import io.varve.clock.StoreClock;
 import io.varve.cluster.StandaloneMode;
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.cluster.model.MembersFile;
+import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.peer.NodeCertificates;
 import io.varve.config.properties.ClusterProperties;
 import io.varve.config.properties.StoreProperties;
@@ -41,7 +41,7 @@ final class RestartAsCluster
   private final SslBundles bundles;
 
   private final ConfigurableApplicationContext context;
-  private final MembersFile file;
+  private final DesiredMembersFile file;
   private final StandaloneMode standalone;
   private final Thread thread = Thread.ofVirtual().name("varve-members-file").unstarted(this::run);
   private volatile boolean isRequested;

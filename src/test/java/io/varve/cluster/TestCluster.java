@@ -7,8 +7,8 @@ import ch.qos.logback.classic.Logger;
 import io.varve.FreePorts;
 import io.varve.clock.StoreClock;
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
-import io.varve.cluster.model.MembersFile;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Key;
@@ -452,13 +452,13 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  private @Nullable MembersFile membersFile(Path home, List<Member> members) {
+  private @Nullable DesiredMembersFile membersFile(Path home, List<Member> members) {
     if (listable.isEmpty()) {
       return null;
     }
     write(fileOf(home), members);
     try {
-      return new MembersFile(
+      return new DesiredMembersFile(
           fileOf(home),
           text -> text.lines().map(id -> Objects.requireNonNull(listable.get(id))).toList());
     } catch (IOException e) {

@@ -3,6 +3,8 @@ package io.varve;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Disabled;
@@ -32,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.platform.commons.annotation.Testable;
 
-/** The rules for the tests of all modules. This module is built last, so it sees them all. */
+/**
+ * The rules for the tests and packages of all modules. This module is built last, so it sees them
+ * all.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TestRulesTest {
   private static final Set<String> TAGS = Set.of("system", "lab", "seeded");
@@ -54,6 +60,23 @@ final class TestRulesTest {
   @Test
   void randomness_hasASeed() {
     checkTests(ArchitectureTest.RANDOMNESS_HAS_A_SEED);
+  }
+
+  @Test
+  void packages_haveAtMost30Files() throws IOException {
+    // The client is flat on purpose: one package hides all that is not its API.
+    Path client = Path.of("modules/client/src/main/java/io/varve/client");
+    try (Stream<Path> files =
+        Stream.concat(Files.walk(Path.of("src")), Files.walk(Path.of("modules")))) {
+      Map<Path, Long> counts =
+          files
+              .filter(file -> file.toString().matches("(modules/[^/]+/)?src/\\w+/java/.*\\.java"))
+              .collect(groupingBy(file -> file.resolveSibling(""), counting()));
+      assertThat(counts.keySet())
+          .as("split a larger package by subject")
+          .filteredOn(directory -> counts.getOrDefault(directory, 0L) > 30)
+          .containsExactly(client);
+    }
   }
 
   @Test

@@ -34,7 +34,7 @@ public record ClusterSettings(
     String clusterName,
     String nodeId,
     List<Member> members,
-    @Nullable MembersFile membersFile,
+    @Nullable DesiredMembersFile membersFile,
     int port,
     Path directory,
     Duration electionTimeout,

@@ -1,8 +1,8 @@
 package io.varve.config.properties;
 
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
-import io.varve.cluster.model.MembersFile;
 import io.varve.cluster.peer.NodeCertificates;
 import io.varve.model.Durability;
 import jakarta.validation.constraints.NotNull;
@@ -76,14 +76,14 @@ public record ClusterProperties(
 
   /** Returns the settings of this node, with the members of {@code file}. */
   public ClusterSettings toSettings(
-      StoreProperties store, MembersFile file, @Nullable NodeCertificates certificates) {
+      StoreProperties store, DesiredMembersFile file, @Nullable NodeCertificates certificates) {
     return toSettings(store, file.members(), file, certificates);
   }
 
   private ClusterSettings toSettings(
       StoreProperties store,
       List<Member> all,
-      @Nullable MembersFile file,
+      @Nullable DesiredMembersFile file,
       @Nullable NodeCertificates certificates) {
     if (store.wal().toDurability() != Durability.SYNC_ON_COMMIT) {
       throw new InvalidConfigurationPropertyValueException(
@@ -132,9 +132,9 @@ public record ClusterProperties(
   }
 
   /** Commas or line breaks separate the members in the file. */
-  public MembersFile readMembersFile(int httpPort) {
+  public DesiredMembersFile readMembersFile(int httpPort) {
     try {
-      return new MembersFile(
+      return new DesiredMembersFile(
           Objects.requireNonNull(membersFile),
           text -> parse(List.of(text.strip().split("\\s*[,\\n][,\\s]*", -1)), httpPort));
     } catch (IOException e) {

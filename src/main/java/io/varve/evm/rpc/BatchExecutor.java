@@ -32,7 +32,7 @@ final class BatchExecutor {
   private static final int MAX_LOOKUPS = 16;
 
   private final List<RpcCall> calls;
-  private final RpcHost host;
+  private final RpcRequestContext host;
   private final Semaphore devPermit;
   private final RpcListener listener;
   private final LongSupplier nanoTime;
@@ -55,7 +55,7 @@ final class BatchExecutor {
   record Shared(
       RpcLimits limits, Semaphore devPermit, LongSupplier nanoTime, RpcListener listener) {}
 
-  BatchExecutor(List<RpcCall> calls, RpcHost host, Shared shared) {
+  BatchExecutor(List<RpcCall> calls, RpcRequestContext host, Shared shared) {
     this.calls = calls;
     this.host = host;
     this.devPermit = shared.devPermit();

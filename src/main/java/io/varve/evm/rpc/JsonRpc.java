@@ -101,7 +101,7 @@ public final class JsonRpc {
    * @throws io.varve.model.StoreException if the host refuses the request; then none of its calls
    *     has run
    */
-  public List<byte[]> handle(byte[] body, RpcHost host) {
+  public List<byte[]> handle(byte[] body, RpcRequestContext host) {
     Request request =
         body.length > LARGE_BYTES
             ? host.run(MethodKind.SCAN, () -> read(body, host))
@@ -114,7 +114,7 @@ public final class JsonRpc {
     return request.isBatch() && !responses.isEmpty() ? asArray(responses) : responses;
   }
 
-  private Request read(byte[] body, RpcHost host) {
+  private Request read(byte[] body, RpcRequestContext host) {
     try (JsonParser parser = JSON.createParser(body)) {
       JsonNode json = JSON.readValue(parser, JsonNode.class);
       host.hold(body.length + parser.currentTokenCount() * TOKEN_BYTES);

@@ -33,11 +33,11 @@ final class RpcResponseWriter {
               StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
           .build();
 
-  private final RpcHost host;
+  private final RpcRequestContext host;
   private final long maxBytes;
   private long bytes;
 
-  RpcResponseWriter(RpcHost host, long maxBytes) {
+  RpcResponseWriter(RpcRequestContext host, long maxBytes) {
     this.host = host;
     this.maxBytes = maxBytes;
   }

@@ -5,7 +5,7 @@ import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.rpc.JsonRpc;
 import io.varve.evm.rpc.MethodKind;
-import io.varve.evm.rpc.RpcHost;
+import io.varve.evm.rpc.RpcRequestContext;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
@@ -104,7 +104,7 @@ final class EvmController {
     }
   }
 
-  private final class Host implements RpcHost {
+  private final class Host implements RpcRequestContext {
     private final Caller caller;
     private final ByteBudget.Share share;
 

@@ -14,7 +14,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnBooleanProperty("varve.cluster.enabled")
 final class LeaderRoutingConfiguration {
   @Bean
-  RequestForwarder forwarder(ClusterNode node, ClusterHttpSettings http) {
+  RequestForwarder forwarder(ClusterNode node, ForwardingTlsSettings http) {
     return new RequestForwarder(node.nodeId(), http, RequestForwarder.TIMEOUT);
   }
 

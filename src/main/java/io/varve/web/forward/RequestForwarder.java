@@ -90,7 +90,7 @@ final class RequestForwarder {
   private final Duration timeout;
   private final HttpClient client;
 
-  RequestForwarder(String nodeId, ClusterHttpSettings http, Duration timeout) {
+  RequestForwarder(String nodeId, ForwardingTlsSettings http, Duration timeout) {
     this.scheme = http.tls() == null ? "http" : "https";
     this.nodeId = nodeId;
     this.timeout = timeout;

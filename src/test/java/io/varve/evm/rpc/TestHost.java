@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Runs requests on the calling thread, and refuses them as a test chooses. */
-final class TestHost implements RpcHost {
+final class TestHost implements RpcRequestContext {
   /** The work of each step so far. */
   final List<MethodKind> steps = new ArrayList<>();
 

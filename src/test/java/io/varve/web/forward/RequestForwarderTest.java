@@ -39,7 +39,7 @@ import org.springframework.mock.web.MockHttpServletResponse;
 @Timeout(60)
 final class RequestForwarderTest {
   private final RequestForwarder forwarder =
-      new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofHours(1));
+      new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofHours(1));
   private final MockHttpServletResponse response = new MockHttpServletResponse();
 
   private static ServerSocket listen() throws IOException {
@@ -83,7 +83,7 @@ final class RequestForwarderTest {
   @ValueSource(strings = {"Idempotency-Key", "Content-Type", "If-Match"})
   void headerThatWouldArriveChanged_isRefused(String name) throws IOException {
     RequestForwarder hasty =
-        new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
+        new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofMillis(1));
     var request = new MockHttpServletRequest("DELETE", "/v1/kv/k");
     request.addHeader(name, "bestellung-ä");
     try (ServerSocket node = listen()) {
@@ -142,7 +142,7 @@ final class RequestForwarderTest {
   @Test
   void deadline_endsAWriteWithAnUnknownOutcome_andLetsAReadBeSentAgain() throws IOException {
     RequestForwarder hasty =
-        new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
+        new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofMillis(1));
     try (ServerSocket node = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       var write = hasty.accept(new MockHttpServletRequest("DELETE", "/v1/kv/k"), System.nanoTime());
       assertThatThrownBy(() -> write.sendTo(member(node), response, () -> true))
@@ -155,7 +155,7 @@ final class RequestForwarderTest {
   @Test
   void deadline_endsAResponseThatFallsSilent() throws IOException {
     RequestForwarder hasty =
-        new RequestForwarder("n1", new ClusterHttpSettings(null), Duration.ofMillis(1));
+        new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofMillis(1));
     try (ServerSocket node = listen()) {
       CompletableFuture<Socket> connection =
           CompletableFuture.supplyAsync(() -> respondInPart(node));

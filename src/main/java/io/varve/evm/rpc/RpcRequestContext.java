@@ -3,7 +3,7 @@ package io.varve.evm.rpc;
 import java.util.function.Supplier;
 
 /** Gives one request the caller, the threads and the memory that its transport has for it. */
-public interface RpcHost {
+public interface RpcRequestContext {
   /** Returns the id of the caller, who owns the filters that the request creates. */
   String caller();
 

@@ -8,4 +8,4 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tls the trust and identity of the nodes; null where the API is not encrypted
  */
-public record ClusterHttpSettings(@Nullable SSLContext tls) {}
+public record ForwardingTlsSettings(@Nullable SSLContext tls) {}

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A file that lists the nodes that should be members of the cluster. Thread-safe. */
-public final class MembersFile {
-  private static final Logger log = LoggerFactory.getLogger(MembersFile.class);
+public final class DesiredMembersFile {
+  private static final Logger log = LoggerFactory.getLogger(DesiredMembersFile.class);
 
   private final Path path;
   private final Function<String, List<Member>> parser;
@@ -23,7 +23,7 @@ public final class MembersFile {
    * @param parser returns the members in a text, or throws if it is no valid list
    * @throws IOException if the file cannot be read
    */
-  public MembersFile(Path path, Function<String, List<Member>> parser) throws IOException {
+  public DesiredMembersFile(Path path, Function<String, List<Member>> parser) throws IOException {
     this.path = path;
     this.parser = parser;
     this.members = read();

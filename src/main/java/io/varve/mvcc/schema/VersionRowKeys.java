@@ -6,9 +6,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Tells what the key of a raw row of {@link ColumnFamily#VERSIONS} stands for. */
-public final class VersionRowDecoder {
+public final class VersionRowKeys {
 
-  private VersionRowDecoder() {}
+  private VersionRowKeys() {}
 
   /** Returns the user key, or null for a reserved row. Those are below all versions. */
   public static @Nullable Key key(byte[] row) {
