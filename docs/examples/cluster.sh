@@ -29,7 +29,7 @@ for i in 1 2 3; do
   pids+=($!)
 done
 
-# ask NODE METHOD PATH [BODY]: waits until the node answers it.
+# ask NODE METHOD PATH [BODY]: waits until the node responds to it.
 ask() {
   until curl -sf -X "$2" "localhost:$((first - 1 + $1))$3" ${4:+-d "$4"}; do sleep 0.2; done
 }

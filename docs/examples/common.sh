@@ -6,13 +6,13 @@ say() {
   printf '\n== %s\n' "$*"
 }
 
-# call METHOD PATH [BODY]: sends JSON and prints the answer; an answer of 400 or more ends the example.
+# call METHOD PATH [BODY]: sends JSON and prints the response; a response of 400 or more ends the example.
 call() {
-  local answer status
-  answer="$(curl -sS -X "$1" "$VARVE_URL$2" -H 'Content-Type: application/json' ${3:+--data-binary "$3"} \
+  local response status
+  response="$(curl -sS -X "$1" "$VARVE_URL$2" -H 'Content-Type: application/json' ${3:+--data-binary "$3"} \
     -w '\n%{http_code}')"
-  status="${answer##*$'\n'}"
-  printf '%s\n' "${answer%$'\n'*}"
+  status="${response##*$'\n'}"
+  printf '%s\n' "${response%$'\n'*}"
   if ((status >= 400)); then
     echo "$1 $2 answered $status" >&2
     return 1

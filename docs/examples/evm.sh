@@ -26,12 +26,12 @@ start() {
   done
 }
 
-# rpc METHOD [PARAMETERS]: prints the answer of the chain; an error ends the example.
+# rpc METHOD [PARAMETERS]: prints the response of the chain; an error ends the example.
 rpc() {
-  local answer
-  answer="$(call POST /v1/evm/dev '{"jsonrpc":"2.0","id":1,"method":"'"$1"'","params":['"${2:-}"']}')"
-  [[ $answer == *'"result"'* ]] || { echo "$answer" >&2; return 1; }
-  echo "$answer"
+  local response
+  response="$(call POST /v1/evm/dev '{"jsonrpc":"2.0","id":1,"method":"'"$1"'","params":['"${2:-}"']}')"
+  [[ $response == *'"result"'* ]] || { echo "$response" >&2; return 1; }
+  echo "$response"
 }
 
 # word HEX: pads an address or a number to the 32 bytes of an argument.

@@ -5,11 +5,11 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 # lead NAME: takes the lease if it is free, and prints its term.
 lead() {
-  local answer
-  answer="$(call POST /v1/txn "{\"compare\":[{\"key\":\"leader-demo/leader\",\"exists\":false}],\"success\":[
+  local response
+  response="$(call POST /v1/txn "{\"compare\":[{\"key\":\"leader-demo/leader\",\"exists\":false}],\"success\":[
     {\"put\":{\"key\":\"leader-demo/leader\",\"value\":\"$1\",\"ttl\":\"PT2S\"}},
     {\"put\":{\"key\":\"leader-demo/term\",\"value\":\"$1\"}}]}")"
-  grep -q '"succeeded":true' <<<"$answer" && field durableRevision <<<"$answer"
+  grep -q '"succeeded":true' <<<"$response" && field durableRevision <<<"$response"
 }
 
 # write TERM VALUE: writes for the leader of this term, and renews its lease.

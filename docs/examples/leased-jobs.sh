@@ -4,12 +4,12 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 # take WORKER: takes the first job that no worker has, and prints its name and the revision of the lease.
 take() {
-  local job answer
+  local job response
   for job in $(call GET '/v1/entries?prefix=lease-demo/jobs/&keysOnly=true' | grep -o 'job-[0-9]*'); do
-    answer="$(call POST /v1/txn "{\"compare\":[{\"key\":\"lease-demo/jobs/$job\",\"exists\":true},
+    response="$(call POST /v1/txn "{\"compare\":[{\"key\":\"lease-demo/jobs/$job\",\"exists\":true},
       {\"key\":\"lease-demo/leases/$job\",\"exists\":false}],\"success\":[
       {\"put\":{\"key\":\"lease-demo/leases/$job\",\"value\":\"$1\",\"ttl\":\"PT2S\"}}]}")"
-    grep -q '"succeeded":true' <<<"$answer" && echo "$job $(field durableRevision <<<"$answer")" && return
+    grep -q '"succeeded":true' <<<"$response" && echo "$job $(field durableRevision <<<"$response")" && return
   done
   return 1
 }

@@ -6,7 +6,7 @@ meters() {
   curl -sSf "$VARVE_URL/actuator/prometheus" | grep -E "$1" | sort
 }
 
-say "Before: the state of the store, and the room on its disk"
+say "Before: the state of the store, and the free space on its disk"
 meters '^varve_(engine_state|alarm|disk_free_bytes|disk_reserve_bytes)'
 
 say "A hundred writes, and a hundred reads"

@@ -4,11 +4,11 @@ source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 # allowed CLIENT: counts a request; fails if there were too many since the first one of these two seconds.
 allowed() {
-  local answer
-  answer="$(call POST /v1/txn "{\"compare\":[{\"key\":\"rate-demo/$1\",\"exists\":true}],
+  local response
+  response="$(call POST /v1/txn "{\"compare\":[{\"key\":\"rate-demo/$1\",\"exists\":true}],
     \"success\":[{\"add\":{\"key\":\"rate-demo/$1\",\"delta\":1}}],
     \"failure\":[{\"put\":{\"key\":\"rate-demo/$1\",\"value\":\"1\",\"ttl\":\"PT2S\"}}]}")"
-  [[ "$answer" != *'"add"'* ]] || (("$(field value <<<"$answer")" <= 3))
+  [[ "$response" != *'"add"'* ]] || (("$(field value <<<"$response")" <= 3))
 }
 
 for request in {1..5}; do

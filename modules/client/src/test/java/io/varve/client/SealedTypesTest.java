@@ -17,8 +17,8 @@ final class SealedTypesTest {
   @CsvSource({
     "io.varve.client.VarveOperation, RequestJson.java, ObjectNode operation(",
     "io.varve.client.VarveCondition, RequestJson.java, ObjectNode condition(",
-    "io.varve.client.WatchEvent, Mirror.java, void follow(",
-    "io.varve.client.CommitOutcome, Transactor.java, VarveException commit("
+    "io.varve.client.WatchEvent, RangeCache.java, void follow(",
+    "io.varve.client.CommitOutcome, TransactionRunner.java, VarveException commit("
   })
   void instanceofChain_hasEveryCase(Class<?> sealed, String file, String method)
       throws IOException {
