@@ -402,7 +402,7 @@ final class CommandsIT {
           ndjson | {'key':'no/1','revision':4}                            | value is missing
           ndjson | {'key':'no/1','value':'','expiresAt':5}                | must be a string
           ndjson | {'key':'no/1','value':'','expiresAt':''}               | cannot be read
-          ndjson | {'key':'no/1','value':{'base64':'','hex':'00'}}        | strings or
+          ndjson | {'key':'no/1','value':{'base64':'','hex':'00'}}        | must be a string or
           ndjson | [{'key':'no/1','value':''}                             | end-of-input
           csv    | key,value;no/1,x;                                      | no end mark after 1
           csv    | key,value;no/1,x;,done: 2 entries;                     | counts 2 entries

@@ -66,10 +66,10 @@ final class TestRulesTest {
   void packages_haveAtMost30Files() throws IOException {
     // The client is flat on purpose: one package hides all that is not its API.
     Path client = Path.of("modules/client/src/main/java/io/varve/client");
-    try (Stream<Path> files =
-        Stream.concat(Files.walk(Path.of("src")), Files.walk(Path.of("modules")))) {
+    try (Stream<Path> service = Files.walk(Path.of("src"));
+        Stream<Path> modules = Files.walk(Path.of("modules"))) {
       Map<Path, Long> counts =
-          files
+          Stream.concat(service, modules)
               .filter(file -> file.toString().matches("(modules/[^/]+/)?src/\\w+/java/.*\\.java"))
               .collect(groupingBy(file -> file.resolveSibling(""), counting()));
       assertThat(counts.keySet())

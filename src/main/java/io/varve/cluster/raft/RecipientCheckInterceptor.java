@@ -27,7 +27,7 @@ record RecipientCheckInterceptor(RaftPeerId self) implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-      /** gRPC calls a listener from one thread at a time. */
+      // gRPC calls a listener from one thread at a time.
       private boolean isRefused;
 
       @Override

@@ -132,7 +132,7 @@ final class RequestForwarderTest {
       assertThatThrownBy(
               () -> forwarded.sendTo(member(node), response, () -> !response.isCommitted()))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("silent");
+          .hasMessageContaining("the leader timed out or changed");
       assertThat(response.getContentAsString()).isEqualTo("half");
       connection.join().close();
     }
@@ -162,7 +162,7 @@ final class RequestForwarderTest {
       long arrivesLater = System.nanoTime() + Duration.ofHours(1).toNanos(); // the head is in time
       var read = hasty.accept(new MockHttpServletRequest("GET", "/v1/entries"), arrivesLater);
       assertThatThrownBy(() -> read.sendTo(member(node), response, () -> true))
-          .hasMessageContaining("silent");
+          .hasMessageContaining("the leader timed out or changed");
       connection.join().close();
     }
   }

@@ -72,7 +72,7 @@ public final class VarveClientAutoConfiguration {
 
     private static String call(HttpRequest request) {
       Matcher call = CALL.matcher(request.uri().getRawPath());
-      return call.find() ? call.cluster() : "";
+      return call.find() ? call.group() : "";
     }
   }
 
