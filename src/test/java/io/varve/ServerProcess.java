@@ -129,7 +129,9 @@ public final class ServerProcess implements AutoCloseable {
   public void awaitLeader() {
     await()
         .atMost(PATIENCE)
-        .until(() -> api().get("/actuator/prometheus").body().contains("varve_cluster_leading 1"));
+        // The line end excludes the HELP line, which starts with the same text.
+        .until(
+            () -> api().get("/actuator/prometheus").body().contains("\nvarve_cluster_leading 1"));
   }
 
   static String javaTool(String name) {
