@@ -8,6 +8,7 @@ import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -17,7 +18,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * export of logs is always off.
  */
 final class OnTracingEndpoint
-    implements Condition, AutoConfigurationImportFilter, EnvironmentAware {
+    implements Condition, AutoConfigurationImportFilter, EnvironmentAware, PriorityOrdered {
   static final String ENDPOINT = "management.opentelemetry.tracing.export.otlp.endpoint";
 
   /** Has no credentials and no query, since the exporter logs the URL. */
@@ -48,6 +49,12 @@ final class OnTracingEndpoint
       matches[i] = !isTracing || (hasEndpoint && !name.startsWith(LOG_EXPORT));
     }
     return matches;
+  }
+
+  /** Comes before Spring Boot's filter by class, which would load classes of the SDK. */
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
   }
 
   private static boolean hasEndpoint(Environment environment) {

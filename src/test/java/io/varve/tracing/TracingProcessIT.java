@@ -89,9 +89,9 @@ final class TracingProcessIT {
     try (TestCollector collector = TestCollector.silent();
         ServerProcess server = start(ENDPOINT + collector.endpoint(), EVERY)) {
       writeMany(server.api());
+      await().atMost(ServerProcess.PATIENCE).until(() -> server.log().contains(FAILED));
       writeMany(server.api());
       assertStopsInTime(server);
-      assertThat(server.log()).contains(FAILED);
     }
   }
 
