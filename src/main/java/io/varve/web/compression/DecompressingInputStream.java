@@ -15,8 +15,8 @@ import org.springframework.http.HttpHeaders;
 
 /**
  * Decompresses a gzip or deflate body while it is read, so what the client has flushed is available
- * at once. Throws MALFORMED_REQUEST for a body that is truncated or corrupt. Bytes after the end of
- * the compressed data are ignored. Used by one thread.
+ * at once. Throws MALFORMED_REQUEST for a body that is truncated or corrupt, or goes on after the
+ * end of the compressed data. Used by one thread.
  */
 public final class DecompressingInputStream extends InputStream {
   /*
@@ -66,18 +66,27 @@ public final class DecompressingInputStream extends InputStream {
     }
     // GZIPInputStream takes a failure between two members for the end of the body.
     source.rethrowFailure();
-    if (inflater != null && inflater.needsDictionary()) {
+    if ((inflater != null && inflater.needsDictionary()) || (count < 0 && hasInputLeft())) {
       throw corrupt();
     }
     outputBytes += Math.max(0, count);
     return count;
   }
 
+  /** Whether the body goes on after the point at which the decoder has ended. */
+  private boolean hasInputLeft() throws IOException {
+    boolean hasReadAhead =
+        decoder instanceof GzipDecoder gzip
+            ? source.bytes > gzip.endOfMember()
+            : inflater != null && inflater.getRemaining() > 0;
+    return hasReadAhead || source.read() >= 0;
+  }
+
   private InflaterInputStream decoder() throws IOException {
     if (decoder == null) {
       decoder =
           switch (coding) {
-            case GZIP -> new GZIPInputStream(source, BUFFER_BYTES);
+            case GZIP -> new GzipDecoder();
             case DEFLATE -> openDeflate();
           };
     }
@@ -118,6 +127,32 @@ public final class DecompressingInputStream extends InputStream {
     }
     if (decoder != null) {
       decoder.close();
+    }
+  }
+
+  /**
+   * Knows where its last member ended. Its superclass ends without an error at a later member whose
+   * header is truncated or corrupt, so a part of a body would pass for the whole.
+   */
+  private final class GzipDecoder extends GZIPInputStream {
+    private static final int TRAILER_BYTES = 8;
+
+    /** The position in the source at which the input of the inflater ends. */
+    private long filledTo;
+
+    GzipDecoder() throws IOException {
+      super(source, BUFFER_BYTES);
+    }
+
+    @Override
+    protected void fill() throws IOException {
+      super.fill();
+      filledTo = source.bytes;
+    }
+
+    /** Returns the position in the source after the member that was decoded last. */
+    long endOfMember() {
+      return filledTo - inf.getRemaining() + TRAILER_BYTES;
     }
   }
 

@@ -43,7 +43,7 @@ public final class TomcatConfiguration
     server.addConnectorCustomizers(TomcatConfiguration::setUp);
     server.addContextCustomizers(
         context -> {
-          context.getPipeline().addValve(new UncompressedWatchValve());
+          context.getPipeline().addValve(new CompressionExemptionValve());
           context.getPipeline().addValve(new CompleteResponseValve());
           context.getPipeline().addValve(new ClientDisconnectValve());
           var host = context.getParent();

@@ -291,6 +291,16 @@ final class CompressionIT {
   }
 
   @Test
+  void transferCoding_isNeverGzip() throws IOException {
+    assertThat(api.put("/v1/kv/te", LONG_TEXT, TYPE, "text/plain").status()).isEqualTo(201);
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(60_000);
+      socket.getOutputStream().write(request("GET", "/v1/kv/te", "TE: gzip").getBytes(UTF_8));
+      assertThat(readHead(socket)).contains(" 200").doesNotContain("gzip");
+    }
+  }
+
+  @Test
   void consoleFiles_areCompressed() {
     assertThat(api.get("/console/console.js", GZIP).header(ENCODING)).isEqualTo("gzip");
   }

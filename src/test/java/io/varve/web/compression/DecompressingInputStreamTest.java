@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests for {@link DecompressingInputStream}. */
 final class DecompressingInputStreamTest {
   private static final byte[] TEXT = "The body, and once more: the body.".getBytes(UTF_8);
+  private static final String MISMATCH = "The body does not match its Content-Encoding";
 
   @Test
   void gzip_isDecoded() throws IOException {
@@ -86,9 +87,35 @@ final class DecompressingInputStreamTest {
   }
 
   @Test
-  void trailingBytes_areIgnored() throws IOException {
-    assertThat(decode(both(gzip(TEXT), TEXT), ContentCoding.GZIP)).isEqualTo(TEXT);
-    assertThat(decode(both(deflate(TEXT, false), TEXT), ContentCoding.DEFLATE)).isEqualTo(TEXT);
+  void trailingBytes_areRefused() throws IOException {
+    for (int length = 1; length <= TEXT.length; length++) {
+      byte[] trailing = Arrays.copyOf(TEXT, length);
+      assertMalformed(both(gzip(TEXT), trailing), ContentCoding.GZIP, MISMATCH);
+      assertMalformed(both(deflate(TEXT, false), trailing), ContentCoding.DEFLATE, MISMATCH);
+      assertMalformed(both(deflate(TEXT, true), trailing), ContentCoding.DEFLATE, MISMATCH);
+    }
+  }
+
+  @Test
+  void laterMember_truncatedOrCorrupt_isRefused() throws IOException {
+    byte[] member = gzip(TEXT);
+    for (int length = 1; length < member.length; length++) {
+      assertMalformed(both(member, Arrays.copyOf(member, length)), ContentCoding.GZIP, "The ");
+    }
+    byte[] corrupt = member.clone();
+    corrupt[2]++; // the method
+    assertMalformed(both(member, corrupt), ContentCoding.GZIP, MISMATCH);
+  }
+
+  @Test
+  void membersInOneRead_areToldFromTrailingBytes() throws IOException {
+    byte[] two = both(gzip(TEXT), gzip(TEXT));
+    var whole = new DecompressingInputStream(new ByteArrayInputStream(two), ContentCoding.GZIP, -1);
+    assertThat(whole.readAllBytes()).isEqualTo(both(TEXT, TEXT));
+
+    var longer = new ByteArrayInputStream(Arrays.copyOf(two, two.length + 1));
+    assertThatThrownBy(new DecompressingInputStream(longer, ContentCoding.GZIP, -1)::readAllBytes)
+        .hasMessageContaining(MISMATCH);
   }
 
   @Test

@@ -24,29 +24,31 @@ import java.nio.file.Path;
   @JsonSubTypes.Type(value = WorkerRequest.TimeOpening.class, name = "time-opening")
 })
 public sealed interface WorkerRequest {
-  /** Opens a store, which all that follows works on. Responded by {@link WorkerResponse.Opened}. */
+  /**
+   * Opens a store, which all that follows works on. The response is {@link WorkerResponse.Opened}.
+   */
   record Open(ContenderKind kind, Path directory, Durability durability) implements WorkerRequest {}
 
-  /** Writes keys {@code from} to {@code to - 1}. Responded by {@link WorkerResponse.Done}. */
+  /** Writes keys {@code from} to {@code to - 1}. The response is {@link WorkerResponse.Done}. */
   record Load(int from, int to) implements WorkerRequest {}
 
   /**
-   * Runs a round of increments and counts afterwards what the store holds. Responded by {@link
+   * Runs a round of increments and counts afterwards what the store holds. The response is {@link
    * RoundResult}.
    */
   record Increment(KeyDistribution keys, int threads, int seconds, long seed)
       implements WorkerRequest {}
 
   /**
-   * Begins to increment and never ends. Responded by {@link WorkerResponse.Done} as soon as it has
-   * begun.
+   * Begins to increment and never ends. The response is {@link WorkerResponse.Done} as soon as it
+   * has begun.
    */
   record IncrementUntilKilled(KeyDistribution keys, int threads, Path ledger)
       implements WorkerRequest {}
 
   /**
    * Writes entries into a new store, and again into the next one until so many seconds are over.
-   * The stores are closed and removed. Responded by {@link RoundResult}.
+   * The stores are closed and removed. The response is {@link RoundResult}.
    *
    * @param load whether the keys are in no order and compaction is waited for
    */
@@ -59,13 +61,13 @@ public sealed interface WorkerRequest {
       int seconds)
       implements WorkerRequest {}
 
-  /** Counts what the store holds. Responded by {@link WorkerResponse.Total}. */
+  /** Counts what the store holds. The response is {@link WorkerResponse.Total}. */
   record Sum(int keys) implements WorkerRequest {}
 
-  /** Responded by {@link WorkerResponse.Figures}. */
+  /** The response is {@link WorkerResponse.Figures}. */
   record Figures() implements WorkerRequest {}
 
-  /** Closes the store. Responded by {@link WorkerResponse.Done}. */
+  /** Closes the store. The response is {@link WorkerResponse.Done}. */
   record Close() implements WorkerRequest {}
 
   /**
@@ -75,6 +77,6 @@ public sealed interface WorkerRequest {
    */
   record FillLog(Path directory, int records, boolean flush) implements WorkerRequest {}
 
-  /** Opens a Varve store and leaves it open. Responded by {@link OpeningTime}. */
+  /** Opens a Varve store and leaves it open. The response is {@link OpeningTime}. */
   record TimeOpening(Path directory) implements WorkerRequest {}
 }

@@ -11,19 +11,22 @@ import org.springframework.http.HttpHeaders;
 /**
  * Exempts watches from response compression. There may be thousands of them, and a compressor takes
  * more memory than the rest of a watch. Tomcat chooses by media type alone, which watches share
- * with scans, so this valve removes the request headers that ask for compression.
+ * with scans, so this valve removes the request header that asks for compression.
+ *
+ * <p>It also removes {@code TE} from every request: Tomcat would obey it even for single entries,
+ * with a transfer coding that few clients decode.
  */
-final class UncompressedWatchValve extends ValveBase {
-  UncompressedWatchValve() {
+final class CompressionExemptionValve extends ValveBase {
+  CompressionExemptionValve() {
     super(true);
   }
 
   @Override
   public void invoke(Request request, Response response) throws IOException, ServletException {
+    MimeHeaders headers = request.getCoyoteRequest().getMimeHeaders();
+    headers.removeHeader(HttpHeaders.TE);
     if ("/v1/watch".equals(request.getServletPath())) {
-      MimeHeaders headers = request.getCoyoteRequest().getMimeHeaders();
       headers.removeHeader(HttpHeaders.ACCEPT_ENCODING);
-      headers.removeHeader(HttpHeaders.TE);
     }
     getNext().invoke(request, response);
   }
