@@ -71,7 +71,7 @@ config:
       concurrency:
         writes: 512
     batch:
-      target-rsd: 0.1
+      max-chunk: 10000
   varve.prune.budget: 10s
   logging:
     level:
