@@ -6,8 +6,6 @@ import io.varve.log.file.LogFile;
 import io.varve.log.file.LogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * writing records to it allocates no blocks. The file of a trimmed segment is used again: its old
  * batches have another nonce, so they are invalid in the new segment.
  *
- * <p>A segment file is renamed, and the directory synced, before it is written again.
+ * <p>A segment file is renamed, and the directory synced, before it is written again. The file
+ * system is used under the lock of this object, so that one file is made at a time.
  */
 final class SegmentPreallocator {
   private static final int CHUNK_BYTES = 1 << 18;
@@ -25,12 +24,6 @@ final class SegmentPreallocator {
 
   private final LogFiles files;
   private final LogSettings settings;
-
-  /**
-   * Names of files of trimmed segments to use again. Guarded by this; the file system is used under
-   * the same lock, so that one file is made at a time.
-   */
-  private final Deque<String> recyclable = new ArrayDeque<>();
 
   @GuardedBy("this")
   private long createdCount;
@@ -91,17 +84,9 @@ final class SegmentPreallocator {
 
   @GuardedBy("this")
   private Spare create(long least) throws IOException {
-    String old = least <= settings.segmentBytes() ? recyclable.poll() : null;
-    String name = "spare-" + createdCount++ + SegmentName.TEMPORARY;
-    if (old != null) {
-      files.rename(old, name);
-      files.syncDirectory();
-    }
+    String name = nextName();
     LogFile file = files.open(name);
     try {
-      if (old != null) {
-        return new Spare(file, name, settings.segmentBytes());
-      }
       long bytes = Math.max(nextBytes, least);
       fill(file, bytes);
       nextBytes = settings.segmentBytesAfter(nextBytes);
@@ -110,6 +95,11 @@ final class SegmentPreallocator {
       discard(files, file, name, e);
       throw e;
     }
+  }
+
+  @GuardedBy("this")
+  private String nextName() {
+    return "spare-" + createdCount++ + SegmentName.TEMPORARY;
   }
 
   /** Deletes a file that could not be written in full, to free its space. */
@@ -137,20 +127,39 @@ final class SegmentPreallocator {
     file.force();
   }
 
-  /** Takes the file of a segment that is no longer read. Keeps one such file and deletes others. */
-  synchronized void recycle(Segment segment) throws IOException {
-    String name = segment.name();
+  /**
+   * Takes the file of a segment that is no longer read. Keeps one such file and deletes others.
+   *
+   * @param isRetry whether an earlier call has failed, which may have left no file of this name
+   */
+  synchronized void recycle(Segment segment, boolean isRetry) throws IOException {
     if (segment.fileBytes() == settings.segmentBytes()
         && !segment.isDamaged()
         && ready == null
-        && recyclable.isEmpty()
+        && !isRetry
         && !isClosed) {
-      recyclable.add(name);
-      prepare(0);
+      ready = reuse(segment);
     } else {
-      files.delete(name);
+      files.delete(segment.name());
+      files.syncDirectory(); // before the next, so that segments disappear from the old end
     }
-    files.syncDirectory(); // before the next, so that segments disappear from the old end
+  }
+
+  @GuardedBy("this")
+  private Spare reuse(Segment segment) throws IOException {
+    String name = nextName();
+    files.rename(segment.name(), name);
+    try {
+      files.syncDirectory();
+      return new Spare(files.open(name), name, settings.segmentBytes());
+    } catch (IOException e) {
+      try {
+        files.delete(name);
+      } catch (IOException second) {
+        e.addSuppressed(second); // the next start deletes it
+      }
+      throw e;
+    }
   }
 
   /** Bytes of the file that is ready; 0 if there is none. */

@@ -66,7 +66,7 @@ final class SegmentRecycler {
       try {
         oldest.closeReading();
         if (preallocator != null) {
-          preallocator.recycle(oldest);
+          preallocator.recycle(oldest, /* isRetry= */ failure != null);
         }
       } catch (IOException e) {
         failure = e;

@@ -110,6 +110,24 @@ final class SegmentStepsTest {
     assertThat(segments(files)).hasSizeLessThan(3);
   }
 
+  /** The file is already renamed when the sync of the directory fails. */
+  @Test
+  void segmentWhoseReuseFails_isRemovedByTheNextTrim() throws IOException {
+    SegmentedCommitLog log = create(disk, true);
+    append(log, 1, 600);
+    disk.fill();
+    for (long revision = 601; log.hasCapacity(1_000); revision++) { // uses up the spare file
+      append(log, revision, revision);
+    }
+    disk.failForceAfter(0);
+
+    log.trimBelow(550, KEEP_LITTLE);
+    log.trimBelow(550, KEEP_LITTLE);
+
+    assertThat(segments(disk)).hasSizeLessThan(5);
+    assertThat(disk.list()).filteredOn(name -> name.startsWith("spare-")).hasSizeLessThan(2);
+  }
+
   @Test
   void cursorThatWaitedAtTheEndAndIsOvertakenByTrim_hearsThatItIsTooLate() {
     SegmentedCommitLog log = create(disk, true);
