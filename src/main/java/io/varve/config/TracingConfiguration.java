@@ -7,11 +7,11 @@ import io.micrometer.tracing.propagation.Propagator;
 import io.varve.tracing.RequestSpanHandler;
 import io.varve.tracing.TracingFilter;
 import io.varve.tracing.TransactionSpanHandler;
-import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.request.ApiFilter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.Ordered;
 
 /**
  * Creates the spans of requests and transactions. Spring Boot provides the tracer, the export, the
@@ -34,12 +34,16 @@ final class TracingConfiguration {
     return registry;
   }
 
-  /** Runs right after the security filters, so that requests are timed within their spans. */
+  /** Traces the API alone: probes and scrapes would be most of all traces. */
   @Bean
-  FilterRegistrationBean<TracingFilter> tracingFilter(ObservationRegistry observations) {
-    var registration = new FilterRegistrationBean<>(new TracingFilter(observations));
-    registration.addUrlPatterns("/v1/*"); // probes and scrapes would be most of all traces
-    registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
-    return registration;
+  ApiFilter tracingFilter(ObservationRegistry observations) {
+    var tracing = new TracingFilter(observations);
+    return (request, response, chain) -> {
+      if (request.area() == RawRequestPath.Area.API) {
+        tracing.doFilter(request, response, (_, _) -> chain.proceed(response));
+      } else {
+        chain.proceed(response);
+      }
+    };
   }
 }

@@ -13,12 +13,12 @@ import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
-import io.varve.web.auth.Caller;
+import io.varve.security.access.Action;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -75,11 +75,11 @@ final class MaintenanceController {
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
   JobJson.Prune prune(
-      HttpServletRequest request, @RequestBody(required = false) @Nullable PruneRequest body) {
+      ApiRequest request, @RequestBody(required = false) @Nullable PruneRequest body) {
     Retention rule = body == null ? null : body.rule(retention);
     boolean dryRun = body != null && Boolean.TRUE.equals(body.dryRun());
     if (rule != null && !dryRun) {
-      Caller.of(request).requireAdmin(); // it may remove history that the settings retain
+      request.caller().require(Action.ADMINISTER); // it may remove history that the settings retain
     }
     return JobJson.Prune.of(
         JobTotals.of(pools.job(() -> prune.runNow(() -> pruneJob.runOnce(rule, dryRun)))));

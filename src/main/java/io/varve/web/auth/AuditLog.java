@@ -6,13 +6,12 @@ import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
 import io.varve.tracing.RequestTraceId;
 import io.varve.web.http.HttpStatuses;
-import io.varve.web.http.RawRequestPath;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BoundsJson;
-import jakarta.servlet.FilterChain;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -37,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
  * token.
  */
 @Component
-public final class AuditLog {
+public final class AuditLog implements ApiFilter {
   /** The logger of the audit lines, which nothing else writes to. */
   static final String LOGGER = "varve.audit";
 
@@ -45,10 +44,6 @@ public final class AuditLog {
 
   /** Limit for a path or a method. The path of the longest key, all percent-encoded, is cut. */
   private static final int MAX_CHARACTERS = 1024;
-
-  private static final String CODE = AuditLog.class.getName() + ".code";
-  private static final String SEEN = AuditLog.class.getName() + ".seen";
-  private static final String WRITTEN = AuditLog.class.getName() + ".written";
 
   /** W3C Trace Context, section 3.2: version, trace id, parent id, flags. */
   private static final Pattern TRACE_PARENT =
@@ -65,48 +60,39 @@ public final class AuditLog {
     this.clock = clock.system();
   }
 
-  /** Records the code of an error that is reported within a response. */
-  public static void setErrorCode(ServletRequest request, ErrorCode code) {
-    request.setAttribute(CODE, code.name());
-  }
-
   /**
    * Logs a request that ends in an error, before its client gets the response. Requests that the
    * server could not parse have not passed this filter and are not logged.
    */
   public void logFailure(HttpServletRequest request, HttpServletResponse response, ErrorCode code) {
-    setErrorCode(request, code);
-    if (request.getAttribute(SEEN) != null) {
-      write(request, response, HttpStatuses.of(code).value());
+    ApiRequest filtered = ApiRequest.find(request);
+    if (filtered != null) {
+      filtered.setErrorCode(code);
+      write(filtered, response, HttpStatuses.of(code).value());
     }
   }
 
-  /**
-   * Logs the request after the rest of the chain. This class does not implement {@code Filter},
-   * since Spring Boot would register such a bean a second time.
-   */
-  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
-    request.setAttribute(SEEN, true);
-    boolean isDone = false;
+  /** Logs the request after the rest of the chain. */
+  @Override
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    int status = HttpStatus.INTERNAL_SERVER_ERROR.value();
     try {
-      chain.doFilter(request, response);
-      isDone = true;
+      chain.proceed(response);
+      status = response.getStatus();
     } finally {
-      var httpResponse = (HttpServletResponse) response;
-      int status = isDone ? httpResponse.getStatus() : HttpStatus.INTERNAL_SERVER_ERROR.value();
-      write((HttpServletRequest) request, httpResponse, status);
+      write(request, response, status);
     }
   }
 
-  private void write(HttpServletRequest request, HttpServletResponse response, int status) {
-    Caller caller = Caller.orNull(request);
+  private void write(ApiRequest request, HttpServletResponse response, int status) {
+    Caller caller = request.callerOrNull();
     boolean isRefused = isRefused(request, caller, status);
     boolean isAdminCall = caller != null && caller.adminAction() != null;
-    if ((!isRefused && !isAdminCall) || request.getAttribute(WRITTEN) != null) {
+    if ((!isRefused && !isAdminCall) || !request.markAudited()) {
       return;
     }
-    request.setAttribute(WRITTEN, true);
+    ErrorCode code = request.errorCode();
     Caller.Denial denial = caller == null ? null : caller.denial();
     AuditLine line =
         new AuditLine(
@@ -122,7 +108,7 @@ public final class AuditLog {
                 : BoundsJson.of(denial.range()),
             response.getHeader(RevisionHeaders.REVISION),
             status,
-            (String) request.getAttribute(CODE),
+            code == null ? null : code.name(),
             traceId(request));
     log.info(json.writeValueAsString(line));
     synchronized (recent) {
@@ -141,12 +127,11 @@ public final class AuditLog {
   }
 
   /** Whether the request, or a part of it, was refused. */
-  private static boolean isRefused(
-      HttpServletRequest request, @Nullable Caller caller, int status) {
+  private static boolean isRefused(ApiRequest request, @Nullable Caller caller, int status) {
     if (status == HttpStatus.UNAUTHORIZED.value() || status == HttpStatus.FORBIDDEN.value()) {
       return true;
     }
-    return caller == null ? !RawRequestPath.area(request).isPublic() : caller.denial() != null;
+    return caller == null ? !request.area().isPublic() : caller.denial() != null;
   }
 
   private static @Nullable String action(@Nullable Caller caller, Caller.@Nullable Denial refused) {

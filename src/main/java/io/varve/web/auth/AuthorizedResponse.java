@@ -1,5 +1,6 @@
 package io.varve.web.auth;
 
+import io.varve.web.request.Caller;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;

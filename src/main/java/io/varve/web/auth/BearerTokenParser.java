@@ -1,28 +1,24 @@
 package io.varve.web.auth;
 
-import io.varve.web.http.RawRequestPath;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Enumeration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
-import org.springframework.security.oauth2.server.resource.web.BearerTokenResolver;
 
 /** Reads the bearer token of a request, from the {@code Authorization} header only. */
-public final class BearerTokenParser implements BearerTokenResolver {
+final class BearerTokenParser {
   private static final String SCHEME = "Bearer ";
 
   /** Characters of a token besides letters and digits (RFC 6750, section 2.1). */
   private static final String PUNCTUATION = "._~+/-";
 
+  private BearerTokenParser() {}
+
   /**
    * Returns the token, or null where there is none or more than one header: it is ambiguous which
-   * one counts. Open paths ignore tokens, so an invalid one is not refused there.
+   * one counts.
    */
-  @Override
-  public @Nullable String resolve(HttpServletRequest request) {
-    if (RawRequestPath.area(request).isPublic()) {
-      return null;
-    }
+  static @Nullable String parse(HttpServletRequest request) {
     Enumeration<String> all = request.getHeaders(HttpHeaders.AUTHORIZATION);
     if (!all.hasMoreElements()) {
       return null;

@@ -8,7 +8,8 @@ import io.varve.model.KeyRanges;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.web.json.BoundsJson;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,8 @@ final class CallerController {
   @ApiResponse(responseCode = "200", description = "The name and the rights of the caller.")
   @Requires(Requires.Permission.AUTHENTICATED)
   @GetMapping(path = "/v1/caller", produces = MediaType.APPLICATION_JSON_VALUE)
-  CallerResponse getCaller(HttpServletRequest request) {
-    Caller caller = Caller.of(request);
+  CallerResponse getCaller(ApiRequest request) {
+    Caller caller = request.caller();
     return new CallerResponse(
         caller.principal().name(),
         Arrays.stream(Action.values())

@@ -4,7 +4,8 @@ import io.varve.security.AuthenticationMode;
 import io.varve.security.CallerAuthentication;
 import io.varve.security.ClientCertificate;
 import io.varve.security.access.Principal;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +36,9 @@ public final class StreamCredentials {
   }
 
   /** Returns the caller of {@code request}, which was admitted just now. */
-  public static StreamCredentials of(
-      HttpServletRequest request, AuthenticationMode authentication) {
+  public static StreamCredentials of(ApiRequest request, AuthenticationMode authentication) {
     return new StreamCredentials(
-        Caller.of(request), authentication, new BearerTokenParser().resolve(request));
+        request.caller(), authentication, BearerTokenParser.parse(request));
   }
 
   /** The caller, with the rights that {@link #isUnchanged} compares with. */

@@ -11,16 +11,15 @@ import io.varve.model.StoreErrors;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.http.FieldValidation;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.Idempotent;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -72,8 +71,8 @@ final class BatchController {
       path = "/v1/batch",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  void runBatch(
-      HttpServletRequest request, HttpServletResponse response, @RequestBody BatchRequest body)
+  @DataCall
+  void runBatch(ApiRequest request, HttpServletResponse response, @RequestBody BatchRequest body)
       throws IOException {
     List<Operation> operations = operations(request, body);
     writes.run(
@@ -88,17 +87,17 @@ final class BatchController {
                     durable,
                     operations.size(),
                     keys.isEmpty() ? null : GeneratedKeyJson.of(keys))),
-        WorkPools.isLarge(request, operations));
+        WorkPools.isLarge(request.budget(), operations));
   }
 
-  private List<Operation> operations(HttpServletRequest request, BatchRequest body) {
+  private List<Operation> operations(ApiRequest request, BatchRequest body) {
     return pools.workIf(
-        ByteBudget.of(request).bytes() > WorkPools.LARGE_BYTES,
+        request.budget().bytes() > WorkPools.LARGE_BYTES,
         () -> {
           List<Operation> operations =
               OperationJson.toOperations("operations", body.operations(), limits, clock);
           requireWrites(operations);
-          Caller.of(request).requireOperations(operations);
+          request.caller().requireOperations(operations);
           return operations;
         });
   }
@@ -112,13 +111,13 @@ final class BatchController {
         throw StoreErrors.malformed(
             "operations[" + i + "]",
             "A batch takes put, delete and deleteRange. Send other operations to "
-                + TxnFastPathHandler.PATH
+                + TxnController.PATH
                 + ".");
       }
       if (operations.get(i) instanceof Operation.DeleteRange delete && delete.countAll()) {
         throw StoreErrors.malformed(
             "operations[" + i + "].deleteRange.countAll",
-            "A batch does not count keys. Send the operation to " + TxnFastPathHandler.PATH + ".");
+            "A batch does not count keys. Send the operation to " + TxnController.PATH + ".");
       }
     }
   }

@@ -9,13 +9,12 @@ import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Idempotent;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
@@ -60,10 +59,10 @@ final class DeleteRangeController {
       description = "The range was deleted.",
       content = @Content(schema = @Schema(implementation = DeleteRangeResponse.class)))
   @DeleteMapping(path = "/v1/entries", produces = MediaType.APPLICATION_JSON_VALUE)
-  void deleteEntries(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    QueryParameters query = QueryParameters.of(request);
+  void deleteEntries(ApiRequest request, HttpServletResponse response) throws IOException {
+    QueryParameters query = request.query();
     List<Operation> delete = List.of(DeleteRangeJson.toOperation(query));
-    Caller.of(request).requireOperations(delete);
+    request.caller().requireOperations(delete);
     ConditionalTxn work =
         new ConditionalTxn(List.of(), delete, List.of(), new ConditionalTxn.Limits(0, 0));
     writes.run(
@@ -73,7 +72,7 @@ final class DeleteRangeController {
         view -> (OperationResult.RangeDeleted) work.run(view).results().getFirst(),
         (deleted, revision, durable) ->
             WriteExecutor.WriteResponse.ok(DeleteRangeResponse.of(deleted, revision, durable)),
-        WorkPools.isLarge(request, delete));
+        WorkPools.isLarge(request.budget(), delete));
   }
 
   @Schema(description = "The result of a range delete.")

@@ -9,7 +9,6 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.KeyConverter;
 import io.varve.web.http.QueryParameters;
@@ -17,7 +16,8 @@ import io.varve.web.http.Representation;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.web.bind.annotation.RequestMapping;
@@ -62,10 +62,11 @@ final class EntryController {
   @ApiResponseHeaders({"ETag", "Varve-Expires"})
   @ApiErrors(ErrorCode.KEY_NOT_FOUND)
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
-  void getEntry(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  @DataCall
+  void getEntry(ApiRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
-    Caller.of(request).require(Action.READ, key);
-    QueryParameters query = QueryParameters.of(request);
+    request.caller().require(Action.READ, key);
+    QueryParameters query = request.query();
     Entry entry = responses.read(response, key, query);
     responses.write(request, response, entry, Representation.ENTRY.negotiate(request));
   }

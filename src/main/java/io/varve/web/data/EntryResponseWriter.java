@@ -20,7 +20,7 @@ import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Instant;
@@ -86,7 +86,7 @@ public final class EntryResponseWriter {
 
   /** Writes an entry in the representation that {@code negotiation} chooses. */
   public void write(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       Entry entry,
       Representation.Negotiation negotiation)
@@ -95,7 +95,7 @@ public final class EntryResponseWriter {
     Representation form = negotiation.choose(entry.value().contentType());
     boolean notModified = Preconditions.of(request).isNotModified(storeId, entry, form);
     if (!notModified) {
-      ByteBudget.of(request).add(entry.value().length());
+      request.budget().add(entry.value().length());
     }
     if (!entry.revision().equals(Revision.ZERO)) { // a write that is not committed has no tag
       response.setHeader(HttpHeaders.ETAG, EntityTags.of(storeId, entry.revision(), form));
@@ -111,7 +111,7 @@ public final class EntryResponseWriter {
       return;
     }
     if (form == Representation.ENTRY) {
-      ByteBudget.Share share = ByteBudget.of(request);
+      ByteBudget.Share share = request.budget();
       BudgetedJsonWriter body =
           pools.workIf(
               entry.value().length() > WorkPools.LARGE_BYTES,

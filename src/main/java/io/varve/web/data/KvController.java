@@ -11,7 +11,6 @@ import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.KeyConverter;
 import io.varve.web.http.QueryParameters;
@@ -19,7 +18,8 @@ import io.varve.web.http.Representation;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.openapi.Idempotent;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.http.MediaType;
@@ -63,10 +63,11 @@ final class KvController {
   @ApiParams.Key
   @ApiEntryResponses
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
-  void getKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  @DataCall
+  void getKey(ApiRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
-    Caller.of(request).require(Action.READ, key);
-    QueryParameters query = QueryParameters.of(request);
+    request.caller().require(Action.READ, key);
+    QueryParameters query = request.query();
     Representation.Negotiation negotiation = Representation.of(request, query);
     responses.write(request, response, responses.read(response, key, query), negotiation);
   }
@@ -85,9 +86,10 @@ final class KvController {
       content = @Content(schema = @Schema(implementation = PutResponse.class)))
   @ApiResponseHeaders("ETag")
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
-  void putKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  @DataCall
+  void putKey(ApiRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
-    Caller.of(request).require(Action.WRITE, key);
+    request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     Value value = values.read(request);
     writes.run(
@@ -115,9 +117,10 @@ final class KvController {
       description = "The key was deleted, or did not exist.",
       content = @Content(schema = @Schema(implementation = DeleteResponse.class)))
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
-  void deleteKey(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  @DataCall
+  void deleteKey(ApiRequest request, HttpServletResponse response) throws IOException {
     Key key = KeyConverter.fromPath(request);
-    Caller.of(request).require(Action.WRITE, key);
+    request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     writes.run(
         request,

@@ -8,7 +8,7 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.web.http.EntityTags;
 import io.varve.web.http.Representation;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param ifNoneMatch tags of which none may name it, or null
  */
 public record Preconditions(@Nullable EntityTags ifMatch, @Nullable EntityTags ifNoneMatch) {
-  public static Preconditions of(HttpServletRequest request) {
+  public static Preconditions of(ApiRequest request) {
     return new Preconditions(
         EntityTags.parse("If-Match", request.getHeaders("If-Match")),
         EntityTags.parse("If-None-Match", request.getHeaders("If-None-Match")));

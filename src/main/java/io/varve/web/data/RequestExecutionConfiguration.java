@@ -6,12 +6,10 @@ import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.web.servlet.ServletRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.web.context.support.HttpRequestHandlerServlet;
 
-/** Configures the limits and pools of requests, and the servlet that runs beside Spring MVC. */
+/** Configures the limits and pools of requests. */
 @Configuration(proxyBeanMethods = false)
 final class RequestExecutionConfiguration {
   @Bean
@@ -28,13 +26,5 @@ final class RequestExecutionConfiguration {
   WorkPools workPools(WebLimits limits, ObjectProvider<ObservationRegistry> observations) {
     return new WorkPools(
         limits.pools(), observations.getIfAvailable(() -> ObservationRegistry.NOOP));
-  }
-
-  @Bean
-  ServletRegistrationBean<HttpRequestHandlerServlet> txnServlet() {
-    var servlet =
-        new ServletRegistrationBean<>(new HttpRequestHandlerServlet(), TxnFastPathHandler.PATH);
-    servlet.setName(TxnFastPathHandler.NAME);
-    return servlet;
   }
 }

@@ -10,7 +10,6 @@ import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest.CompareJson;
 import io.varve.web.data.TxnRequest.OperationJson;
@@ -20,7 +19,9 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.Idempotent;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
+import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -38,6 +39,8 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
 final class TxnController {
+  static final String PATH = "/v1/txn";
+
   private final TransactionOptions options;
   private final WebLimits limits;
   private final InstantSource clock;
@@ -72,16 +75,17 @@ final class TxnController {
       description = "One of the lists has run; `succeeded` tells which one.",
       content = @Content(schema = @Schema(implementation = TxnResponse.class)))
   @PostMapping(
-      path = TxnFastPathHandler.PATH,
+      path = PATH,
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
   void runTransaction(
-      HttpServletRequest request, HttpServletResponse response, @RequestBody TxnRequest body)
+      ApiRequest request, HttpServletResponse response, @RequestBody TxnRequest body)
       throws IOException {
     List<Condition> conditions = conditions(body.compare());
     List<Operation> success = OperationJson.toOperations("success", body.success(), limits, clock);
     List<Operation> failure = OperationJson.toOperations("failure", body.failure(), limits, clock);
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     caller.requireConditions(conditions);
     caller.requireOperations(success);
     caller.requireOperations(failure); // both, or a refusal would reveal the conditions
@@ -101,7 +105,7 @@ final class TxnController {
    * the request.
    */
   private void run(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       TransactionOptions chosen,
       List<Condition> conditions,
@@ -109,7 +113,7 @@ final class TxnController {
       List<Operation> failure,
       WriteExecutor.ResponseFactory<ConditionalTxn.Result> responseFactory)
       throws IOException {
-    ByteBudget.Share share = ByteBudget.of(request);
+    ByteBudget.Share share = request.budget();
     long bodyBytes = share.bytes();
     ConditionalTxn.Limits reads =
         new ConditionalTxn.Limits(limits.pageBytes(), limits.resultBytes(), share::add);
@@ -124,8 +128,8 @@ final class TxnController {
         },
         responseFactory,
         WorkPools.isLarge(conditions)
-            || WorkPools.isLarge(request, success)
-            || WorkPools.isLarge(request, failure));
+            || WorkPools.isLarge(request.budget(), success)
+            || WorkPools.isLarge(request.budget(), failure));
   }
 
   private static TxnResponse toResponse(
@@ -182,13 +186,12 @@ final class TxnController {
       path = "/v1/pop",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
   void popEntries(
-      HttpServletRequest request,
-      HttpServletResponse response,
-      @RequestBody TxnRequest.PopJson body)
+      ApiRequest request, HttpServletResponse response, @RequestBody TxnRequest.PopJson body)
       throws IOException {
     List<Operation> pop = List.of(body.toOperation("body", limits));
-    Caller.of(request).requireOperations(pop);
+    request.caller().requireOperations(pop);
     run(
         request,
         response,

@@ -7,9 +7,8 @@ import io.varve.session.StoreManager;
 import io.varve.web.http.ExpiryConverter;
 import io.varve.web.idempotency.RequestFingerprint;
 import io.varve.web.input.BodySizeLimit;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -33,12 +32,11 @@ public final class ValueBodyReader {
   }
 
   /** Reads all of the body, with its content type and expiry. Throws {@code VALUE_TOO_LARGE}. */
-  public Value read(HttpServletRequest request) throws IOException {
+  public Value read(ApiRequest request) throws IOException {
     String contentType = contentType(request);
-    RequestFingerprint.setStoredType(request, contentType);
+    request.setStoredContentType(contentType == null ? "" : contentType);
     byte[] bytes =
-        limit.readAll(
-            request.getInputStream(), request.getContentLengthLong(), ByteBudget.of(request));
+        limit.readAll(request.getInputStream(), request.getContentLengthLong(), request.budget());
     pools.workIf(
         bytes.length > WorkPools.LARGE_BYTES,
         () -> {
@@ -48,7 +46,7 @@ public final class ValueBodyReader {
     return ExpiryConverter.apply(request, Value.wrap(bytes, contentType), clock);
   }
 
-  private static @Nullable String contentType(HttpServletRequest request) {
+  private static @Nullable String contentType(ApiRequest request) {
     if (Collections.list(request.getHeaders(HttpHeaders.CONTENT_TYPE)).size() > 1) {
       throw StoreErrors.malformed(HttpHeaders.CONTENT_TYPE, "This header is given twice.");
     }

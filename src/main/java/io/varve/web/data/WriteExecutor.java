@@ -15,7 +15,6 @@ import io.varve.txn.IdempotentRequests;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Caller;
 import io.varve.web.http.EntityTags;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.idempotency.IdempotencyKey;
@@ -26,7 +25,7 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -109,7 +108,7 @@ public final class WriteExecutor {
 
   /** Runs {@code work} in a new transaction, on the thread of the request, and responds. */
   <T> void run(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       TransactionOptions options,
       Function<WriteView, T> work,
@@ -120,7 +119,7 @@ public final class WriteExecutor {
 
   /** Runs {@code work} in a new transaction, on a pool if {@code isLarge}, and responds. */
   <T> void run(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       TransactionOptions options,
       Function<WriteView, T> work,
@@ -148,14 +147,14 @@ public final class WriteExecutor {
    * request must have been read.
    */
   public <T> void run(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       Execution<T> execution,
       ResponseFactory<T> responseFactory)
       throws IOException {
     // One session throughout: a key that is claimed in one store must not run a write in another.
     StoreSession session = stores.current();
-    IdempotencyId id = IdempotencyKey.of(request, Caller.of(request).principal().id());
+    IdempotencyId id = IdempotencyKey.of(request, request.caller().principal().id());
     if (id == null) {
       respond(request, response, responseFactory, write(session, execution, _ -> List.of()));
       return;
@@ -222,12 +221,12 @@ public final class WriteExecutor {
     ResponseRecorder(
         StoreSession session,
         IdempotencyId id,
-        HttpServletRequest request,
+        ApiRequest request,
         ResponseFactory<T> responseFactory) {
       this.session = session;
       this.id = id;
       this.fingerprint = RequestFingerprint.of(request);
-      this.share = ByteBudget.of(request);
+      this.share = request.budget();
       this.responseFactory = responseFactory;
     }
 
@@ -296,7 +295,7 @@ public final class WriteExecutor {
   }
 
   private <T> void respond(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       ResponseRecorder<T> recorder,
       Executed<T> done)
@@ -313,12 +312,12 @@ public final class WriteExecutor {
    * it includes what was read.
    */
   private <T> void respond(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       ResponseFactory<T> responseFactory,
       Executed<T> done)
       throws IOException {
-    ByteBudget.Share share = ByteBudget.of(request);
+    ByteBudget.Share share = request.budget();
     long durable = stores.durable().value();
     WriteResponse result = responseFactory.create(done.result(), done.revision().value(), durable);
     BudgetedJsonWriter body =

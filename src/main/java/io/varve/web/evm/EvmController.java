@@ -11,13 +11,14 @@ import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.input.BodySizeLimit;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.ByteBudget;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
+import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,7 +38,6 @@ import org.springframework.web.bind.annotation.RestController;
 @Hidden // JSON-RPC has its own specification and clients
 final class EvmController {
   static final String PATH = "/v1/evm";
-  static final String PATTERN = PATH + "/{chain}";
 
   private final ChainSettings settings;
   private final KeyRange keys;
@@ -65,26 +65,27 @@ final class EvmController {
 
   @Requires(Requires.Permission.AUTHENTICATED)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  Chains listChains(HttpServletRequest request) {
-    boolean mayRead = Caller.of(request).principal().allows(Action.READ, keys);
+  Chains listChains(ApiRequest request) {
+    boolean mayRead = request.caller().principal().allows(Action.READ, keys);
     return new Chains(mayRead ? List.of(ChainJson.of(settings)) : List.of());
   }
 
   @Requires(Requires.Permission.PER_OPERATION)
   @RequestBody(description = "A call of JSON-RPC, or a batch of them.")
   @PostMapping(
-      path = PATTERN,
+      path = PATH + "/{chain}",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  void call(HttpServletRequest request, HttpServletResponse response, @PathVariable String chain)
+  @DataCall
+  void call(ApiRequest request, HttpServletResponse response, @PathVariable String chain)
       throws IOException {
     if (!chain.equals(settings.name())) {
       throw StoreErrors.of(
           ErrorCode.NOT_FOUND, "There is no such chain. GET /v1/evm lists the chains.");
     }
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     caller.require(Action.READ, keys);
-    ByteBudget.Share share = ByteBudget.of(request);
+    ByteBudget.Share share = request.budget();
     byte[] body = limit.readAll(request.getInputStream(), request.getContentLengthLong(), share);
     List<byte[]> parts = rpc.handle(body, new Host(caller, share));
     headers.set(response, stores.visible());

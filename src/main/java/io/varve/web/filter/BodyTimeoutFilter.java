@@ -1,15 +1,14 @@
 package io.varve.web.filter;
 
 import io.varve.model.LimitErrors;
-import jakarta.servlet.Filter;
-import jakarta.servlet.FilterChain;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletInputStream;
-import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -17,7 +16,7 @@ import java.time.Duration;
  * Bounds the time in which a body must arrive. The server itself bounds only each read, so a client
  * that sends a byte from time to time could keep its request open without end.
  */
-final class BodyTimeoutFilter implements Filter {
+final class BodyTimeoutFilter implements ApiFilter {
   /** A bulk load has no deadline; it holds no more than a line and its last chunks. */
   private static final String BULK_PATH = "/v1/bulk";
 
@@ -28,11 +27,12 @@ final class BodyTimeoutFilter implements Filter {
   }
 
   @Override
-  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
-    HttpServletRequest httpRequest = (HttpServletRequest) request;
-    boolean isBounded = hasBody(httpRequest) && !isBulkLoad(httpRequest);
-    chain.doFilter(isBounded ? new TimedRequest(httpRequest) : httpRequest, response);
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    if (hasBody(request) && !isBulkLoad(request)) {
+      request.decorate(TimedRequest::new);
+    }
+    chain.proceed(response);
   }
 
   /** Whether there may be a body. The length is -1 both for a chunked body and for none. */

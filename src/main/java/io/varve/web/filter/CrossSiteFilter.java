@@ -2,12 +2,9 @@ package io.varve.web.filter;
 
 import io.varve.model.AccessErrors;
 import io.varve.web.http.RequestOrigin;
-import io.varve.web.problem.ProblemWriter;
-import jakarta.servlet.Filter;
-import jakarta.servlet.FilterChain;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -16,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /** Refuses cross-site requests: those that a page of another site has made a browser send. */
-final class CrossSiteFilter implements Filter {
+final class CrossSiteFilter implements ApiFilter {
   /*
    * The browser of a user has the same network access as the user: on their machine, behind their
    * firewall. Any page can make it send requests here, though it cannot read the responses.
@@ -40,29 +37,24 @@ final class CrossSiteFilter implements Filter {
 
   private final boolean loopbackOnly;
   private final CorsPolicy cors;
-  private final ProblemWriter problems;
 
-  CrossSiteFilter(boolean loopbackOnly, CorsPolicy cors, ProblemWriter problems) {
+  CrossSiteFilter(boolean loopbackOnly, CorsPolicy cors) {
     this.loopbackOnly = loopbackOnly;
     this.cors = cors;
-    this.problems = problems;
   }
 
   @Override
-  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
-    HttpServletRequest httpRequest = (HttpServletRequest) request;
-    HttpServletResponse httpResponse = (HttpServletResponse) response;
-    cors.addVary(httpResponse);
-    boolean isAllowed = cors.allows(httpRequest);
-    String reason = reasonToRefuse(httpRequest, isAllowed);
-    if (reason == null) {
-      if (!isAllowed || !cors.handle(httpRequest, httpResponse)) {
-        chain.doFilter(request, response);
-      }
-      return;
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    cors.addVary(response);
+    boolean isAllowed = cors.allows(request);
+    String reason = reasonToRefuse(request, isAllowed);
+    if (reason != null) {
+      throw AccessErrors.foreignOrigin(reason);
     }
-    problems.reject(httpRequest, httpResponse, AccessErrors.foreignOrigin(reason));
+    if (!isAllowed || !cors.handle(request, response)) {
+      chain.proceed(response);
+    }
   }
 
   private @Nullable String reasonToRefuse(HttpServletRequest request, boolean isAllowed) {

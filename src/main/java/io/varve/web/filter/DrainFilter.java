@@ -3,26 +3,21 @@ package io.varve.web.filter;
 import io.varve.model.StoreErrors;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.problem.ProblemWriter;
-import jakarta.servlet.FilterChain;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletException;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
-import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
  * Refuses new work once the service is told to stop. Running requests and open transactions run to
  * their end, and probes still work.
  */
 @Component
-@Order(Ordered.HIGHEST_PRECEDENCE + 10) // after RevisionHeaders
-final class DrainFilter extends OncePerRequestFilter
-    implements ApplicationListener<ContextClosedEvent> {
+final class DrainFilter implements ApiFilter, ApplicationListener<ContextClosedEvent> {
   private static final String API_PREFIX = "/v1/";
   private static final String OPEN_TRANSACTION_PREFIX = "/v1/transactions/";
 
@@ -39,13 +34,12 @@ final class DrainFilter extends OncePerRequestFilter
   }
 
   @Override
-  protected void doFilterInternal(
-      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
     if (draining && isNewWork(RawRequestPath.of(request))) {
       problems.write(request, response, StoreErrors.shuttingDown());
     } else {
-      chain.doFilter(request, response);
+      chain.proceed(response);
     }
   }
 

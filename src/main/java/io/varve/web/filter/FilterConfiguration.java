@@ -1,17 +1,17 @@
 package io.varve.web.filter;
 
-import io.varve.model.AccessErrors;
-import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.security.AuthenticationMode;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.AuthenticationFilter;
-import io.varve.web.auth.BearerTokenParser;
 import io.varve.web.compression.DecompressionFilter;
 import io.varve.web.forward.LeaderRoutingFilter;
+import io.varve.web.http.RevisionHeaders;
 import io.varve.web.http.SecurityHeaders;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.problem.ProblemWriter;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.routing.DataCallRouter;
 import io.varve.web.tomcat.CompleteResponseValve;
 import io.varve.web.tomcat.TomcatConfiguration;
 import jakarta.servlet.DispatcherType;
@@ -20,62 +20,68 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.List;
-import org.springframework.beans.factory.ObjectProvider;
+import java.util.function.BiConsumer;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.Ordered;
-import org.springframework.security.authentication.AuthenticationManager;
-import org.springframework.security.authentication.AuthenticationServiceException;
-import org.springframework.security.oauth2.server.resource.web.authentication.BearerTokenAuthenticationConverter;
-import org.springframework.security.oauth2.server.resource.web.authentication.BearerTokenAuthenticationFilter;
-import org.springframework.security.web.DefaultSecurityFilterChain;
-import org.springframework.security.web.FilterChainProxy;
-import org.springframework.security.web.header.HeaderWriterFilter;
-import org.springframework.security.web.util.matcher.AnyRequestMatcher;
 
 /**
- * Registers the security filters before all others on every port, and configures Tomcat there. The
- * main context finds this class by its component scan. An Actuator on a port of its own has a
- * separate context with separate filters, which finds this class through {@code META-INF/spring}.
+ * Lists the filters of every port in their order, and configures Tomcat there. The main context
+ * finds this class by its component scan. An Actuator on a port of its own has a separate context
+ * with separate filters, which finds this class through {@code META-INF/spring}.
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 final class FilterConfiguration {
+  /** The name of a bean that exists if traces are exported. */
+  private static final String TRACING_FILTER = "tracingFilter";
+
+  /** The way of a request, from the first filter to the last. Spring MVC comes after them. */
   @Bean
-  FilterRegistrationBean<FilterChainProxy> securityFilterChain(
-      AuthenticationMode authentication,
-      AuditLog audit,
-      ProblemWriter problems,
-      SecurityHeaders securityHeaders,
-      FilterSettings settings,
-      ByteBudget budget,
-      RateLimitFilter throttle,
-      ObjectProvider<LeaderRoutingFilter> leader) {
-    List<Filter> filters = new ArrayList<>();
-    filters.add(securityHeadersFilter(securityHeaders));
-    filters.add(audit::doFilter);
-    CorsPolicy cors = new CorsPolicy(settings.allowedOrigins());
-    filters.add(new CrossSiteFilter(settings.loopbackOnly(), cors, problems));
-    AuthenticationManager manager = authentication.manager();
-    if (manager != null) {
-      filters.add(bearerTokenFilter(manager, problems));
-    }
-    filters.add(new AuthenticationFilter(authentication, problems::reject));
-    filters.add(budget::doFilter);
+  FilterRegistrationBean<ApiFilterChain> apiFilterChain(
+      ApplicationContext beans, FilterSettings settings) {
+    SecurityHeaders securityHeaders = beans.getBean(SecurityHeaders.class);
+    RevisionHeaders revisionHeaders = beans.getBean(RevisionHeaders.class);
+    RateLimitFilter rateLimit = beans.getBean(RateLimitFilter.class);
+
+    List<ApiFilter> filters = new ArrayList<>();
+    filters.add(headers(securityHeaders::write));
+    filters.add(beans.getBean(AuditLog.class));
+    filters.add(beans.getBean(ProblemWriter.class)::rejectOnError);
+    filters.add(
+        new CrossSiteFilter(settings.loopbackOnly(), new CorsPolicy(settings.allowedOrigins())));
+    filters.add(new AuthenticationFilter(beans.getBean(AuthenticationMode.class)));
     filters.add(new BodyTimeoutFilter(settings.bodyTimeout()));
-    leader.ifAvailable(filters::add); // it reads bodies
+    beans.getBeanProvider(LeaderRoutingFilter.class).ifAvailable(filters::add); // it reads bodies
     filters.add(CompleteResponseValve::markCompletion);
     filters.add(new DecompressionFilter());
-    if (throttle.isEnabled()) {
-      filters.add(throttle::doFilter); // last: it counts plain bytes, on the node that responds
+    if (rateLimit.isEnabled()) {
+      filters.add(rateLimit); // it counts plain bytes, on the node that responds
     }
-    var proxy =
-        new FilterChainProxy(new DefaultSecurityFilterChain(AnyRequestMatcher.INSTANCE, filters));
-    proxy.setFirewall(new NoOpHttpFirewall());
-    var registration = new FilterRegistrationBean<>(proxy);
-    registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+    if (!WebServerApplicationContext.hasServerNamespace(beans, "management")) {
+      filters.add(headers((_, response) -> revisionHeaders.setAll(response)));
+      if (beans.containsBean(TRACING_FILTER)) {
+        filters.add(beans.getBean(TRACING_FILTER, ApiFilter.class));
+      }
+      filters.add(beans.getBean(RequestMeters.class)); // inside of the span of its exemplar
+      filters.add(beans.getBean(DrainFilter.class));
+      filters.add(beans.getBean(DataCallRouter.class));
+    }
+
+    var chain = new ApiFilterChain(filters, beans.getBean(ByteBudget.class));
+    var registration = new FilterRegistrationBean<>(chain);
+    registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1); // after the character encoding is set
     return registration;
+  }
+
+  private static ApiFilter headers(BiConsumer<ApiRequest, HttpServletResponse> writer) {
+    return (request, response, chain) -> {
+      writer.accept(request, response);
+      chain.proceed(response);
+    };
   }
 
   /** Sets the security headers on error dispatches, which bypass the other filters. */
@@ -99,34 +105,5 @@ final class FilterConfiguration {
   TomcatConfiguration tomcatCustomizer(
       ProblemWriter problems, SecurityHeaders securityHeaders, FilterSettings settings) {
     return new TomcatConfiguration(problems, securityHeaders, settings.bodyTimeout());
-  }
-
-  /** Writes the security headers before the rest of the chain, which may override them. */
-  private static Filter securityHeadersFilter(SecurityHeaders securityHeaders) {
-    var filter = new HeaderWriterFilter(List.of(securityHeaders));
-    filter.setShouldWriteHeadersEagerly(true);
-    return filter;
-  }
-
-  /**
-   * Lets requests without a token through to {@link AuthenticationFilter}, which knows the public
-   * paths.
-   */
-  private static Filter bearerTokenFilter(AuthenticationManager manager, ProblemWriter problems) {
-    var converter = new BearerTokenAuthenticationConverter();
-    converter.setBearerTokenResolver(new BearerTokenParser());
-    converter.setAuthenticationDetailsSource(_ -> ""); // unused
-    var filter = new BearerTokenAuthenticationFilter(manager, converter);
-    filter.setAuthenticationFailureHandler(
-        (request, response, failure) -> {
-          StoreException problem =
-              failure instanceof AuthenticationServiceException
-                  ? StoreErrors.unavailable(
-                      "The issuer of the token is unreachable, so the token cannot be verified."
-                          + " Try again later.")
-                  : AccessErrors.unauthenticated();
-          problems.reject(request, response, problem);
-        });
-    return filter;
   }
 }

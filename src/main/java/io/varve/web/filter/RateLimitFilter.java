@@ -3,17 +3,12 @@ package io.varve.web.filter;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.varve.model.LimitErrors;
-import io.varve.model.StoreException;
-import io.varve.web.auth.Caller;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.CallerTokenBuckets;
-import io.varve.web.problem.ProblemWriter;
-import jakarta.servlet.FilterChain;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletResponse;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,23 +18,20 @@ import org.springframework.stereotype.Component;
 
 /**
  * Limits each caller of the API to the {@link CallerRateLimits}. A refusal comes before the body is
- * read, so it has no effect on the store. Not a {@code Filter}, which Spring Boot would register
- * again.
+ * read, so it has no effect on the store.
  */
 @Component
-final class RateLimitFilter {
+final class RateLimitFilter implements ApiFilter {
   private final @Nullable CallerTokenBuckets requests;
   private final @Nullable CallerTokenBuckets bytes;
   private final Counter overRequests;
   private final Counter overBytes;
-  private final ProblemWriter problems;
 
-  RateLimitFilter(CallerRateLimits limits, ProblemWriter problems, MeterRegistry registry) {
+  RateLimitFilter(CallerRateLimits limits, MeterRegistry registry) {
     this.requests = rate(limits.requestsPerSecond(), limits.burst());
     this.bytes = rate(limits.bytesPerSecond(), limits.burst());
     this.overRequests = counter("requests", registry);
     this.overBytes = counter("bytes", registry);
-    this.problems = problems;
   }
 
   private static @Nullable CallerTokenBuckets rate(@Nullable Long perSecond, Duration burst) {
@@ -58,27 +50,22 @@ final class RateLimitFilter {
     return requests != null || bytes != null;
   }
 
-  void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
-    var httpRequest = (HttpServletRequest) request;
-    var httpResponse = (HttpServletResponse) response;
-    if (RawRequestPath.area(httpRequest) != RawRequestPath.Area.API) {
-      chain.doFilter(request, response);
+  @Override
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    if (request.area() != RawRequestPath.Area.API) {
+      chain.proceed(response);
       return;
     }
-    String caller = Caller.of(httpRequest).principal().id();
-    try {
-      require(bytes, caller, 0, overBytes);
-      require(requests, caller, 1, overRequests);
-    } catch (StoreException e) {
-      problems.reject(httpRequest, httpResponse, e);
-      return;
-    }
+    String caller = request.caller().principal().id();
+    require(bytes, caller, 0, overBytes);
+    require(requests, caller, 1, overRequests);
     if (bytes == null) {
-      chain.doFilter(request, response);
+      chain.proceed(response);
     } else {
       var traffic = new BandwidthThrottle(bytes, caller);
-      chain.doFilter(traffic.wrap(httpRequest), traffic.wrap(httpResponse));
+      request.decorate(traffic::wrap);
+      chain.proceed(traffic.wrap(response));
     }
   }
 

@@ -3,21 +3,19 @@ package io.varve.web.filter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import jakarta.servlet.Filter;
-import jakarta.servlet.FilterChain;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.Order;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.http.HttpMethod;
 import org.springframework.stereotype.Component;
 import org.springframework.web.servlet.HandlerMapping;
@@ -27,11 +25,12 @@ import org.springframework.web.servlet.HandlerMapping;
  * cost: one meter is looked up and nothing else is allocated for a request.
  */
 @Component
-@Order(Ordered.HIGHEST_PRECEDENCE + 2) // inside of the span that an exemplar names
-final class RequestMeters implements Filter {
+final class RequestMeters implements ApiFilter {
   private static final String NAME = "http.server.requests";
   private static final String UNKNOWN = "UNKNOWN";
   private static final int INTERNAL_ERROR = 500;
+  private static final Set<String> METHODS =
+      Stream.of(HttpMethod.values()).map(HttpMethod::name).collect(Collectors.toUnmodifiableSet());
 
   private final MeterRegistry registry;
   private final Map<MeterKey, Timer> timers = new ConcurrentHashMap<>();
@@ -48,18 +47,18 @@ final class RequestMeters implements Filter {
   }
 
   @Override
-  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
     active.incrementAndGet();
     long started = System.nanoTime();
     int status = INTERNAL_ERROR;
     try {
-      chain.doFilter(request, response);
-      status = ((HttpServletResponse) response).getStatus();
+      chain.proceed(response);
+      status = response.getStatus();
     } finally {
       active.decrementAndGet();
       timers
-          .computeIfAbsent(meterKey((HttpServletRequest) request, status), this::timer)
+          .computeIfAbsent(meterKey(request, status), this::timer)
           .record(System.nanoTime() - started, TimeUnit.NANOSECONDS);
     }
   }
@@ -72,11 +71,9 @@ final class RequestMeters implements Filter {
     String method = request.getMethod();
     Object pattern = request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE);
     return new MeterKey(
-        isKnown(method) ? method : UNKNOWN, pattern == null ? UNKNOWN : pattern.toString(), status);
-  }
-
-  private static boolean isKnown(String method) {
-    return Arrays.asList(HttpMethod.values()).contains(HttpMethod.valueOf(method));
+        METHODS.contains(method) ? method : UNKNOWN,
+        pattern == null ? UNKNOWN : pattern.toString(),
+        status);
   }
 
   private Timer timer(MeterKey kind) {

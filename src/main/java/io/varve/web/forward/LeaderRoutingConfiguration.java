@@ -2,7 +2,6 @@ package io.varve.web.forward;
 
 import io.varve.cluster.ClusterNode;
 import io.varve.session.StoreManager;
-import io.varve.web.problem.ProblemWriter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;
@@ -20,8 +19,8 @@ final class LeaderRoutingConfiguration {
 
   @Bean
   LeaderRoutingFilter leaderRoutingFilter(
-      ClusterNode node, RequestForwarder forwarder, StoreManager stores, ProblemWriter problems) {
-    return new LeaderRoutingFilter(node, stores, forwarder, problems);
+      ClusterNode node, RequestForwarder forwarder, StoreManager stores) {
+    return new LeaderRoutingFilter(node, stores, forwarder);
   }
 
   @Bean

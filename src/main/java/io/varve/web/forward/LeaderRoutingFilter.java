@@ -7,17 +7,13 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.session.StoreManager;
-import io.varve.web.auth.Caller;
 import io.varve.web.http.ForwardingHeaders;
 import io.varve.web.http.HttpMethods;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RawRequestPath;
-import io.varve.web.problem.ProblemWriter;
-import jakarta.servlet.Filter;
-import jakarta.servlet.FilterChain;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -32,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * here is current, unless it is about this node or asks for less. Followers then serve reads of
  * keys and watches; all else goes to the leader.
  */
-public final class LeaderRoutingFilter implements Filter {
+public final class LeaderRoutingFilter implements ApiFilter {
   /** Calls about this node, or that work on its own files. Any node runs a comparison. */
   private static final Pattern LOCAL_PATHS =
       Pattern.compile(
@@ -63,50 +59,40 @@ public final class LeaderRoutingFilter implements Filter {
   private final ClusterNode node;
   private final StoreManager stores;
   private final RequestForwarder forwarder;
-  private final ProblemWriter problems;
 
-  LeaderRoutingFilter(
-      ClusterNode node, StoreManager stores, RequestForwarder forwarder, ProblemWriter problems) {
+  LeaderRoutingFilter(ClusterNode node, StoreManager stores, RequestForwarder forwarder) {
     this.node = node;
     this.stores = stores;
     this.forwarder = forwarder;
-    this.problems = problems;
   }
 
   @Override
-  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
-    var httpRequest = (HttpServletRequest) request;
-    var httpResponse = (HttpServletResponse) response;
-    HttpServletRequest here;
+    boolean isServedHere;
     try {
-      here = route(httpRequest, httpResponse);
+      isServedHere = route(request, response);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      problems.reject(httpRequest, httpResponse, StoreErrors.shuttingDown());
-      return;
-    } catch (StoreException e) {
-      problems.reject(httpRequest, httpResponse, e);
-      return;
+      throw StoreErrors.shuttingDown();
     } catch (ClientAbortException _) {
       return; // the client is gone, or so slow that the server itself responds
     }
-    if (here != null) {
-      chain.doFilter(here, response);
+    if (isServedHere) {
+      chain.proceed(response);
     }
   }
 
-  /** Returns the request if this node is to serve it, or null once another one has. */
-  private @Nullable HttpServletRequest route(
-      HttpServletRequest request, HttpServletResponse response)
+  /** Returns true if this node is to serve the request, or false once another one has. */
+  private boolean route(ApiRequest request, HttpServletResponse response)
       throws IOException, InterruptedException {
     long startedNanos = System.nanoTime();
-    if (RawRequestPath.area(request) != RawRequestPath.Area.API) {
-      // Spring MVC decodes a path and drops its parameters, and may then find a call of the API.
+    if (request.area() != RawRequestPath.Area.API) {
+      // The routing decodes a path and drops its parameters, and may then find a call of the API.
       boolean isPlain = request.getRequestURI().chars().noneMatch(c -> c == '%' || c == ';');
-      return isPlain || RawRequestPath.area(request) != RawRequestPath.Area.OTHER
-          ? request
-          : forwardIfNeeded(request, response, false, startedNanos);
+      return isPlain
+          || request.area() != RawRequestPath.Area.OTHER
+          || forwardIfNeeded(request, response, false, startedNanos);
     }
     String path = RawRequestPath.of(request);
     boolean isRead = HttpMethods.isRead(request);
@@ -115,10 +101,10 @@ public final class LeaderRoutingFilter implements Filter {
         return forwardIfNeeded(request, response, false, startedNanos);
       }
       awaitCurrent(startedNanos); // a forwarded watch could fall silent without a word
-      return request;
+      return true;
     }
     if (LOCAL_PATHS.matcher(path).matches() || (isRead && allowsLocalRead(request, response))) {
-      return request;
+      return true;
     }
     return forwardIfNeeded(
         request, response, isRead && FOLLOWER_READ_PATHS.matcher(path).matches(), startedNanos);
@@ -172,19 +158,16 @@ public final class LeaderRoutingFilter implements Filter {
   }
 
   /**
-   * Sends a request to the leader, unless this node can serve it. Returns the request in that case,
-   * or null once the response is sent.
+   * Sends a request to the leader, unless this node can serve it. Returns true in that case, or
+   * false once the response is sent.
    */
-  private @Nullable HttpServletRequest forwardIfNeeded(
-      HttpServletRequest request,
-      HttpServletResponse response,
-      boolean isFollowerRead,
-      long startedNanos)
+  private boolean forwardIfNeeded(
+      ApiRequest request, HttpServletResponse response, boolean isFollowerRead, long startedNanos)
       throws IOException, InterruptedException {
     RequestForwarder.ForwardedRequest forwarded = null;
     while (true) {
       if (isServedLocally(isFollowerRead)) {
-        return forwarded == null ? request : forwarded.request();
+        return true;
       }
       if (request.getHeader(ForwardingHeaders.FORWARDED_BY) != null) {
         response.setHeader(
@@ -193,10 +176,10 @@ public final class LeaderRoutingFilter implements Filter {
       }
       Member leader = node.leader();
       if (leader != null && !leader.id().equals(node.nodeId())) {
-        Caller.of(request).markAuthorized(); // the leader asks what the caller may do
+        request.caller().markAuthorized(); // the leader asks what the caller may do
         forwarded = forwarded == null ? forwarder.accept(request, startedNanos) : forwarded;
         if (forwarded.sendTo(leader, response, () -> leader.equals(node.leader()))) {
-          return null;
+          return false;
         }
       }
       pause(startedNanos);

@@ -6,7 +6,6 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.security.ClientCertificate;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.ClientCertificateResolver;
 import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.http.ForwardingHeaders;
@@ -14,7 +13,8 @@ import io.varve.web.http.HttpMethods;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.input.BodySizeLimit;
 import io.varve.web.input.EndpointInputSpec;
-import io.varve.web.limits.ByteBudget;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import io.varve.web.tomcat.ClientDisconnectValve;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
@@ -116,7 +116,7 @@ final class RequestForwarder {
 
   /** A request that can be sent more than once. Used by the thread of the request. */
   final class ForwardedRequest {
-    private final HttpServletRequest request;
+    private final ApiRequest request;
     private final BodyPublisher body;
 
     /** The body if it is read while it is sent, or null. */
@@ -130,7 +130,8 @@ final class RequestForwarder {
     /** When the request arrived, not counting the time that its client took for a short body. */
     private final long startedNanos;
 
-    private ForwardedRequest(HttpServletRequest request, long arrivedNanos) throws IOException {
+    private ForwardedRequest(ApiRequest request, long arrivedNanos) throws IOException {
+      this.request = request;
       long acceptedNanos = System.nanoTime();
       long length = request.getContentLengthLong();
       this.isReplayable =
@@ -138,17 +139,16 @@ final class RequestForwarder {
       if (!isReplayable) {
         var stream = new ForwardedRequestBody(request.getInputStream());
         BodyPublisher chunks = BodyPublishers.ofInputStream(() -> stream);
-        this.request = request;
         this.streamedBody = stream;
         this.body = length > 0 ? BodyPublishers.fromPublisher(chunks, length) : chunks;
       } else if (length > 0) {
         byte[] buffered =
-            REPLAYABLE_BODY.readAll(request.getInputStream(), length, ByteBudget.of(request));
-        this.request = new BufferedRequest(request, buffered);
+            REPLAYABLE_BODY.readAll(request.getInputStream(), length, request.budget());
+        // This node may yet serve the request itself.
+        request.decorate(received -> new BufferedRequest(received, buffered));
         this.streamedBody = null;
         this.body = BodyPublishers.ofByteArray(buffered);
       } else {
-        this.request = request;
         this.streamedBody = null;
         this.body = BodyPublishers.noBody();
       }
@@ -166,11 +166,6 @@ final class RequestForwarder {
       long idleNanos = System.nanoTime() - startedNanos;
       return (streamedBody == null ? idleNanos : Math.min(idleNanos, streamedBody.idleNanos()))
           > timeoutNanos;
-    }
-
-    /** The request with its whole body, for this node, if no other node has taken it. */
-    HttpServletRequest request() {
-      return request;
     }
 
     /**
@@ -214,11 +209,11 @@ final class RequestForwarder {
    *
    * @param arrivedNanos when it arrived, by {@link System#nanoTime}; its deadline counts from then
    */
-  ForwardedRequest accept(HttpServletRequest request, long arrivedNanos) throws IOException {
+  ForwardedRequest accept(ApiRequest request, long arrivedNanos) throws IOException {
     return new ForwardedRequest(request, arrivedNanos);
   }
 
-  private static boolean isLong(HttpServletRequest request) {
+  private static boolean isLong(ApiRequest request) {
     String query = request.getQueryString();
     return LONG_CALLS.matcher(request.getMethod() + " " + RawRequestPath.of(request)).matches()
         || (query != null && query.contains("countAll=true"));
@@ -227,7 +222,7 @@ final class RequestForwarder {
   private boolean forward(
       ForwardedRequest forwarded, HttpServletResponse response, Member to, BooleanSupplier isLeader)
       throws IOException {
-    HttpServletRequest request = forwarded.request;
+    ApiRequest request = forwarded.request;
     HttpResponse<ForwardedResponse> upstream;
     try {
       upstream =
@@ -284,7 +279,7 @@ final class RequestForwarder {
   }
 
   private HttpRequest copy(ForwardedRequest forwarded, Member to) {
-    HttpServletRequest request = forwarded.request;
+    ApiRequest request = forwarded.request;
     String query = request.getQueryString();
     String target = request.getRequestURI() + (query == null ? "" : "?" + query);
     URI uri;
@@ -297,7 +292,7 @@ final class RequestForwarder {
         HttpRequest.newBuilder(uri)
             .method(request.getMethod(), forwarded.body)
             .header(ForwardingHeaders.FORWARDED_BY, nodeId);
-    Caller caller = Caller.orNull(request);
+    Caller caller = request.callerOrNull();
     ClientCertificate certificate = caller == null ? null : caller.certificate();
     if (certificate != null) {
       copy.header(ForwardingHeaders.CERTIFICATE, ClientCertificateResolver.encode(certificate));

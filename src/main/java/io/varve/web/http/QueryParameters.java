@@ -6,7 +6,6 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.txn.ReadPoint;
-import jakarta.servlet.http.HttpServletRequest;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,9 +27,9 @@ public final class QueryParameters {
 
   public static final String REVISION = "revision";
 
-  private static final String ATTRIBUTE = QueryParameters.class.getName();
   private static final String ENCODING = "encoding";
   private static final String BASE64URL = "base64url";
+  private static final QueryParameters NONE = new QueryParameters(Map.of());
 
   private final Map<String, String> values;
 
@@ -39,28 +38,17 @@ public final class QueryParameters {
   }
 
   /**
-   * Parses the query of a request, for {@link #of}. Throws {@code MALFORMED_REQUEST} unless all
-   * names are {@code declared}.
+   * Parses the query of a request, which is null if it has none. Throws {@code MALFORMED_REQUEST}
+   * unless all names are {@code known}.
    */
-  public static void attach(HttpServletRequest request, Set<String> declared) {
-    request.setAttribute(ATTRIBUTE, parse(request.getQueryString(), declared));
-  }
-
-  /** Returns the parameters of a request, all of which its call has declared. */
-  public static QueryParameters of(HttpServletRequest request) {
-    if (request.getAttribute(ATTRIBUTE) instanceof QueryParameters parameters) {
-      return parameters;
+  public static QueryParameters parse(@Nullable String query, Set<String> known) {
+    if (query == null) {
+      return NONE;
     }
-    throw StoreErrors.internal("check the parameters", null);
-  }
-
-  static QueryParameters parse(@Nullable String query, Set<String> known) {
     Map<String, String> values = new HashMap<>();
-    if (query != null) {
-      for (String pair : query.split("&", -1)) {
-        if (!pair.isEmpty()) {
-          add(values, pair, known);
-        }
+    for (String pair : query.split("&", -1)) {
+      if (!pair.isEmpty()) {
+        add(values, pair, known);
       }
     }
     QueryParameters parameters = new QueryParameters(values);

@@ -16,7 +16,7 @@ import org.springframework.stereotype.Component;
  * its type. Headers that are already set stay.
  */
 @Component
-public final class SecurityHeaders implements HeaderWriter {
+public final class SecurityHeaders {
   public static final String CONTENT_SECURITY_POLICY = "Content-Security-Policy";
 
   /** The Cache-Control of an entry: a client may cache it if it revalidates the tag each time. */
@@ -55,8 +55,8 @@ public final class SecurityHeaders implements HeaderWriter {
   /** HSTS, over TLS only. It excludes subdomains, since they are not ours. */
   private final HeaderWriter hsts = new HstsHeaderWriter(Duration.ofDays(365).toSeconds(), false);
 
-  @Override
-  public void writeHeaders(HttpServletRequest request, HttpServletResponse response) {
+  /** Writes the headers for the path of a request, before a controller may override them. */
+  public void write(HttpServletRequest request, HttpServletResponse response) {
     if (RawRequestPath.area(request) == RawRequestPath.Area.CONSOLE) {
       response.setHeader(CONTENT_SECURITY_POLICY, CONSOLE_POLICY);
     } else if (isSwaggerUi(request)) {

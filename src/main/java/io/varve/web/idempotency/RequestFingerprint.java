@@ -1,7 +1,7 @@
 package io.varve.web.idempotency;
 
 import io.varve.web.http.ExpiryConverter;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
@@ -10,7 +10,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * A fingerprint that tells apart two requests under one idempotency key. It is the SHA-256 of the
@@ -25,36 +25,29 @@ import org.jspecify.annotations.Nullable;
 public record RequestFingerprint(byte[] bytes, byte[] untyped) {
   public static final int BYTES = 32;
 
-  private static final String BODY_DIGEST = RequestFingerprint.class.getName() + ".body";
-  private static final String STORED_TYPE = RequestFingerprint.class.getName() + ".type";
   private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match");
 
-  /** Sets the type that is stored with the body, null for none: it is a part of the request. */
-  public static void setStoredType(HttpServletRequest request, @Nullable String contentType) {
-    request.setAttribute(STORED_TYPE, contentType == null ? "" : contentType);
-  }
-
   /** The body, digested while it is read, if the request has an idempotency key. */
-  public static InputStream digesting(HttpServletRequest request, InputStream body) {
+  public static InputStream digesting(ApiRequest request, InputStream body) {
     if (!IdempotencyKey.isPresent(request)) {
       return body;
     }
     MessageDigest digest = sha256();
-    request.setAttribute(BODY_DIGEST, digest);
+    request.setBodyDigest(digest);
     return new DigestInputStream(body, digest);
   }
 
   /** Digests a body that was read, if the request has an idempotency key. */
-  public static void digest(HttpServletRequest request, byte[] body) {
+  public static void digest(ApiRequest request, byte[] body) {
     if (IdempotencyKey.isPresent(request)) {
       MessageDigest digest = sha256();
       digest.update(body);
-      request.setAttribute(BODY_DIGEST, digest);
+      request.setBodyDigest(digest);
     }
   }
 
   /** Returns the fingerprint of a request whose body was read to its end. */
-  public static RequestFingerprint of(HttpServletRequest request) {
+  public static RequestFingerprint of(ApiRequest request) {
     MessageDigest digest = sha256();
     add(digest, request.getMethod());
     add(digest, path(request));
@@ -66,10 +59,11 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     if (expires != null) { // without it the fingerprint is that of earlier versions
       add(digest, expires);
     }
-    boolean hasBody = request.getAttribute(BODY_DIGEST) instanceof MessageDigest;
-    MessageDigest body = hasBody ? (MessageDigest) request.getAttribute(BODY_DIGEST) : sha256();
+    MessageDigest body =
+        Objects.requireNonNullElseGet(request.bodyDigest(), RequestFingerprint::sha256);
     byte[] untyped = digest.digest(body.digest());
-    if (!(request.getAttribute(STORED_TYPE) instanceof String type)) {
+    String type = request.storedContentType();
+    if (type == null) {
       return new RequestFingerprint(untyped, untyped);
     }
     add(digest, type);
@@ -88,7 +82,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
    * Returns the path with decoded slashes: a proxy may decode those of one attempt and not of the
    * next.
    */
-  private static String path(HttpServletRequest request) {
+  private static String path(ApiRequest request) {
     return request.getRequestURI().replace("%2F", "/").replace("%2f", "/");
   }
 

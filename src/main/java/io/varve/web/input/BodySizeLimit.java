@@ -3,12 +3,7 @@ package io.varve.web.input;
 import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreException;
-import io.varve.web.idempotency.RequestFingerprint;
 import io.varve.web.limits.ByteBudget;
-import io.varve.web.limits.WebLimits;
-import io.varve.web.limits.WorkPools;
-import jakarta.servlet.http.HttpServletRequest;
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -23,11 +18,6 @@ import java.io.InputStream;
  * @param bytes the maximum length
  */
 public record BodySizeLimit(ErrorCode code, String subject, long bytes) {
-  /** The bound on every JSON body. */
-  public static BodySizeLimit ofJson(WebLimits limits) {
-    return new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", limits.requestBytes());
-  }
-
   /** Refuses a body whose Content-Length is over the limit; -1 means that it is unknown. */
   void checkContentLength(long contentLength) {
     if (contentLength > bytes) {
@@ -57,26 +47,6 @@ public record BodySizeLimit(ErrorCode code, String subject, long bytes) {
    */
   InputStream limit(InputStream body, ByteBudget.Share share) {
     return new LimitedStream(body, share);
-  }
-
-  /**
-   * An open body.
-   *
-   * @param stream its bytes, digested if the request has an idempotency key
-   * @param isBuffered whether the heap holds all of it, for a pool to parse
-   */
-  public record OpenedBody(InputStream stream, boolean isBuffered) {}
-
-  /** Opens the body of {@code request}. Receives all of one that is large or of unknown length. */
-  public OpenedBody open(HttpServletRequest request, InputStream body) throws IOException {
-    long announced = request.getContentLengthLong();
-    ByteBudget.Share share = ByteBudget.of(request);
-    if (announced < 0 || announced > WorkPools.LARGE_BYTES) {
-      InputStream received = new ByteArrayInputStream(readAll(body, announced, share));
-      return new OpenedBody(RequestFingerprint.digesting(request, received), true);
-    }
-    checkContentLength(announced);
-    return new OpenedBody(limit(RequestFingerprint.digesting(request, body), share), false);
   }
 
   private StoreException tooLarge(long actual) {

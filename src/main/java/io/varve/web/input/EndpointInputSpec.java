@@ -9,6 +9,7 @@ import io.varve.web.http.HttpMethods;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.idempotency.IdempotencyKey;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletRequestWrapper;
 import jakarta.servlet.http.HttpServletRequest;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Enumeration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +64,7 @@ public record EndpointInputSpec(
   private static final int MAX_EMPTY_BODY_BYTES = 64;
 
   /** Reads the declarations of a handler, and of those that serve other media types of its call. */
-  static EndpointInputSpec of(Method handler) {
+  public static EndpointInputSpec of(Method handler) {
     Set<String> parameters = new HashSet<>();
     Set<String> headers = new HashSet<>();
     for (Method method : handler.getDeclaringClass().getDeclaredMethods()) {
@@ -110,8 +112,9 @@ public record EndpointInputSpec(
   }
 
   /** Throws {@code MALFORMED_REQUEST} for a part of the request that is not declared. */
-  void check(HttpServletRequest request) throws IOException {
-    for (String name : Collections.list(request.getHeaderNames())) {
+  public void check(ApiRequest request) throws IOException {
+    for (Enumeration<String> names = request.getHeaderNames(); names.hasMoreElements(); ) {
+      String name = names.nextElement();
       if (needsDeclaration(name)) {
         checkHeader(request, name);
       }
@@ -119,7 +122,7 @@ public record EndpointInputSpec(
     if (!takesKey && request.getRequestURI().indexOf(';') >= 0) {
       throw StoreErrors.malformed("path", "No call takes parameters after a semicolon.");
     }
-    QueryParameters.attach(request, parameters);
+    request.setQuery(QueryParameters.parse(request.getQueryString(), parameters));
     if (!takesBody && hasBody(request) && !isBodyEmpty(request)) {
       throw StoreErrors.malformed("body", "This call takes no body.");
     }

@@ -2,11 +2,9 @@ package io.varve.web.json;
 
 import io.varve.web.limits.Bulkhead;
 import io.varve.web.limits.ByteBudget;
-import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
-import jakarta.servlet.ServletRequest;
+import io.varve.web.request.ApiRequest;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -17,8 +15,6 @@ import org.springframework.http.converter.json.JacksonJsonHttpMessageConverter;
 import org.springframework.stereotype.Component;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,12 +25,10 @@ import tools.jackson.databind.json.JsonMapper;
 @Component
 final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
   private final WorkPools pools;
-  private final WebLimits limits;
   private final ObjectWriter writer;
 
-  OffloadingJsonConverter(JsonMapper json, WorkPools pools, WebLimits limits) {
+  OffloadingJsonConverter(JsonMapper json, WorkPools pools) {
     super(json);
-    this.limits = limits;
     this.writer = NdjsonOutput.writer(json);
     this.pools = pools;
   }
@@ -52,22 +46,9 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
   public Object read(
       ResolvableType type, HttpInputMessage message, @Nullable Map<String, Object> hints)
       throws IOException {
-    if (!(message instanceof LimitedInputMessage body)) {
-      return super.read(type, message, hints);
-    }
-    ObjectReader reader = getMapper().readerFor(getMapper().constructType(type.getType()));
-    MediaType mediaType = body.getHeaders().getContentType();
-    Charset named = mediaType == null ? null : mediaType.getCharset();
-    Charset charset = named == null || named.name().startsWith("UTF-") ? null : named;
-    ByteBudget.Share share = ByteBudget.of(currentRequest());
-    try {
-      return pools.<Object, IOException>workIf(
-          body.isBuffered(),
-          () ->
-              BudgetedJsonReader.parse(reader, body.body(), charset, share, limits.requestBytes()));
-    } catch (JacksonException e) {
-      throw JsonErrorTranslator.of(e);
-    }
+    return message instanceof LimitedJsonBody body
+        ? body.parse(getMapper().readerFor(getMapper().constructType(type.getType())), pools)
+        : super.read(type, message, hints);
   }
 
   @Override
@@ -78,13 +59,11 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
       @Nullable Map<String, Object> hints)
       throws IOException {
     if (response instanceof OffloadableResponse pooled) {
-      ServletRequest request = currentRequest();
+      ByteBudget.Share share = currentRequest().budget();
       Bulkhead.Call<BudgetedJsonWriter, RuntimeException> write =
-          () ->
-              BudgetedJsonWriter.of(
-                  ByteBudget.of(request), out -> writer.writeValue(out, response));
+          () -> BudgetedJsonWriter.of(share, out -> writer.writeValue(out, response));
       BudgetedJsonWriter body =
-          WorkPools.isLarge(request, pooled.itemCount()) ? pools.next(write) : write.run();
+          WorkPools.isLarge(share, pooled.itemCount()) ? pools.next(write) : write.run();
       if (body.length() >= 0) {
         message.getHeaders().setContentLength(body.length());
       }
@@ -94,8 +73,8 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
     }
   }
 
-  private static ServletRequest currentRequest() {
-    return ((ServletRequestAttributes) RequestContextHolder.currentRequestAttributes())
-        .getRequest();
+  private static ApiRequest currentRequest() {
+    var current = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
+    return ApiRequest.of(current.getRequest());
   }
 }

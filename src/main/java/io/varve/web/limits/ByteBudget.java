@@ -1,11 +1,6 @@
 package io.varve.web.limits;
 
 import io.varve.model.LimitErrors;
-import jakarta.servlet.FilterChain;
-import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletResponse;
-import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -17,8 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * bound.
  */
 public final class ByteBudget {
-  private static final String SHARE = ByteBudget.class.getName();
-
   /** A request is nearly alone while the others hold no more than this part of the budget. */
   private static final int NEARLY_ALONE = 16;
 
@@ -34,27 +27,6 @@ public final class ByteBudget {
   /** A share, which must be released. */
   public Share open() {
     return new Share();
-  }
-
-  /** Gives {@code request} a share while it runs through the rest of {@code chain}. */
-  public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
-    Share share = open();
-    request.setAttribute(SHARE, share);
-    try {
-      chain.doFilter(request, response);
-    } finally {
-      share.release();
-    }
-  }
-
-  /** The share of a request. */
-  public static Share of(ServletRequest request) {
-    if (request.getAttribute(SHARE) instanceof Share share) {
-      return share;
-    }
-    throw new IllegalStateException(
-        "The request has no share of the byte budget: it has bypassed the security filters.");
   }
 
   /** Bytes that all requests may hold. */
@@ -123,7 +95,7 @@ public final class ByteBudget {
     }
 
     /** Gives all bytes back. */
-    void release() {
+    public void release() {
       if (bytes > 0) {
         held.addAndGet(-bytes);
         bytes = 0;

@@ -4,7 +4,6 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
-import jakarta.servlet.ServletRequest;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -88,15 +87,18 @@ public final class WorkPools implements AutoCloseable {
 
   /**
    * Whether operations are more than a short call: they are many, one of them looks through many
-   * keys, or {@code request} holds many bytes for them.
+   * keys, or the {@code share} of their request has many bytes for them.
    */
-  public static boolean isLarge(ServletRequest request, List<Operation> operations) {
-    return isLarge(request, operations.size()) || operations.stream().anyMatch(WorkPools::isLong);
+  public static boolean isLarge(ByteBudget.Share share, List<Operation> operations) {
+    return isLarge(share, operations.size()) || operations.stream().anyMatch(WorkPools::isLong);
   }
 
-  /** Whether a response has many items, or {@code request} holds many bytes for them. */
-  public static boolean isLarge(ServletRequest request, int itemCount) {
-    return itemCount >= LARGE_OPERATIONS || ByteBudget.of(request).bytes() > LARGE_BYTES;
+  /**
+   * Whether a response has many items, or the {@code share} of their request has many bytes for
+   * them.
+   */
+  public static boolean isLarge(ByteBudget.Share share, int itemCount) {
+    return itemCount >= LARGE_OPERATIONS || share.bytes() > LARGE_BYTES;
   }
 
   /** Whether one of these conditions may look through many keys. */

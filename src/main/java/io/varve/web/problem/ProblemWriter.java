@@ -11,7 +11,10 @@ import io.varve.web.http.EntityTags;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.http.PercentEncoding;
 import io.varve.web.http.RevisionHeaders;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.RequestDispatcher;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -55,6 +58,19 @@ public final class ProblemWriter {
     this.rejections = rejections;
     this.audit = audit;
     this.headers = headers;
+  }
+
+  /** A filter that responds with the problem that a later filter throws. */
+  public void rejectOnError(ApiRequest request, HttpServletResponse response, ApiFilter.Chain chain)
+      throws IOException, ServletException {
+    try {
+      chain.proceed(response);
+    } catch (StoreException e) {
+      if (response.isCommitted()) {
+        throw e; // the server closes the connection, so that no part passes for the whole
+      }
+      reject(request, response, e);
+    }
   }
 
   /** Rejects a request that has not reached a controller, with the headers of every response. */

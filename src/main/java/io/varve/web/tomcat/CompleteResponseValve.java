@@ -1,9 +1,9 @@
 package io.varve.web.tomcat;
 
-import jakarta.servlet.FilterChain;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletRequest;
-import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -21,13 +21,11 @@ public final class CompleteResponseValve extends ValveBase {
     super(true);
   }
 
-  /**
-   * A servlet filter that tells this valve when the rest of {@code chain} has returned normally.
-   */
+  /** A filter that tells this valve when the rest of {@code chain} has returned normally. */
   public static void markCompletion(
-      ServletRequest request, ServletResponse response, FilterChain chain)
+      ApiRequest request, HttpServletResponse response, ApiFilter.Chain chain)
       throws ServletException, IOException {
-    chain.doFilter(request, response);
+    chain.proceed(response);
     request.setAttribute(COMPLETED, true);
   }
 

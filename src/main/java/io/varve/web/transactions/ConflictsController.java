@@ -9,11 +9,10 @@ import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.conflict.HotKeys.Frequent;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.json.Bytes;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import java.util.List;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -45,9 +44,9 @@ final class ConflictsController {
       example = "10")
   @ApiResponse(responseCode = "200", description = "The keys.")
   @GetMapping(path = "/v1/conflicts/top", produces = MediaType.APPLICATION_JSON_VALUE)
-  TopConflicts getTopConflicts(HttpServletRequest request) {
-    int limit = QueryParameters.of(request).count("limit", DEFAULT_KEYS, MAX_KEYS);
-    Caller caller = Caller.of(request);
+  TopConflicts getTopConflicts(ApiRequest request) {
+    int limit = request.query().count("limit", DEFAULT_KEYS, MAX_KEYS);
+    Caller caller = request.caller();
     caller.requireSome(Action.READ);
     return new TopConflicts(
         stores

@@ -11,20 +11,19 @@ import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.WriteView;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.ApiEntryResponses;
 import io.varve.web.data.EntryResponseWriter;
 import io.varve.web.data.Preconditions;
 import io.varve.web.data.ValueBodyReader;
 import io.varve.web.http.KeyConverter;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.Function;
@@ -80,13 +79,12 @@ final class TransactionKeysController {
   @ApiErrors.InTransaction
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   void getKeyInTransaction(
-      HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
+      ApiRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
     Key key = KeyConverter.fromTransactionPath(request);
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     caller.require(Action.READ, key);
-    Representation.Negotiation negotiation =
-        Representation.of(request, QueryParameters.of(request));
+    Representation.Negotiation negotiation = Representation.of(request, request.query());
     Function<WriteView, Entry> read = view -> responses.read(response, view, key);
     Entry entry = bulkheads.read(() -> stores.registry().call(caller.transaction(id), read));
     responses.write(request, response, entry, negotiation);
@@ -102,7 +100,7 @@ final class TransactionKeysController {
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
   BufferedResponse putKeyInTransaction(
-      HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
+      ApiRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
     return write(request, response, id, values);
   }
@@ -116,20 +114,17 @@ final class TransactionKeysController {
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
   BufferedResponse deleteKeyInTransaction(
-      HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
+      ApiRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
     return write(request, response, id, null);
   }
 
   /** Buffers a put of the value that {@code body} reads, or a delete if there is no body. */
   private BufferedResponse write(
-      HttpServletRequest request,
-      HttpServletResponse response,
-      String id,
-      @Nullable ValueBodyReader body)
+      ApiRequest request, HttpServletResponse response, String id, @Nullable ValueBodyReader body)
       throws IOException {
     Key key = KeyConverter.fromTransactionPath(request);
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     caller.require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     Value value = body == null ? null : body.read(request);

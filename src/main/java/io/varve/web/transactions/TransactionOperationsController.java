@@ -8,7 +8,6 @@ import io.varve.session.StoreManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.ResultJson;
 import io.varve.web.data.TxnRequest.OperationJson;
@@ -18,12 +17,12 @@ import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Bulkheads;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.InstantSource;
 import java.util.List;
@@ -78,11 +77,11 @@ final class TransactionOperationsController {
   @ApiResponse(responseCode = "200", description = "A page.")
   @GetMapping(path = "/v1/transactions/{id}/entries", produces = MediaType.APPLICATION_JSON_VALUE)
   EntryPageReader.EntriesResponse getEntriesInTransaction(
-      HttpServletRequest request, HttpServletResponse response, @PathVariable String id) {
-    QueryParameters query = QueryParameters.of(request);
+      ApiRequest request, HttpServletResponse response, @PathVariable String id) {
+    QueryParameters query = request.query();
     int limit = pages.limit(request, query);
     ScanRequest scan = pages.scan(request, query, id);
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     Function<WriteView, EntryPageReader.EntriesResponse> read =
         view -> {
           headers.set(response, view.readRevision());
@@ -110,13 +109,13 @@ final class TransactionOperationsController {
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
   OperationsResponse runOperationsInTransaction(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       @PathVariable String id,
       @RequestBody OperationsRequest body) {
     List<Operation> operations =
         OperationJson.toOperations("operations", body.operations(), limits, clock);
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     caller.requireOperations(operations);
     ConditionalTxn work =
         new ConditionalTxn(
@@ -124,13 +123,13 @@ final class TransactionOperationsController {
             operations,
             List.of(),
             new ConditionalTxn.Limits(
-                limits.pageBytes(), limits.resultBytes(), ByteBudget.of(request)::add));
+                limits.pageBytes(), limits.resultBytes(), request.budget()::add));
     Function<WriteView, ConditionalTxn.Result> run =
         view -> {
           headers.set(response, view.readRevision());
           return work.run(view);
         };
-    boolean isLarge = WorkPools.isLarge(request, operations);
+    boolean isLarge = WorkPools.isLarge(request.budget(), operations);
     ConditionalTxn.Result result =
         bulkheads.read(
             () -> pools.workIf(isLarge, () -> stores.registry().call(caller.transaction(id), run)));

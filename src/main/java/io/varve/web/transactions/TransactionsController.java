@@ -16,7 +16,6 @@ import io.varve.txn.interactive.CommittedTransaction;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.interactive.TransactionStatus;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.RevisionPlaceholder;
 import io.varve.web.data.WriteExecutor;
@@ -25,7 +24,8 @@ import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.openapi.Idempotent;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URI;
@@ -87,11 +87,11 @@ final class TransactionsController {
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
   ResponseEntity<TransactionJson> beginTransaction(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       @RequestBody(required = false) @Nullable BeginRequest body) {
     BeginRequest begin = body == null ? BeginRequest.DEFAULTS : body;
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     caller.requireSome(Action.READ);
     TransactionStatus begun =
         stores.registry().begin(caller.principal().id(), begin.options(options), begin.point());
@@ -109,8 +109,8 @@ final class TransactionsController {
   @ApiParams.TransactionId
   @ApiResponse(responseCode = "200", description = "The state of the transaction.")
   @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
-  TransactionJson getTransaction(HttpServletRequest request, @PathVariable String id) {
-    return TransactionJson.of(stores.registry().status(Caller.of(request).transaction(id)));
+  TransactionJson getTransaction(ApiRequest request, @PathVariable String id) {
+    return TransactionJson.of(stores.registry().status(request.caller().transaction(id)));
   }
 
   @Operation(
@@ -124,10 +124,9 @@ final class TransactionsController {
       description = "The transaction is committed.",
       content = @Content(schema = @Schema(implementation = TransactionJson.class)))
   @PostMapping(path = PATH + "/{id}/commit", produces = MediaType.APPLICATION_JSON_VALUE)
-  void commitTransaction(
-      HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
+  void commitTransaction(ApiRequest request, HttpServletResponse response, @PathVariable String id)
       throws IOException {
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     TransactionRef transaction = caller.transaction(id);
     WriteExecutor.Execution<CommittedTransaction> execution =
         (session, records) -> {
@@ -170,9 +169,9 @@ final class TransactionsController {
   @ApiErrors.InTransaction
   @ApiResponse(responseCode = "200", description = "The transaction is rolled back.")
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
-  TransactionJson rollbackTransaction(HttpServletRequest request, @PathVariable String id)
+  TransactionJson rollbackTransaction(ApiRequest request, @PathVariable String id)
       throws IOException {
-    stores.registry().rollback(Caller.of(request).transaction(id));
+    stores.registry().rollback(request.caller().transaction(id));
     return TransactionJson.rolledBack(id);
   }
 
@@ -183,9 +182,8 @@ final class TransactionsController {
   @ApiResponse(responseCode = "201", description = "The savepoint was created.")
   @PostMapping(path = SAVEPOINTS, produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.CREATED)
-  SavepointResponse makeSavepoint(HttpServletRequest request, @PathVariable String id)
-      throws IOException {
-    return new SavepointResponse(stores.registry().savepoint(Caller.of(request).transaction(id)));
+  SavepointResponse makeSavepoint(ApiRequest request, @PathVariable String id) throws IOException {
+    return new SavepointResponse(stores.registry().savepoint(request.caller().transaction(id)));
   }
 
   @Operation(
@@ -208,13 +206,13 @@ final class TransactionsController {
       path = SAVEPOINTS + "/{savepoint}/rollback",
       produces = MediaType.APPLICATION_JSON_VALUE)
   SavepointResponse rollbackToSavepoint(
-      HttpServletRequest request, @PathVariable String id, @PathVariable String savepoint)
+      ApiRequest request, @PathVariable String id, @PathVariable String savepoint)
       throws IOException {
     if (!NUMBER.matcher(savepoint).matches()) {
       throw StoreErrors.malformed("savepoint", "This must be the number of a savepoint.");
     }
     int number = Integer.parseInt(savepoint);
-    stores.registry().rollbackTo(Caller.of(request).transaction(id), number);
+    stores.registry().rollbackTo(request.caller().transaction(id), number);
     return new SavepointResponse(number);
   }
 

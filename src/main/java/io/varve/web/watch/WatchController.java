@@ -14,13 +14,13 @@ import io.varve.security.AuthenticationMode;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.session.StoreSession;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.auth.StreamCredentials;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -166,20 +166,20 @@ final class WatchController {
         @Content(mediaType = MediaType.TEXT_EVENT_STREAM_VALUE, schema = @Schema(type = "string"))
       })
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
-  void lines(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  void lines(ApiRequest request, HttpServletResponse response) throws IOException {
     watch(request, response, false);
   }
 
   /** Server-sent events, for browsers. */
   @GetMapping(path = PATH, produces = MediaType.TEXT_EVENT_STREAM_VALUE)
-  void events(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  void events(ApiRequest request, HttpServletResponse response) throws IOException {
     watch(request, response, true);
   }
 
-  private void watch(HttpServletRequest request, HttpServletResponse response, boolean isSse)
+  private void watch(ApiRequest request, HttpServletResponse response, boolean isSse)
       throws IOException {
     WatchRequest watch = WatchRequest.of(request);
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     StoreSession session = stores.current();
     StoreId mirror = watch.mirror();
     if (mirror == null) {

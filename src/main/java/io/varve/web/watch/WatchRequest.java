@@ -7,7 +7,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.http.QueryParameters;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +55,8 @@ record WatchRequest(
   }
 
   /** Reads the query and {@code Last-Event-ID}. Throws MALFORMED_REQUEST. */
-  static WatchRequest of(HttpServletRequest request) {
-    QueryParameters query = QueryParameters.of(request);
+  static WatchRequest of(ApiRequest request) {
+    QueryParameters query = request.query();
     return new WatchRequest(
         range(query),
         start(query, request.getHeader(LAST_EVENT_ID)),

@@ -23,9 +23,9 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.problem.ProblemWriter;
+import io.varve.web.request.ApiRequest;
 import io.varve.web.tomcat.ClientDisconnectValve;
 import io.varve.web.watch.WatchJson.GoAway.Reason;
-import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -65,7 +65,7 @@ final class WatchStreamer {
    * java.io.UncheckedIOException} where the client is gone.
    */
   void send(
-      HttpServletRequest request,
+      ApiRequest request,
       WatchRequest watch,
       StreamCredentials caller,
       StoreSession session,
@@ -124,12 +124,12 @@ final class WatchStreamer {
     return new WatchJson.GoAway(reason, WatchOutput.RETRY_MS);
   }
 
-  private static WatchJson failure(HttpServletRequest request, StoreException e) {
+  private static WatchJson failure(ApiRequest request, StoreException e) {
     return new WatchJson.Failure(ProblemWriter.body(request, withRemedy(e)));
   }
 
   private final class Stream {
-    private final HttpServletRequest request;
+    private final ApiRequest request;
     private final WatchRequest watch;
     private final StreamCredentials caller;
     private final StoreSession session;
@@ -143,7 +143,7 @@ final class WatchStreamer {
     private long snapshotEntries;
 
     Stream(
-        HttpServletRequest request,
+        ApiRequest request,
         WatchRequest watch,
         StreamCredentials caller,
         StoreSession session,
@@ -153,7 +153,7 @@ final class WatchStreamer {
       this.caller = caller;
       this.session = session;
       this.out = out;
-      this.share = ByteBudget.of(request);
+      this.share = request.budget();
       this.encoder =
           new WatchEncoder(watch, caller.principal(), session.transactions(), out, share);
     }

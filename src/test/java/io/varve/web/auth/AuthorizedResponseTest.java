@@ -6,6 +6,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
+import io.varve.web.request.Caller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.springframework.mock.web.MockHttpServletResponse;
 
 final class AuthorizedResponseTest {
   private final MockHttpServletResponse sent = new MockHttpServletResponse();
-  private final Caller caller = new Caller(Principal.ANONYMOUS);
+  private final Caller caller = new Caller(Principal.ANONYMOUS, null);
   private final AuthorizedResponse response = new AuthorizedResponse(sent, caller);
 
   @Test

@@ -9,6 +9,8 @@ import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.StoreException;
 import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.request.ApiRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -81,7 +83,9 @@ final class StoredResponseTest {
   @Test
   void largeBody_endsSoonerThanItsKey() {
     RequestFingerprint request =
-        RequestFingerprint.of(new MockHttpServletRequest("POST", "/v1/pop"));
+        RequestFingerprint.of(
+            ApiRequest.wrap(
+                new MockHttpServletRequest("POST", "/v1/pop"), new ByteBudget(1).open()));
     byte[] body = new byte[StoredResponse.MAX_BODY_BYTES + 1];
     List<IdempotencyRecord> records =
         new StoredResponse(200, false, 0, request.bytes(), body)

@@ -12,6 +12,7 @@ import io.varve.model.StoreFailure;
 import io.varve.model.TransactionErrors;
 import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.limits.ByteBudget;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.FilterInputStream;
@@ -46,6 +47,10 @@ final class RequestForwarderTest {
     return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
   }
 
+  private static ApiRequest wrap(HttpServletRequest request) {
+    return ApiRequest.wrap(request, new ByteBudget(1 << 20).open());
+  }
+
   private static Member member(ServerSocket node) {
     String http = "127.0.0.1:" + node.getLocalPort();
     return new Member("n2", InetSocketAddress.createUnresolved("localhost", 1), http);
@@ -69,14 +74,8 @@ final class RequestForwarderTest {
     ByteBudget budget = new ByteBudget(100);
     var put = new MockHttpServletRequest("PUT", "/v1/kv/k");
     put.setContent("value".getBytes(StandardCharsets.UTF_8));
-    budget.doFilter(
-        put,
-        response,
-        (request, _) -> {
-          var _ = forwarder.accept((HttpServletRequest) request, System.nanoTime());
-          assertThat(budget.held()).isEqualTo(5);
-        });
-    assertThat(budget.held()).isZero();
+    var _ = forwarder.accept(ApiRequest.wrap(put, budget.open()), System.nanoTime());
+    assertThat(budget.held()).isEqualTo(5);
   }
 
   @ParameterizedTest
@@ -87,7 +86,7 @@ final class RequestForwarderTest {
     var request = new MockHttpServletRequest("DELETE", "/v1/kv/k");
     request.addHeader(name, "bestellung-ä");
     try (ServerSocket node = listen()) {
-      var forwarded = hasty.accept(request, System.nanoTime());
+      var forwarded = hasty.accept(wrap(request), System.nanoTime());
       assertThatThrownBy(() -> forwarded.sendTo(member(node), response, () -> true))
           .hasMessageContaining("only printable ASCII");
     }
@@ -115,7 +114,7 @@ final class RequestForwarderTest {
           }
         };
     try (ServerSocket node = listen()) {
-      RequestForwarder.ForwardedRequest forwarded = forwarder.accept(put, System.nanoTime());
+      RequestForwarder.ForwardedRequest forwarded = forwarder.accept(wrap(put), System.nanoTime());
       StoreFailure.expect(
           ErrorCode.REQUEST_TIMEOUT, () -> forwarded.sendTo(member(node), response, () -> true));
     }
@@ -128,7 +127,8 @@ final class RequestForwarderTest {
       CompletableFuture<Socket> connection =
           CompletableFuture.supplyAsync(() -> respondInPart(node));
       var forwarded =
-          forwarder.accept(new MockHttpServletRequest("GET", "/v1/entries"), System.nanoTime());
+          forwarder.accept(
+              wrap(new MockHttpServletRequest("GET", "/v1/entries")), System.nanoTime());
       assertThatThrownBy(
               () -> forwarded.sendTo(member(node), response, () -> !response.isCommitted()))
           .isInstanceOf(IOException.class)
@@ -144,10 +144,12 @@ final class RequestForwarderTest {
     RequestForwarder hasty =
         new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofMillis(1));
     try (ServerSocket node = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-      var write = hasty.accept(new MockHttpServletRequest("DELETE", "/v1/kv/k"), System.nanoTime());
+      var write =
+          hasty.accept(wrap(new MockHttpServletRequest("DELETE", "/v1/kv/k")), System.nanoTime());
       assertThatThrownBy(() -> write.sendTo(member(node), response, () -> true))
           .hasMessage(TransactionErrors.unknownOutcome(new IOException()).getMessage());
-      var read = hasty.accept(new MockHttpServletRequest("GET", "/v1/kv/k"), System.nanoTime());
+      var read =
+          hasty.accept(wrap(new MockHttpServletRequest("GET", "/v1/kv/k")), System.nanoTime());
       assertThat(read.sendTo(member(node), response, () -> true)).isFalse();
     }
   }
@@ -160,7 +162,7 @@ final class RequestForwarderTest {
       CompletableFuture<Socket> connection =
           CompletableFuture.supplyAsync(() -> respondInPart(node));
       long arrivesLater = System.nanoTime() + Duration.ofHours(1).toNanos(); // the head is in time
-      var read = hasty.accept(new MockHttpServletRequest("GET", "/v1/entries"), arrivesLater);
+      var read = hasty.accept(wrap(new MockHttpServletRequest("GET", "/v1/entries")), arrivesLater);
       assertThatThrownBy(() -> read.sendTo(member(node), response, () -> true))
           .hasMessageContaining("the leader timed out or changed");
       connection.join().close();

@@ -13,8 +13,6 @@ import io.varve.model.StoreException;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.bulk.AdaptiveBatchReport;
-import io.varve.web.auth.AuditLog;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.compression.DecompressingInputStream;
 import io.varve.web.http.FieldValidation;
@@ -26,7 +24,7 @@ import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.problem.ProblemWriter;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -123,23 +121,20 @@ final class BulkController {
       // Generated Java clients accept problems alone where an operation has no response in plain
       // JSON.
       produces = {MediaType.APPLICATION_NDJSON_VALUE, MediaType.APPLICATION_PROBLEM_JSON_VALUE})
-  void bulkLoad(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    QueryParameters query = QueryParameters.of(request);
-    Caller.of(request).requireSome(Action.WRITE);
+  void bulkLoad(ApiRequest request, HttpServletResponse response) throws IOException {
+    QueryParameters query = request.query();
+    request.caller().requireSome(Action.WRITE);
     String label = FieldValidation.label(query.text("label"));
     long expected = query.number("expected", 0);
     stores.transactions().requireWritable();
-    ByteBudget.of(request).add(BulkLoad.OPEN_BYTES);
+    request.budget().add(BulkLoad.OPEN_BYTES);
     load(request, response, label, expected);
   }
 
   private void load(
-      HttpServletRequest request,
-      HttpServletResponse response,
-      @Nullable String label,
-      long expected)
+      ApiRequest request, HttpServletResponse response, @Nullable String label, long expected)
       throws IOException {
-    var growth = new LineGrowth(ByteBudget.of(request));
+    var growth = new LineGrowth(request.budget());
     var lines =
         new LineReader(
             request.getInputStream(),
@@ -154,8 +149,8 @@ final class BulkController {
       BulkLoad load =
           new BulkLoad(
               bulkheads,
-              ByteBudget.of(request),
-              Caller.of(request),
+              request.budget(),
+              request.caller(),
               clock,
               reader,
               progress,
@@ -255,9 +250,9 @@ final class BulkController {
         && (failure instanceof SocketTimeoutException || isTimeout(failure.getCause()));
   }
 
-  private static Map<String, Object> problem(HttpServletRequest request, LoadResult.Failed failed) {
+  private static Map<String, Object> problem(ApiRequest request, LoadResult.Failed failed) {
     Map<String, Object> problem = ProblemWriter.body(request, failed.problem());
-    AuditLog.setErrorCode(request, failed.problem().code());
+    request.setErrorCode(failed.problem().code());
     if (failed.line() != null) {
       problem.put("line", failed.line());
     }

@@ -14,7 +14,6 @@ import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.EntryJson;
 import io.varve.web.http.QueryParameters;
@@ -22,7 +21,7 @@ import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -100,8 +99,8 @@ final class EntriesController {
                     }))
       })
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  EntryPageReader.EntriesResponse page(HttpServletRequest request, HttpServletResponse response) {
-    QueryParameters query = QueryParameters.of(request);
+  EntryPageReader.EntriesResponse page(ApiRequest request, HttpServletResponse response) {
+    QueryParameters query = request.query();
     int limit = pages.limit(request, query);
     Revision since = pages.changedSince(request, query);
     if (since != null) {
@@ -118,7 +117,7 @@ final class EntriesController {
   }
 
   private EntryPageReader.EntriesResponse changes(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       QueryParameters query,
       Revision since,
@@ -156,8 +155,8 @@ final class EntriesController {
 
   /** Streams the entries, one per line. The revision is held for as long as the client reads. */
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
-  void stream(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    QueryParameters query = QueryParameters.of(request);
+  void stream(ApiRequest request, HttpServletResponse response) throws IOException {
+    QueryParameters query = request.query();
     if (pages.changedSince(request, query) != null) {
       throw StoreErrors.malformed(
           EntryPageReader.CHANGED_SINCE,
@@ -191,12 +190,12 @@ final class EntriesController {
   @ApiParams.ReadPoint
   @ApiResponse(responseCode = "200", description = "The number of keys.")
   @GetMapping(path = "/v1/count", produces = MediaType.APPLICATION_JSON_VALUE)
-  CountResponse countKeys(HttpServletRequest request, HttpServletResponse response) {
-    QueryParameters query = QueryParameters.of(request);
+  CountResponse countKeys(ApiRequest request, HttpServletResponse response) {
+    QueryParameters query = request.query();
     KeyRange range = query.range();
     ReadPoint point = query.readPoint();
 
-    Caller.of(request).require(Action.READ, range);
+    request.caller().require(Action.READ, range);
     Function<ReadView, CountResponse> read =
         view -> {
           headers.set(response, view.readRevision());

@@ -14,13 +14,13 @@ import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.web.auth.Caller;
 import io.varve.web.data.EntryJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +46,8 @@ public final class EntryPageReader {
    * Reads the scan that a request asks for; its page token must be of {@code scope}. Throws
    * FORBIDDEN, even with a page token: grants may have changed since it was issued.
    */
-  public ScanRequest scan(HttpServletRequest request, QueryParameters query, String scope) {
-    Caller caller = Caller.of(request);
+  public ScanRequest scan(ApiRequest request, QueryParameters query, String scope) {
+    Caller caller = request.caller();
     ScanRequest scan = ScanRequest.of(query, tokens, stores.storeId(), scope, caller);
     caller.require(Action.READ, scan.whole());
     if (query.has("pageToken") && query.readPoint() instanceof ReadPoint.AtTime time) {
@@ -80,7 +80,7 @@ public final class EntryPageReader {
   }
 
   /** Returns how many entries a request wants on a page; by default as many as its token says. */
-  public int limit(HttpServletRequest request, QueryParameters query) {
+  public int limit(ApiRequest request, QueryParameters query) {
     PageToken token = token(request, query);
     int otherwise =
         token == null || token.limit() == 0
@@ -90,7 +90,7 @@ public final class EntryPageReader {
   }
 
   /** Returns the {@code changedSince} of a request, or else that of its token, or null. */
-  @Nullable Revision changedSince(HttpServletRequest request, QueryParameters query) {
+  @Nullable Revision changedSince(ApiRequest request, QueryParameters query) {
     if (query.has(CHANGED_SINCE)) {
       return query.revision(CHANGED_SINCE);
     }
@@ -98,15 +98,15 @@ public final class EntryPageReader {
     return token == null ? null : token.changedSince();
   }
 
-  private @Nullable PageToken token(HttpServletRequest request, QueryParameters query) {
+  private @Nullable PageToken token(ApiRequest request, QueryParameters query) {
     String text = query.text("pageToken");
-    return text == null ? null : tokens.decode(text, Caller.of(request).principal().id());
+    return text == null ? null : tokens.decode(text, request.caller().principal().id());
   }
 
   /** Reads a page, and adds its bytes to the share of the request. */
   public EntriesResponse page(
-      HttpServletRequest request, ReadView view, ScanRequest scan, int limit, String scope) {
-    ByteBudget.Share share = ByteBudget.of(request);
+      ApiRequest request, ReadView view, ScanRequest scan, int limit, String scope) {
+    ByteBudget.Share share = request.budget();
     share.add(limits.pageBytes());
     ScanPage page =
         view.scan(
@@ -120,8 +120,8 @@ public final class EntryPageReader {
 
   /** Reads a page of the keys that were put or deleted after {@code since}. */
   EntriesResponse changes(
-      HttpServletRequest request, ScanRequest scan, Revision since, int limit, String scope) {
-    ByteBudget.Share share = ByteBudget.of(request);
+      ApiRequest request, ScanRequest scan, Revision since, int limit, String scope) {
+    ByteBudget.Share share = request.budget();
     share.add(limits.pageBytes());
     ScanOptions options =
         new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly());
@@ -144,7 +144,7 @@ public final class EntryPageReader {
   }
 
   private EntriesResponse toResponse(
-      HttpServletRequest request,
+      ApiRequest request,
       ReadPoint.AtRevision read,
       ScanRequest scan,
       int limit,
@@ -165,7 +165,7 @@ public final class EntryPageReader {
                     scan.keysOnly(),
                     limit,
                     read.readTimeMs()),
-                Caller.of(request).principal().id());
+                request.caller().principal().id());
     return new EntriesResponse(read.revision().value(), entries, next);
   }
 

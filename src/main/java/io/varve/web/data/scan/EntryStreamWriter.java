@@ -13,7 +13,7 @@ import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.problem.ProblemJson;
 import io.varve.web.problem.ProblemWriter;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,9 +56,9 @@ public final class EntryStreamWriter {
       ReadView view,
       ScanRequest scan,
       long limit,
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response) {
-    ByteBudget.Share share = ByteBudget.of(request);
+    ByteBudget.Share share = request.budget();
     share.add(STEP_BYTES);
     try {
       NdjsonOutput out = NdjsonOutput.to(response, writer);

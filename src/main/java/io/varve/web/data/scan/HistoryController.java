@@ -19,7 +19,6 @@ import io.varve.model.history.CommitRecord.KeyWrite;
 import io.varve.model.history.HistoryEntry;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
-import io.varve.web.auth.Caller;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.ExpiryConverter;
 import io.varve.web.http.QueryParameters;
@@ -33,7 +32,8 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Instant;
 import java.util.List;
@@ -93,16 +93,16 @@ final class HistoryController {
   @ApiErrors(ErrorCode.KEY_TOO_LARGE)
   @ApiResponse(responseCode = "200", description = "The retained versions.")
   @GetMapping(path = "/v1/history", produces = MediaType.APPLICATION_JSON_VALUE)
-  HistoryResponse getHistory(HttpServletRequest request) {
-    QueryParameters query = QueryParameters.of(request);
+  HistoryResponse getHistory(ApiRequest request) {
+    QueryParameters query = request.query();
     Key key = query.key("key");
     if (key == null) {
       throw StoreErrors.malformed("key", "This parameter is required.");
     }
-    Caller.of(request).require(Action.READ, key);
+    request.caller().require(Action.READ, key);
     int limit = query.count("limit", limits.pageEntriesDefault(), limits.pageEntries());
     long before = query.number("before", Revision.MAX_VALUE);
-    ByteBudget.Share share = ByteBudget.of(request);
+    ByteBudget.Share share = request.budget();
     Supplier<List<HistoryEntry>> read =
         () -> {
           var all =
@@ -197,14 +197,14 @@ final class HistoryController {
   @ApiResponse(responseCode = "200", description = "The operations of the commit.")
   @GetMapping(path = "/v1/revisions/{revision}", produces = MediaType.APPLICATION_JSON_VALUE)
   RevisionResponse getRevision(
-      HttpServletRequest request,
+      ApiRequest request,
       HttpServletResponse response,
       @Parameter(hidden = true) @PathVariable String revision) {
     Revision requested = QueryParameters.revision("revision", revision);
-    Caller caller = Caller.of(request);
+    Caller caller = request.caller();
     caller.requireSome(Action.READ);
     KeyRanges readable = caller.principal().of(Action.READ);
-    ByteBudget.Share share = ByteBudget.of(request);
+    ByteBudget.Share share = request.budget();
     Supplier<CommitRecord> read =
         () -> {
           CommitRecord found = stores.store().commit(requested, readable, limits.pageEntries());

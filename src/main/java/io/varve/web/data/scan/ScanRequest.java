@@ -6,8 +6,8 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.txn.ReadPoint;
-import io.varve.web.auth.Caller;
 import io.varve.web.http.QueryParameters;
+import io.varve.web.request.Caller;
 
 /**
  * A request to scan a range.

@@ -20,7 +20,7 @@ import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.idempotency.IdempotencyKey;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
@@ -130,7 +130,7 @@ public final class TestFaults {
 
   /** A stream of entries whose second step fails. */
   @GetMapping("/test/broken-stream")
-  void brokenStream(HttpServletRequest request, HttpServletResponse response) {
+  void brokenStream(ApiRequest request, HttpServletResponse response) {
     KeyRange all = KeyRange.ALL;
     ScanRequest scan = new ScanRequest(ReadPoint.LATEST, all, all, false, false);
     stream.write(new FailingSecondStep(), scan, Long.MAX_VALUE, request, response);

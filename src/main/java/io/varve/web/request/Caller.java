@@ -1,4 +1,4 @@
-package io.varve.web.auth;
+package io.varve.web.request;
 
 import io.varve.model.AccessErrors;
 import io.varve.model.Key;
@@ -10,7 +10,6 @@ import io.varve.security.access.Principal;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
-import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +19,6 @@ public final class Caller {
    * A forbidden request is refused before the store is read. So the response, and how long it takes,
    * depends on nothing but the request and the grants.
    */
-  private static final String ATTRIBUTE = Caller.class.getName();
-
   private final Principal principal;
   private final @Nullable ClientCertificate certificate;
   private boolean isAuthorizationChecked;
@@ -34,37 +31,16 @@ public final class Caller {
    * @param action what was to be done
    * @param range the keys it was about; all keys where the action is not about keys
    */
-  record Denial(Action action, KeyRange range) {}
+  public record Denial(Action action, KeyRange range) {}
 
-  Caller(Principal principal) {
-    this(principal, null);
-  }
-
-  Caller(Principal principal, @Nullable ClientCertificate certificate) {
+  /** Creates a caller whom {@code certificate} has identified, unless that is null. */
+  public Caller(Principal principal, @Nullable ClientCertificate certificate) {
     this.principal = principal;
     this.certificate = certificate;
   }
 
-  /** Makes this the caller of {@code request}. */
-  void attach(HttpServletRequest request) {
-    request.setAttribute(ATTRIBUTE, this);
-  }
-
-  /** Returns the caller of a request that {@link AuthenticationFilter} has admitted. */
-  public static Caller of(HttpServletRequest request) {
-    if (request.getAttribute(ATTRIBUTE) instanceof Caller caller) {
-      return caller;
-    }
-    throw StoreErrors.internal("identify the caller", null);
-  }
-
-  /** Returns the caller of a request, or null if it was not admitted or its path is open to all. */
-  public static @Nullable Caller orNull(HttpServletRequest request) {
-    return request.getAttribute(ATTRIBUTE) instanceof Caller caller ? caller : null;
-  }
-
   /** The name of the caller in the audit log. */
-  String name() {
+  public String name() {
     return principal.id().isEmpty() ? "anonymous" : principal.id();
   }
 
@@ -92,7 +68,7 @@ public final class Caller {
   }
 
   /** Throws FORBIDDEN unless the caller may do this with the service as a whole. */
-  void require(Action action) {
+  public void require(Action action) {
     isAuthorizationChecked = true;
     if (action == Action.OPERATE || action == Action.ADMINISTER) {
       adminAction = action;
@@ -101,11 +77,6 @@ public final class Caller {
       recordDenial(action, KeyRange.ALL);
       throw AccessErrors.forbidden(action.verb());
     }
-  }
-
-  /** Throws FORBIDDEN unless the caller may administer the service. */
-  public void requireAdmin() {
-    require(Action.ADMINISTER);
   }
 
   /** Throws FORBIDDEN unless there are keys with which the caller may do this. */
@@ -177,19 +148,19 @@ public final class Caller {
   }
 
   /** Throws INTERNAL_ERROR unless authorization was checked. */
-  void requireAuthorizationChecked() {
+  public void requireAuthorizationChecked() {
     if (!isAuthorizationChecked) {
       throw StoreErrors.internal("authorize the caller", null);
     }
   }
 
   /** The administrative action that the caller asked for, or null. */
-  @Nullable Action adminAction() {
+  public @Nullable Action adminAction() {
     return adminAction;
   }
 
   /** What was denied, or null. */
-  @Nullable Denial denial() {
+  public @Nullable Denial denial() {
     return denial;
   }
 }

@@ -1,0 +1,97 @@
+package io.varve.web.input;
+
+import io.varve.model.ErrorCode;
+import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.json.JsonErrorTranslator;
+import io.varve.web.json.LimitedJsonBody;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.request.ApiRequest;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.lang.reflect.Type;
+import org.springframework.core.MethodParameter;
+import org.springframework.http.HttpInputMessage;
+import org.springframework.http.converter.HttpMessageConverter;
+import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Opens every JSON body within its limit, and digests those of requests with an idempotency key.
+ * Data calls read through it, and Spring MVC calls it as an advice. Thread-safe.
+ */
+@ControllerAdvice
+public final class JsonBodyReader extends RequestBodyAdviceAdapter {
+  private final BodySizeLimit limit;
+  private final WorkPools pools;
+  private final JsonMapper json;
+
+  JsonBodyReader(WebLimits limits, WorkPools pools, JsonMapper json) {
+    this.limit = new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", limits.requestBytes());
+    this.pools = pools;
+    this.json = json;
+  }
+
+  /** Returns the reader for bodies of a type. */
+  public ObjectReader readerFor(Type type) {
+    return json.readerFor(json.constructType(type));
+  }
+
+  /**
+   * Reads the body. Throws {@code MALFORMED_REQUEST}, also if it is empty or the JSON null, {@code
+   * REQUEST_TOO_LARGE} or {@code TOO_MANY_REQUESTS}.
+   */
+  public Object read(ApiRequest request, ObjectReader reader) throws IOException {
+    limit.checkContentLength(request.getContentLengthLong());
+    var body = new PushbackInputStream(request.getInputStream());
+    int first = body.read();
+    if (first >= 0) {
+      body.unread(first);
+    }
+    Object value = first < 0 ? null : open(request, body).parse(reader, pools);
+    if (value == null) {
+      throw JsonErrorTranslator.of(null);
+    }
+    return value;
+  }
+
+  /** Receives all of a body that is large or of unknown length, so that a pool can parse it. */
+  private LimitedJsonBody open(ApiRequest request, InputStream body) throws IOException {
+    long announced = request.getContentLengthLong();
+    limit.checkContentLength(announced);
+    boolean isBuffered = announced < 0 || announced > WorkPools.LARGE_BYTES;
+    InputStream limited =
+        isBuffered
+            ? new ByteArrayInputStream(limit.readAll(body, announced, request.budget()))
+            : limit.limit(body, request.budget());
+    return new LimitedJsonBody(
+        RequestFingerprint.digesting(request, limited),
+        request.getContentType(),
+        isBuffered,
+        request.budget(),
+        limit.bytes());
+  }
+
+  @Override
+  public boolean supports(
+      MethodParameter parameter, Type type, Class<? extends HttpMessageConverter<?>> converter) {
+    return true;
+  }
+
+  @Override
+  public HttpInputMessage beforeBodyRead(
+      HttpInputMessage message,
+      MethodParameter parameter,
+      Type type,
+      Class<? extends HttpMessageConverter<?>> converter)
+      throws IOException {
+    var current = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
+    return open(ApiRequest.of(current.getRequest()), message.getBody());
+  }
+}

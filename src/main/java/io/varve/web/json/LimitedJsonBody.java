@@ -1,0 +1,68 @@
+package io.varve.web.json;
+
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpInputMessage;
+import org.springframework.http.MediaType;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectReader;
+
+/**
+ * A JSON body to parse, within its limit.
+ *
+ * @param body its bytes
+ * @param contentType the valid {@code Content-Type} of the request, or null
+ * @param isBuffered whether the heap holds all of it, since it is large: a pool parses it then
+ * @param share the budget of the request
+ * @param maxBytes the limit of the body
+ */
+public record LimitedJsonBody(
+    InputStream body,
+    @Nullable String contentType,
+    boolean isBuffered,
+    ByteBudget.Share share,
+    long maxBytes)
+    implements HttpInputMessage {
+
+  /**
+   * Returns the value, or null for the JSON null. Throws {@code MALFORMED_REQUEST}, {@code
+   * REQUEST_TOO_LARGE} or {@code TOO_MANY_REQUESTS}.
+   */
+  public @Nullable Object parse(ObjectReader reader, WorkPools pools) throws IOException {
+    Charset charset = charset();
+    try {
+      return pools.<@Nullable Object, IOException>workIf(
+          isBuffered, () -> BudgetedJsonReader.parse(reader, body, charset, share, maxBytes));
+    } catch (JacksonException e) {
+      throw JsonErrorTranslator.of(e);
+    }
+  }
+
+  /** Returns null for the encodings of Unicode, which the parser tells apart. */
+  private @Nullable Charset charset() {
+    if (contentType == null || contentType.indexOf(';') < 0) {
+      return null;
+    }
+    Charset named = MediaType.parseMediaType(contentType).getCharset();
+    return named == null || named.name().startsWith("UTF-") ? null : named;
+  }
+
+  @Override
+  public InputStream getBody() {
+    return body;
+  }
+
+  @Override
+  public HttpHeaders getHeaders() {
+    var headers = new HttpHeaders();
+    if (contentType != null) {
+      headers.set(HttpHeaders.CONTENT_TYPE, contentType);
+    }
+    return headers;
+  }
+}

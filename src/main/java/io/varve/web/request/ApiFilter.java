@@ -1,0 +1,26 @@
+package io.varve.web.request;
+
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+
+/**
+ * One step on the way of a request to its controller; {@code FilterConfiguration} lists them.
+ * Implementations are thread-safe.
+ */
+@FunctionalInterface
+public interface ApiFilter {
+  /**
+   * Responds, or passes the request on. To refuse it, a filter throws a {@code StoreException},
+   * which becomes the response.
+   */
+  void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException;
+
+  /** The filters after this one, and the controller. */
+  @FunctionalInterface
+  interface Chain {
+    /** Passes the request on, with the response or a wrapper of it. Call it at most once. */
+    void proceed(HttpServletResponse response) throws IOException, ServletException;
+  }
+}

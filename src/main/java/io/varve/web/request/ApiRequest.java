@@ -1,0 +1,143 @@
+package io.varve.web.request;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.limits.ByteBudget;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.security.MessageDigest;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request, with what the filters have found out about it. The same object passes all filters and
+ * is an argument of the controller method. Used by one thread at a time.
+ */
+public final class ApiRequest extends HttpServletRequestWrapper {
+  private static final String ATTRIBUTE = ApiRequest.class.getName();
+
+  private final RawRequestPath.Area area;
+  private final ByteBudget.Share budget;
+  private @Nullable Caller caller;
+  private @Nullable QueryParameters query;
+  private @Nullable MessageDigest bodyDigest;
+  private @Nullable String storedContentType;
+  private @Nullable ErrorCode errorCode;
+  private boolean isAudited;
+
+  private ApiRequest(HttpServletRequest received, ByteBudget.Share budget) {
+    super(received);
+    this.area = RawRequestPath.area(received);
+    this.budget = budget;
+  }
+
+  /** Wraps a request that has just arrived. The caller releases {@code budget} when it ends. */
+  public static ApiRequest wrap(HttpServletRequest received, ByteBudget.Share budget) {
+    var request = new ApiRequest(received, budget);
+    received.setAttribute(ATTRIBUTE, request);
+    return request;
+  }
+
+  /**
+   * Finds the request for code that Tomcat or Spring MVC calls. Returns null if Tomcat has refused
+   * the request before the filters.
+   */
+  public static @Nullable ApiRequest find(ServletRequest request) {
+    return (ApiRequest) request.getAttribute(ATTRIBUTE);
+  }
+
+  /** As {@link #find}, but throws {@code INTERNAL_ERROR} instead of returning null. */
+  public static ApiRequest of(ServletRequest request) {
+    return require(find(request), "find the request");
+  }
+
+  private static <T> T require(@Nullable T value, String operation) {
+    if (value == null) {
+      throw StoreErrors.internal(operation, null);
+    }
+    return value;
+  }
+
+  /** Returns the request as it is without this object, for a wrapper to build on. */
+  public HttpServletRequest delegate() {
+    return (HttpServletRequest) getRequest();
+  }
+
+  /** Puts a wrapper beneath this object, for instance one that decodes the body. */
+  public void decorate(UnaryOperator<HttpServletRequest> wrapper) {
+    setRequest(wrapper.apply(delegate()));
+  }
+
+  /** Returns the part of the service that the path belongs to. */
+  public RawRequestPath.Area area() {
+    return area;
+  }
+
+  /** Returns this request's share of the bytes that all requests may hold. */
+  public ByteBudget.Share budget() {
+    return budget;
+  }
+
+  /** Returns the authenticated caller. Throws {@code INTERNAL_ERROR} if there is none. */
+  public Caller caller() {
+    return require(caller, "identify the caller");
+  }
+
+  /** Returns null before the authentication, after a failed one, and on a public path. */
+  public @Nullable Caller callerOrNull() {
+    return caller;
+  }
+
+  public void setCaller(Caller caller) {
+    this.caller = caller;
+  }
+
+  /**
+   * Returns the query parameters, all of which the call has declared. Throws {@code INTERNAL_ERROR}
+   * before they are checked.
+   */
+  public QueryParameters query() {
+    return require(query, "check the parameters");
+  }
+
+  public void setQuery(QueryParameters query) {
+    this.query = query;
+  }
+
+  /** Returns the digest of the body; null without a body or without an idempotency key. */
+  public @Nullable MessageDigest bodyDigest() {
+    return bodyDigest;
+  }
+
+  public void setBodyDigest(MessageDigest digest) {
+    this.bodyDigest = digest;
+  }
+
+  /** Returns the type that is stored with the body: empty for none, null if it is no value. */
+  public @Nullable String storedContentType() {
+    return storedContentType;
+  }
+
+  public void setStoredContentType(String contentType) {
+    this.storedContentType = contentType;
+  }
+
+  /** Returns the code of the error that the response reports, or null. */
+  public @Nullable ErrorCode errorCode() {
+    return errorCode;
+  }
+
+  public void setErrorCode(ErrorCode code) {
+    this.errorCode = code;
+  }
+
+  /** Notes that the audit log has this request. Returns false if it had it already. */
+  public boolean markAudited() {
+    boolean isFirst = !isAudited;
+    isAudited = true;
+    return isFirst;
+  }
+}

@@ -1,0 +1,80 @@
+package io.varve.web.routing;
+
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.input.JsonBodyReader;
+import io.varve.web.problem.ProblemAdvice;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.DataCall;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.stereotype.Component;
+import org.springframework.web.bind.annotation.RequestMethod;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
+import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+
+/**
+ * Serves every {@link DataCall}, which it finds by a lookup of method and path. All other requests
+ * go on to Spring MVC, including those that it is to refuse for their method or media types. The
+ * routes are Spring MVC's own mappings, so both agree with the OpenAPI document. See ADR 24.
+ */
+@Component
+public final class DataCallRouter implements ApiFilter, SmartInitializingSingleton {
+  private final ObjectProvider<RequestMappingHandlerMapping> mappings;
+  private final JsonBodyReader bodies;
+  private final ProblemAdvice problems;
+
+  /** The routes by HTTP method. Filled before the server accepts connections. */
+  private final Map<String, PathTrie<DataRoute>> routes = new HashMap<>();
+
+  DataCallRouter(
+      @Qualifier("requestMappingHandlerMapping")
+          ObjectProvider<RequestMappingHandlerMapping> mappings,
+      JsonBodyReader bodies,
+      ProblemAdvice problems) {
+    this.mappings = mappings;
+    this.bodies = bodies;
+    this.problems = problems;
+  }
+
+  /** Reads the mappings, which do not exist yet when the server creates its filters. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    mappings.getObject().getHandlerMethods().forEach(this::addIfDataCall);
+  }
+
+  private void addIfDataCall(RequestMappingInfo mapping, HandlerMethod handler) {
+    if (!handler.hasMethodAnnotation(DataCall.class)) {
+      return;
+    }
+    for (String pattern : mapping.getPatternValues()) {
+      var route = new DataRoute(pattern, mapping, handler, bodies);
+      for (RequestMethod method : mapping.getMethodsCondition().getMethods()) {
+        routes.computeIfAbsent(method.name(), _ -> new PathTrie<>()).put(pattern, route);
+      }
+    }
+  }
+
+  @Override
+  public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
+      throws IOException, ServletException {
+    PathTrie<DataRoute> paths = routes.get(request.getMethod());
+    DataRoute route = paths == null ? null : paths.get(RawRequestPath.of(request));
+    if (route == null || !route.matchesMediaTypes(request)) {
+      chain.proceed(response);
+      return;
+    }
+    try {
+      route.call(request, response);
+    } catch (Exception e) {
+      problems.handle(e, request, response);
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.varve.web.routing;
+
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.input.JsonBodyReader;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Parameter;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.HandlerMapping;
+import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
+import tools.jackson.databind.ObjectReader;
+
+/** Calls the controller method of a data call, under one of its patterns. Thread-safe. */
+final class DataRoute {
+  private static final String JSON = MediaType.APPLICATION_JSON_VALUE;
+
+  private final String pattern;
+  private final RequestMappingInfo mapping;
+  private final HandlerMethod handler;
+  private final Endpoint endpoint;
+  private final List<Argument> arguments;
+  private final boolean consumesJson;
+  private final boolean producesJson;
+
+  private interface Argument {
+    Object resolve(ApiRequest request, HttpServletResponse response) throws IOException;
+  }
+
+  /** Throws {@code IllegalArgumentException} if the method cannot be a data call. */
+  DataRoute(
+      String pattern, RequestMappingInfo mapping, HandlerMethod handler, JsonBodyReader bodies) {
+    if (!handler.isVoid()) {
+      throw unsupported(handler, "a return value");
+    }
+    this.pattern = pattern;
+    this.mapping = mapping;
+    this.handler = handler.createWithResolvedBean();
+    this.endpoint = Endpoint.of(handler);
+    this.arguments =
+        Stream.of(handler.getMethod().getParameters())
+            .map(parameter -> argument(handler, pattern, parameter, bodies))
+            .toList();
+    this.consumesJson = hasJson(mapping.getConsumesCondition().getConsumableMediaTypes());
+    this.producesJson = hasJson(mapping.getProducesCondition().getProducibleMediaTypes());
+    handler.getMethod().setAccessible(true);
+  }
+
+  private static boolean hasJson(Set<MediaType> types) {
+    return types.contains(MediaType.APPLICATION_JSON);
+  }
+
+  private static Argument argument(
+      HandlerMethod handler, String pattern, Parameter parameter, JsonBodyReader bodies) {
+    int segment = List.of(pattern.split("/", -1)).indexOf('{' + parameter.getName() + '}');
+    if (parameter.getType() == ApiRequest.class) {
+      return (request, _) -> request;
+    } else if (parameter.getType() == HttpServletResponse.class) {
+      return (_, response) -> response;
+    } else if (parameter.isAnnotationPresent(RequestBody.class)) {
+      ObjectReader reader = bodies.readerFor(parameter.getParameterizedType());
+      return (request, _) -> bodies.read(request, reader);
+    } else if (parameter.isAnnotationPresent(PathVariable.class) && segment > 0) {
+      return (request, _) -> PathTrie.decode(RawRequestPath.of(request).split("/", -1)[segment]);
+    }
+    throw unsupported(handler, "the parameter " + parameter.getName());
+  }
+
+  private static IllegalArgumentException unsupported(HandlerMethod handler, String what) {
+    return new IllegalArgumentException(
+        "The data call " + handler + " cannot have " + what + ". Remove it, or @DataCall.");
+  }
+
+  /** Whether the request's media types fit. The usual ones are recognized without parsing. */
+  boolean matchesMediaTypes(ApiRequest request) {
+    boolean isConsumed =
+        (consumesJson && JSON.equals(request.getContentType()))
+            || mapping.getConsumesCondition().getMatchingCondition(request) != null;
+    return isConsumed
+        && (acceptsAsUsual(request.getHeader(HttpHeaders.ACCEPT))
+            || mapping.getProducesCondition().getMatchingCondition(request) != null);
+  }
+
+  private boolean acceptsAsUsual(@Nullable String accept) {
+    return accept == null
+        || accept.equals(MediaType.ALL_VALUE)
+        || (producesJson && accept.equals(JSON));
+  }
+
+  /** Checks the request and calls the method. Throws what either throws. */
+  void call(ApiRequest request, HttpServletResponse response) throws Exception {
+    request.setAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE, pattern);
+    endpoint.checkBefore(request);
+    Object[] values = new Object[arguments.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = arguments.get(i).resolve(request, response);
+    }
+    try {
+      var _ = handler.getMethod().invoke(handler.getBean(), values);
+    } catch (InvocationTargetException e) {
+      throw e.getCause() instanceof Exception thrown ? thrown : new ServletException(e.getCause());
+    }
+    Endpoint.checkAfter(request, response);
+  }
+}

@@ -1,0 +1,65 @@
+package io.varve.web.routing;
+
+import io.varve.model.StoreErrors;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.DataCall;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.webmvc.error.ErrorController;
+import org.springframework.stereotype.Component;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.ModelAndView;
+import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+
+/** Runs the checks of an {@link Endpoint} around the calls of Spring MVC. Thread-safe. */
+@Component
+final class EndpointInterceptor implements HandlerInterceptor, WebMvcConfigurer {
+  /** The prefix of the names of all controllers of the API, and of no other handlers. */
+  private static final String API = "io.varve.web.";
+
+  private final Map<Method, Endpoint> endpoints = new ConcurrentHashMap<>();
+
+  @Override
+  public void addInterceptors(InterceptorRegistry registry) {
+    registry.addInterceptor(this);
+  }
+
+  @Override
+  public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
+      throws IOException {
+    if (handler instanceof HandlerMethod method && isApiHandler(method)) {
+      if (method.hasMethodAnnotation(DataCall.class)) {
+        throw StoreErrors.internal("route a data call", null); // the router has missed it
+      }
+      endpoints
+          .computeIfAbsent(method.getMethod(), _ -> Endpoint.of(method))
+          .checkBefore(ApiRequest.of(request));
+    }
+    return true;
+  }
+
+  /** Checks a method that has returned. One that has thrown has disclosed nothing. */
+  @Override
+  public void postHandle(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      Object handler,
+      @Nullable ModelAndView view) {
+    if (handler instanceof HandlerMethod method && isApiHandler(method)) {
+      Endpoint.checkAfter(ApiRequest.of(request), response);
+    }
+  }
+
+  /** The error controller is no handler of the API: it is open to all callers. */
+  private static boolean isApiHandler(HandlerMethod method) {
+    return method.getBeanType().getName().startsWith(API)
+        && !ErrorController.class.isAssignableFrom(method.getBeanType());
+  }
+}
