@@ -3,6 +3,7 @@ package io.varve.storage;
 import io.varve.model.StoreException;
 import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,14 @@ public interface StorageService extends AutoCloseable {
    * Returns the first row at or above {@code from} and below {@code to}, or null. Takes one seek.
    */
   @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to);
+
+  /** Returns the row that {@link #first} finds, with at most {@code maxBytes} of its value. */
+  default @Nullable StorageRow firstUpTo(ColumnFamily family, byte[] from, byte[] to, int maxBytes) {
+    StorageRow row = first(family, from, to);
+    return row == null || row.value().length <= maxBytes
+        ? row
+        : new StorageRow(row.key(), Arrays.copyOf(row.value(), maxBytes));
+  }
 
   /** Opens a cursor over the current state of {@code family}. */
   StorageIterator iterate(ColumnFamily family);

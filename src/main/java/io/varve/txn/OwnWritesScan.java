@@ -77,7 +77,7 @@ final class OwnWritesScan {
       KeyRange covered = covered(part.range, stored.rest(), false);
       keys += stored.keys();
       for (Write own : buffer.writtenIn(covered).values()) {
-        boolean was = !part.isDeleted && snapshot.get(own.key()) != null;
+        boolean was = !part.isDeleted && snapshot.head(own.key()) != null;
         boolean is = own.value() != null && !own.value().isExpiredAt(snapshot.readTimeMs());
         keys += is == was ? 0 : is ? 1 : -1;
       }

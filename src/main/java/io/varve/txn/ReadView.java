@@ -24,6 +24,15 @@ public interface ReadView {
    */
   @Nullable Entry get(Key key);
 
+  /**
+   * Reads like {@link #get}, with the same conflicts, but the value has only its expiry. Tells
+   * whether a key exists, and its revision, without copying a large value.
+   */
+  default @Nullable Entry head(Key key) {
+    Entry entry = get(key);
+    return entry == null ? null : new Entry(key, entry.value().expiryOnly(), entry.revision());
+  }
+
   /** Returns the first entries of {@code range}; own writes are included as in {@link #get}. */
   ScanPage scan(KeyRange range, ScanOptions options);
 

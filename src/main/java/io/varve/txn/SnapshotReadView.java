@@ -30,6 +30,12 @@ record SnapshotReadView(Snapshot snapshot, TransactionLimits limits) implements 
   }
 
   @Override
+  public @Nullable Entry head(Key key) {
+    limits.check(key);
+    return snapshot.head(key);
+  }
+
+  @Override
   public ScanPage scan(KeyRange range, ScanOptions options) {
     return snapshot.scan(range, options);
   }

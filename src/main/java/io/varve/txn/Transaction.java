@@ -106,19 +106,31 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   @Override
   public @Nullable Entry get(Key key) {
+    return find(key, true);
+  }
+
+  @Override
+  public @Nullable Entry head(Key key) {
+    return find(key, false);
+  }
+
+  private @Nullable Entry find(Key key, boolean withValue) {
     limits.check(key);
     requireActive();
     buffer.countOperation();
     Write own = buffer.written(key);
     if (own != null) {
       Value value = visible(own);
-      return value == null ? null : new Entry(key, snapshot.resolve(key, value), Revision.ZERO);
+      if (value == null) {
+        return null;
+      }
+      return new Entry(key, withValue ? snapshot.resolve(key, value) : value.expiryOnly(), Revision.ZERO);
     }
     if (buffer.deletedKeys().contains(key)) {
       return null;
     }
     buffer.read(key);
-    Entry entry = snapshot.get(key);
+    Entry entry = withValue ? snapshot.get(key) : snapshot.head(key);
     requireActive(); // had it expired meanwhile, the snapshot would not hold any more
     return entry;
   }
@@ -338,7 +350,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   private void dependOnWrittenKeysOnly() {
     buffer.forgetExpiries();
     for (Key key : buffer.keysWritten()) {
-      var _ = snapshot.get(key); // reports the expiry
+      var _ = snapshot.head(key); // reports the expiry
     }
   }
 
@@ -360,7 +372,7 @@ public final class Transaction implements WriteView, AutoCloseable {
           write ->
               write.value() == null
                   && !deletesOnlyStored
-                  && (deleted.contains(write.key()) || stored.get(write.key()) == null));
+                  && (deleted.contains(write.key()) || stored.head(write.key()) == null));
       writes.addAll(buffer.appends());
       known = new WriteSet(ranges, writes, Set.copyOf(buffer.pendingKeys()));
       effective = known;

@@ -94,7 +94,12 @@ final class CacheStripe {
     return (long) Integer.BYTES * bucketsFor(bytes);
   }
 
-  synchronized ReadCache.@Nullable Cached get(Key key, int hash) {
+  ReadCache.@Nullable Cached get(Key key, int hash) {
+    return get(key, hash, Integer.MAX_VALUE);
+  }
+
+  /** Decodes only the first {@code maxBytes} of the row, so the value may be cut off. */
+  synchronized ReadCache.@Nullable Cached get(Key key, int hash, int maxBytes) {
     int position = find(key, hash);
     if (position == 0) {
       return null;
@@ -109,7 +114,7 @@ final class CacheStripe {
       return ReadCache.Cached.ABSENT;
     }
     int valueAt = at + HEADER_BYTES + key.length();
-    int valueLength = (int) INT.get(segment, at + VALUE_LENGTH);
+    int valueLength = Math.min(maxBytes, (int) INT.get(segment, at + VALUE_LENGTH));
     Value value = VersionValueCodec.read(ByteBuffer.wrap(segment, valueAt, valueLength));
     return new ReadCache.Cached(revision, value);
   }

@@ -65,8 +65,13 @@ public final class ReadCache {
   }
 
   @Nullable Cached get(Key key) {
+    return get(key, Integer.MAX_VALUE);
+  }
+
+  /** Decodes only the first {@code maxBytes} of the row, so the value may be cut off. */
+  @Nullable Cached get(Key key, int maxBytes) {
     int hash = hash(key);
-    return stripe(hash).get(key, hash);
+    return stripe(hash).get(key, hash, maxBytes);
   }
 
   /** Caches what a reader found, unless a flush has touched the key since {@code stamp}. */

@@ -74,6 +74,11 @@ public final class Snapshot implements AutoCloseable {
     return filter.read(read(() -> snapshots.reader().get(key, lease.revision())));
   }
 
+  /** Reads like {@link #get}, but the value has only its expiry, and its bytes are not copied. */
+  public @Nullable Entry head(Key key) {
+    return filter.read(read(() -> snapshots.reader().head(key, lease.revision())));
+  }
+
   /**
    * Returns what a commit must write so that only the expiry of {@code key} changes, or null if
    * there is no such key. For a large value that is a {@linkplain Value#renewal renewal}, so the

@@ -33,6 +33,12 @@ record VersionReader(
         : new Entry(key, renewals().resolve(key, stored.value()), stored.revision());
   }
 
+  /** Reads like {@link #get}, but the value has only its expiry. Resolves no renewal. */
+  @Nullable Entry head(Key key, long snapshot) {
+    Entry cut = find(key, snapshot, VersionValueCodec.EXPIRY_HEAD_BYTES);
+    return cut == null ? null : new Entry(key, cut.value().expiryOnly(), cut.revision());
+  }
+
   LatestVersionCheck checkVersions(long snapshot) {
     MemTableView view = memTables.view();
     return new LatestVersionCheck(snapshot, view, storage.iterate(ColumnFamily.VERSIONS));
@@ -44,33 +50,40 @@ record VersionReader(
 
   /** Reads like {@link #get}, but the value may be a renewal. */
   @Nullable Entry stored(Key key, long snapshot) {
+    return find(key, snapshot, Integer.MAX_VALUE);
+  }
+
+  /** Copies at most {@code maxBytes} of a flushed row, so the value may be cut off. */
+  private @Nullable Entry find(Key key, long snapshot, int maxBytes) {
     int stamp = cache.stamp(key);
     MemTableView view = memTables.view();
     VersionNode unflushed = view.find(key, snapshot);
     if (unflushed != null) {
       return entry(key, unflushed.revision(), unflushed.value());
     }
-    ReadCache.Cached cached = cache.get(key);
+    ReadCache.Cached cached = cache.get(key, maxBytes);
     if (cached != null && cached.revision() <= snapshot) {
       return entry(key, cached.revision(), cached.value());
     }
     if (!view.mayChange(key)) {
-      ReadCache.Cached newest = seek(key, Revision.MAX_VALUE);
-      cache.fill(key, stamp, newest);
+      ReadCache.Cached newest = seek(key, Revision.MAX_VALUE, maxBytes);
+      if (VersionValueCodec.size(newest.value()) < maxBytes) { // otherwise it may be cut off
+        cache.fill(key, stamp, newest);
+      }
       if (newest.revision() <= snapshot) {
         return entry(key, newest.revision(), newest.value());
       }
     }
-    ReadCache.Cached found = seek(key, snapshot);
+    ReadCache.Cached found = seek(key, snapshot, maxBytes);
     return entry(key, found.revision(), found.value());
   }
 
-  private ReadCache.Cached seek(Key key, long snapshot) {
+  private ReadCache.Cached seek(Key key, long snapshot, int maxBytes) {
     StorageRow row =
-        storage.first(
+        storage.firstUpTo(
             ColumnFamily.VERSIONS,
             VersionedKeyCodec.encode(key, snapshot),
-            VersionedKeyCodec.upperBound(key));
+            VersionedKeyCodec.upperBound(key), maxBytes);
     if (row == null) {
       return ReadCache.Cached.ABSENT;
     }

@@ -109,9 +109,7 @@ final class RocksDbIterator implements StorageIterator {
   @Override
   public byte[] value(int most) {
     checkOnKey();
-    byte[] first = new byte[most];
-    int length = cursor.value(ByteBuffer.wrap(first));
-    return length < most ? Arrays.copyOf(first, length) : first;
+    return RocksDbPointReads.value(cursor, most);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.storage.StorageRow;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -24,10 +25,10 @@ record RocksDbPointReads(RocksDB db, RocksDbOptionsFactory options, ReadOptions 
     return db.get(family, shared, key);
   }
 
-  @Nullable StorageRow first(ColumnFamilyHandle family, byte[] from, byte[] to)
+  @Nullable StorageRow first(ColumnFamilyHandle family, byte[] from, byte[] to, int maxBytes)
       throws RocksDBException {
     try (RocksIterator cursor = db.newIterator(family, shared)) {
-      return first(cursor, from, to);
+      return first(cursor, from, to, maxBytes);
     } catch (RocksDBException e) {
       if (RocksDbErrors.code(e) != Status.Code.Incomplete) {
         throw e;
@@ -36,11 +37,11 @@ record RocksDbPointReads(RocksDB db, RocksDbOptionsFactory options, ReadOptions 
     try (var bound = new Slice(to);
         ReadOptions bounded = options.read().setIterateUpperBound(bound);
         RocksIterator cursor = db.newIterator(family, bounded)) {
-      return first(cursor, from, to);
+      return first(cursor, from, to, maxBytes);
     }
   }
 
-  private static @Nullable StorageRow first(RocksIterator cursor, byte[] from, byte[] to)
+  private static @Nullable StorageRow first(RocksIterator cursor, byte[] from, byte[] to, int maxBytes)
       throws RocksDBException {
     cursor.seek(from);
     if (!cursor.isValid()) {
@@ -48,6 +49,16 @@ record RocksDbPointReads(RocksDB db, RocksDbOptionsFactory options, ReadOptions 
       return null;
     }
     byte[] key = cursor.key();
-    return Arrays.compareUnsigned(key, to) < 0 ? new StorageRow(key, cursor.value()) : null;
+    return Arrays.compareUnsigned(key, to) < 0 ? new StorageRow(key, value(cursor, maxBytes)) : null;
+  }
+
+  /** Copies at most {@code maxBytes} of the value that {@code cursor} is on. */
+  static byte[] value(RocksIterator cursor, int maxBytes) {
+    if (maxBytes == Integer.MAX_VALUE) {
+      return cursor.value();
+    }
+    byte[] first = new byte[maxBytes];
+    int length = cursor.value(ByteBuffer.wrap(first));
+    return length < maxBytes ? Arrays.copyOf(first, length) : first;
   }
 }

@@ -268,7 +268,12 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
-    return guarded("read a row", () -> pointReads.first(database.family(family), from, to));
+    return firstUpTo(family, from, to, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public @Nullable StorageRow firstUpTo(ColumnFamily family, byte[] from, byte[] to, int maxBytes) {
+    return guarded("read a row", () -> pointReads.first(database.family(family), from, to, maxBytes));
   }
 
   @Override

@@ -177,7 +177,7 @@ public record ConditionalTxn(
     }
 
     private OperationResult delete(Key key) {
-      boolean existed = view.get(key) != null;
+      boolean existed = view.head(key) != null;
       view.delete(key); // even if missing: the delete conflicts with a put
       return new OperationResult.Deleted(existed);
     }

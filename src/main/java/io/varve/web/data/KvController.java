@@ -97,7 +97,7 @@ final class KvController {
         response,
         options,
         view -> {
-          Entry current = view.get(key);
+          Entry current = view.head(key);
           preconditions.check(stores.storeId(), key, current);
           view.put(key, value);
           return current == null;
@@ -127,7 +127,7 @@ final class KvController {
         response,
         options,
         view -> {
-          Entry current = view.get(key);
+          Entry current = view.head(key);
           preconditions.check(stores.storeId(), key, current);
           if (current != null) {
             view.delete(key);

@@ -132,7 +132,7 @@ final class TransactionKeysController {
         view -> {
           headers.set(response, view.readRevision());
           if (preconditions.isAny()) {
-            preconditions.check(stores.storeId(), key, view.get(key));
+            preconditions.check(stores.storeId(), key, view.head(key));
           }
           if (value == null) {
             view.delete(key);

@@ -63,6 +63,13 @@ final class ModelTransaction {
     return own.isEmpty() ? null : unexpired(new Entry(key, own.get(), Revision.ZERO), readTimeMs);
   }
 
+  /** Returns {@code entry} with nothing of its value but the expiry. */
+  static @Nullable Entry head(@Nullable Entry entry) {
+    return entry == null
+        ? null
+        : new Entry(entry.key(), Value.EMPTY.expiringAt(entry.value().expiresAtMs()), entry.revision());
+  }
+
   static @Nullable Entry unexpired(@Nullable Entry entry, long timeMs) {
     long expiry = entry == null ? Value.NEVER : entry.value().expiresAtMs();
     return expiry == Value.NEVER || expiry > timeMs ? entry : null;

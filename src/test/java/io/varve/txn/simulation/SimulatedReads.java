@@ -60,9 +60,11 @@ final class SimulatedReads {
   private void lookAround(ReadView view, long revision, long timeMs) {
     for (int i = random.nextInt(6); i >= 0; i--) {
       Key key = sim.someKey();
-      assertThat(view.get(key))
-          .as("get %s at %d", key, revision)
-          .isEqualTo(ModelTransaction.unexpired(model.get(key, revision), timeMs));
+      Entry expected = ModelTransaction.unexpired(model.get(key, revision), timeMs);
+      assertThat(view.head(key))
+          .as("head %s at %d", key, revision)
+          .isEqualTo(ModelTransaction.head(expected));
+      assertThat(view.get(key)).as("get %s at %d", key, revision).isEqualTo(expected);
     }
     scanInPages(view, sim.someRange(), random.nextBoolean(), revision, timeMs);
     KeyRange range = sim.someRange();

@@ -133,15 +133,18 @@ final class SimulatedTransactions {
 
   private void get(Simulation.Open transaction) {
     Key key = sim.someKey();
-    sim.note("get " + key);
+    boolean isHead = random.nextInt(3) == 0;
+    sim.note((isHead ? "head " : "get ") + key);
+    Transaction real = transaction.real();
     ModelTransaction twin = transaction.twin();
     Simulation.Outcome<Optional<Entry>> outcome =
-        sim.attempt(() -> Optional.ofNullable(transaction.real().get(key)));
+        sim.attempt(() -> Optional.ofNullable(isHead ? real.head(key) : real.get(key)));
     if (isExpired(transaction, outcome.code()) || isTooLong(twin, outcome.code())) {
       return;
     }
     twin.operations++;
-    assertThat(outcome.get().orElse(null)).as("get %s", key).isEqualTo(twin.get(model, key));
+    Entry expected = twin.get(model, key);
+    assertThat(outcome.get().orElse(null)).as("get %s", key).isEqualTo(isHead ? ModelTransaction.head(expected) : expected);
   }
 
   private boolean isTooLong(ModelTransaction twin, @Nullable ErrorCode code) {
