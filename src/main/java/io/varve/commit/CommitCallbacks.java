@@ -1,6 +1,7 @@
 package io.varve.commit;
 
 import io.varve.memtable.PreparedWrites;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The callbacks of one commit: a last check before it is ordered, and a notice when it is settled.
@@ -28,4 +29,13 @@ public interface CommitCallbacks {
    * one that waits for the commit learns of that. Must return quickly and not throw.
    */
   default void settled() {}
+
+  /**
+   * Returns what reports an unknown outcome in place of the committing thread, or null. With a
+   * stand-in, that thread may write and sync the log itself, so it must call {@link
+   * CommitTicket#await} next. See {@link DeferredWrite}.
+   */
+  default @Nullable Runnable standIn() {
+    return null;
+  }
 }

@@ -37,7 +37,8 @@ public final class CommitPipeline {
    * It is ordered and handed to the log under the commit lock. A log that is done at once, since it
    * writes without a sync or later, calls back before it returns, and the commit is visible
    * when the lock is free again. A log that syncs calls back from a thread of its own, with one
-   * write and one sync for all that has queued up: group commit.
+   * write and one sync for all that has queued up: group commit. A lone commit with a stand-in is
+   * written and synced by its own thread instead, after the lock is free: see DeferredWrite.
    *
    * So what is visible is a prefix of what is ordered, and what a crash leaves is a prefix too. Two
    * commits to one key may be in one batch: the second is checked against the first, which is in a memtable although it is not logged yet.
@@ -267,7 +268,15 @@ public final class CommitPipeline {
     requestFlushIfDue();
     CommitTicket ticket = new CommitTicket(logged, round, attempt);
     pending.add(ticket);
-    log.append(List.of(logged), new LogCompletion(ticket));
+    Runnable standIn = attempt.standIn();
+    if (standIn == null) {
+      log.append(List.of(logged), new LogCompletion(ticket));
+    } else {
+      Runnable write = log.appendOrDefer(List.of(logged), new LogCompletion(ticket));
+      if (write != null) {
+        ticket.defer(new DeferredWrite(write, standIn));
+      }
+    }
     return ticket;
   }
 

@@ -29,6 +29,9 @@ public final class CommitTicket {
   private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
   private volatile @Nullable Throwable cause;
 
+  /** Null unless the log has left the write to the thread that waits. */
+  private volatile @Nullable DeferredWrite deferred;
+
   /**
    * {@code orderedInRound}: the round of {@link CommitPipeline#endRound} in which it was ordered.
    */
@@ -47,6 +50,14 @@ public final class CommitTicket {
     return orderedInRound;
   }
 
+  /** Leaves the write to {@link #await}. */
+  void defer(DeferredWrite write) {
+    deferred = write;
+    if (state.get() == State.OVERDUE) { // giveUp may have missed it
+      write.giveUp();
+    }
+  }
+
   void complete() {
     attempt.settled();
     settle(State.DONE);
@@ -61,6 +72,10 @@ public final class CommitTicket {
   /** Ends the wait, while the commit continues. */
   void giveUp() {
     settle(State.OVERDUE);
+    DeferredWrite write = deferred;
+    if (write != null && state.get() == State.OVERDUE) {
+      write.giveUp();
+    }
   }
 
   private void settle(State end) {
@@ -75,9 +90,14 @@ public final class CommitTicket {
   /**
    * Waits, even when interrupted: the commit continues in any case, and its caller must learn how
    * it ends. Returns true if it is logged and visible, false if that was not known in time or never
-   * will be. Any thread may wait, one at a time.
+   * will be. Any thread may wait, one at a time. First runs a {@link DeferredWrite}, which takes as
+   * long as the disk does.
    */
   public boolean await() {
+    DeferredWrite write = deferred;
+    if (write != null) {
+      write.run();
+    }
     if (waiter != Thread.currentThread()) {
       waiter = Thread.currentThread();
     }

@@ -120,7 +120,12 @@ final class Committer implements AutoCloseable {
 
   /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
   PendingCommit commit(CommitRequest request) {
-    Attempt attempt = new Attempt(request);
+    return commit(request, null);
+  }
+
+  /** With a {@linkplain CommitCallbacks#standIn stand-in}, the caller must wait at once. */
+  PendingCommit commit(CommitRequest request, @Nullable Runnable standIn) {
+    Attempt attempt = new Attempt(request, standIn);
     try {
       attempt.checkOwners();
       admit(request.writes());
@@ -153,6 +158,7 @@ final class Committer implements AutoCloseable {
    */
   private final class Attempt implements CommitCallbacks, PendingCommit {
     private final CommitRequest request;
+    private final @Nullable Runnable standIn;
 
     /** The revision that was read; 0 if the writes depend on no read. */
     private final long snapshot;
@@ -187,9 +193,10 @@ final class Committer implements AutoCloseable {
     /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
     private long loggedNanos;
 
-    Attempt(CommitRequest request) {
+    Attempt(CommitRequest request, @Nullable Runnable standIn) {
       Snapshot read = request.snapshot();
       this.request = request;
+      this.standIn = standIn;
       this.snapshot = read == null ? 0 : read.revision().value();
       this.checked = snapshot;
     }
@@ -319,6 +326,11 @@ final class Committer implements AutoCloseable {
         loggedNanos = nanoTime.getAsLong();
       }
       leave();
+    }
+
+    @Override
+    public @Nullable Runnable standIn() {
+      return standIn;
     }
 
     void leaveUnlessOrdered() {

@@ -168,8 +168,25 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       TransactionOptions options,
       Function<WriteView, T> work,
       Function<Executed<T>, List<IdempotencyRecord>> records) {
+    return execute(options, work, records, null);
+  }
+
+  /**
+   * Runs {@code work} like {@link #execute(TransactionOptions, Function, Function)}. With a
+   * stand-in, a lone commit writes and syncs the log on the calling thread, which is faster but
+   * waits for a disk that hangs.
+   *
+   * @param standIn tells the client that the outcome is unknown, if the calling thread is still in
+   *     that write after the commit timeout. It runs at most once, on another thread. This method
+   *     then throws the unknown outcome, once the disk and the stand-in have returned.
+   */
+  public <T> Executed<T> execute(
+      TransactionOptions options,
+      Function<WriteView, T> work,
+      Function<Executed<T>, List<IdempotencyRecord>> records,
+      @Nullable Runnable standIn) {
     return execute(
-        options, () -> committer.readClock().snapshotNow(store::snapshotOfOrdered), work, records);
+        options, () -> committer.readClock().snapshotNow(store::snapshotOfOrdered), work, records, standIn);
   }
 
   /**
@@ -180,12 +197,13 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       TransactionOptions options,
       Supplier<Snapshot> ordered,
       Function<? super Transaction, T> work,
-      Function<Executed<T>, List<IdempotencyRecord>> records) {
+      Function<Executed<T>, List<IdempotencyRecord>> records, @Nullable Runnable standIn) {
     Reservation reservation = null;
     try {
       for (int attempt = 1; ; attempt++) {
         try (Transaction transaction = begin(running, options, ordered, _ -> {})) {
           transaction.commitWith(reservation);
+          transaction.useStandIn(standIn);
           T result = apply(() -> work.apply(transaction), transaction);
           boolean writes = transaction.hasWrites();
           Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
@@ -241,7 +259,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
 
   /** Runs {@code work} like {@link #execute}, but shows it expired keys too. */
   <T> Executed<T> executeOnStored(TransactionOptions options, Function<Transaction, T> work) {
-    return execute(options, store::snapshotOfOrdered, work, _ -> List.of());
+    return execute(options, store::snapshotOfOrdered, work, _ -> List.of(), null);
   }
 
   private <T> T apply(Supplier<T> work, Transaction transaction) {

@@ -62,6 +62,9 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** The priority of a closure that has conflicted too often, or null. */
   private @Nullable Reservation reservation;
 
+  /** Reports an unknown outcome while its thread is in a write of the log; or null. */
+  private @Nullable Runnable standIn;
+
   /** The result of {@link #effectiveWrites()} since the last write, or null. */
   private @Nullable WriteSet effective;
 
@@ -329,7 +332,7 @@ public final class Transaction implements WriteView, AutoCloseable {
       return committer
           .commit(
               CommitRequest.ofTransaction(
-                  writes, records, options, buffer, snapshot, phases, reservation))
+                  writes, records, options, buffer, snapshot, phases, reservation), standIn)
           .await();
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
@@ -397,6 +400,11 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** Lets its commit pass younger reservations; it releases {@code own} once it is ordered. */
   void commitWith(@Nullable Reservation own) {
     reservation = own;
+  }
+
+  /** Lets its commit write and sync the log on its own thread, unless {@code reporter} is null. */
+  void useStandIn(@Nullable Runnable reporter) {
+    standIn = reporter;
   }
 
   /** See {@link TransactionBuffer#footprint}. */

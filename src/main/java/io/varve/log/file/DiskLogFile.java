@@ -7,16 +7,18 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A log file in the file system. An interrupt of a thread that uses a channel closes it for all
- * threads. So a file for reading is opened again then, and short writes, which any thread may make,
- * do not use the channel. Long writes and syncs are left to the threads of the log.
+ * threads. So a file for reading is opened again then. Short writes and syncs, which any thread may
+ * make, do not use the channel. Long writes are left to the threads of the log.
  *
  * <p>Nothing is mapped into memory: a thread that waits for the disk in a page fault cannot reach a
  * safepoint, so the next garbage collection would stop the whole JVM.
@@ -29,6 +31,12 @@ final class DiskLogFile implements LogFile {
   /** The file once more, for short writes; null if it is only read. */
   private final @Nullable RandomAccessFile writable;
 
+  /**
+   * The file once more, for syncs; null if it is only read. Its {@code force} runs on the calling
+   * thread and ignores interrupts. {@link java.io.FileDescriptor#sync} would write the times too.
+   */
+  private final @Nullable AsynchronousFileChannel syncable;
+
   private byte[] scratch = new byte[0];
 
   /** The file pointer of {@link #writable}; -1 if it is not known. */
@@ -39,23 +47,26 @@ final class DiskLogFile implements LogFile {
   // Guarded by this.
   private boolean isClosed;
 
-  private DiskLogFile(Path path, FileChannel channel, @Nullable RandomAccessFile writable) {
+  private DiskLogFile(Path path, FileChannel channel, @Nullable RandomAccessFile writable, @Nullable AsynchronousFileChannel syncable) {
     this.path = path;
     this.channel = channel;
     this.writable = writable;
+    this.syncable = syncable;
   }
 
   static DiskLogFile openToRead(Path path) throws IOException {
-    return new DiskLogFile(path, FileChannel.open(path, READ), null);
+    return new DiskLogFile(path, FileChannel.open(path, READ), null, null);
   }
 
   /** Opens a file for reading and writing, and creates it if it is missing. */
   static DiskLogFile open(Path path) throws IOException {
     FileChannel channel = FileChannel.open(path, CREATE, READ, WRITE);
+    RandomAccessFile writable = null;
     try {
-      return new DiskLogFile(path, channel, new RandomAccessFile(path.toFile(), "rw"));
+      writable = new RandomAccessFile(path.toFile(), "rw");
+      return new DiskLogFile(path, channel, writable, AsynchronousFileChannel.open(path, WRITE));
     } catch (IOException e) {
-      channel.close();
+      new DiskLogFile(path, channel, writable, null).close();
       throw e;
     }
   }
@@ -136,13 +147,16 @@ final class DiskLogFile implements LogFile {
 
   @Override
   public void force() throws IOException {
-    channel.force(false);
+    if (syncable == null) {
+      throw new NonWritableChannelException();
+    }
+    syncable.force(false);
   }
 
   @Override
   public synchronized void close() throws IOException {
     isClosed = true;
-    try (RandomAccessFile _ = writable) {
+    try (RandomAccessFile _ = writable; AsynchronousFileChannel _ = syncable) {
       channel.close();
     }
   }

@@ -22,6 +22,7 @@ public interface LogFile extends Closeable {
 
   /**
    * Puts what was written on stable storage; the size of the file too if that is needed to read it.
+   * An interrupt does not disturb it.
    */
   void force() throws IOException;
 

@@ -2,20 +2,26 @@ package io.varve.log.segment;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.AppendCallback;
+import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings batches to the writer, and completes them in order.
  *
  * <p>If each batch is synced, they are handed over to the thread of the writer, which takes all
- * that have queued up and gives them one write and one sync. Otherwise the thread that appends
- * writes its batch itself, which saves two wake-ups. It hands the batch over only if it is long, if
- * it does not fit the current segment, or if others before it were handed over.
+ * that have queued up and gives them one write and one sync. A lone batch may be deferred instead:
+ * it waits in the queue until its caller writes and syncs it, which saves two wake-ups. If another
+ * batch or a sync comes first, the writer thread takes it as usual.
+ *
+ * <p>Without a sync, the thread that appends writes its batch at once, unless others before it were
+ * handed over. In both cases, a batch is handed over if it is long or does not fit the segment.
  */
 final class AppendQueue {
   /** Bytes from which a batch is written alone, so that smaller ones need not wait for it. */
@@ -24,13 +30,23 @@ final class AppendQueue {
   private final LogSettings settings;
   private final SegmentWriter writer;
 
+  /**
+   * Keeps a deferred write apart from {@link #runOnWriter}. Of two concurrent syncs, only one may
+   * get the error of the disk, and the other would report lost records as durable.
+   */
+  private final ReentrantLock syncLock = new ReentrantLock();
+
   @GuardedBy("this")
   private final Deque<Appended> waiting = new ArrayDeque<>();
 
-  /** Bytes of batches that were handed over and are not written. */
+  /** Whether the last write had one batch, and none behind it. If not, a group is to be expected. */
+  @GuardedBy("this")
+  private boolean wasAlone = true;
+
+  /** Bytes of batches that were queued and are not written. */
   private volatile long bytes;
 
-  /** Whether batches were handed over and are not completed. */
+  /** Whether batches were handed over, or taken by their caller, and are not completed. */
   private volatile boolean isBusy;
 
   private record Appended(List<? extends LogRecord> batch, long bytes, AppendCallback done) {}
@@ -48,8 +64,23 @@ final class AppendQueue {
   /** Called by one thread at a time. */
   void add(List<? extends LogRecord> batch, AppendCallback done) {
     if (settings.syncsBatches() || isBusy || !tryWriteInline(batch, done)) {
-      enqueue(new Appended(batch, SegmentedCommitLog.bytesFor(batch), done));
+      var _ = enqueue(new Appended(batch, SegmentedCommitLog.bytesFor(batch), done));
+      handOver();
     }
+  }
+
+  /** Implements {@link CommitLog#appendOrDefer}. Called by one thread at a time, as {@link #add} is. */
+  @Nullable Runnable addOrDefer(List<? extends LogRecord> batch, AppendCallback done) {
+    if (!settings.syncsBatches()) {
+      add(batch, done);
+      return null;
+    }
+    Appended appended = new Appended(batch, SegmentedCommitLog.bytesFor(batch), done);
+    if (enqueue(appended)) {
+      return () -> writeDeferred(appended);
+    }
+    handOver();
+    return null;
   }
 
   /**
@@ -69,32 +100,83 @@ final class AppendQueue {
     return true;
   }
 
+  /** Returns whether the batch is alone, as the one before it was. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock, read without it
-  private void enqueue(Appended appended) {
-    boolean begins;
+  private synchronized boolean enqueue(Appended appended) {
+    waiting.add(appended);
+    bytes += appended.bytes;
+    return wasAlone && !isBusy && waiting.size() == 1;
+  }
+
+  /** Hands the waiting batches to the writer thread, unless a write is under way that will. */
+  private void handOver() {
     synchronized (this) {
-      waiting.add(appended);
-      bytes += appended.bytes;
-      begins = !isBusy;
+      if (isBusy || waiting.isEmpty()) {
+        return;
+      }
       isBusy = true;
     }
-    if (begins) {
-      settings.writer().execute(this::writeWaiting);
+    settings.writer().execute(this::writeWaiting);
+  }
+
+  /** Writes and syncs a deferred batch on this thread, or hands it over. Waits for no other. */
+  private void writeDeferred(Appended own) {
+    if (syncLock.tryLock()) {
+      try {
+        if (takeDeferred(own)) {
+          writeAndContinue(List.of(own));
+          return;
+        }
+      } finally {
+        syncLock.unlock();
+      }
     }
+    handOver();
+  }
+
+  private synchronized boolean takeDeferred(Appended own) {
+    // The writer is asked last: while it is busy, the answer may take as long as the disk does.
+    if (isBusy || !own.equals(waiting.peekFirst()) || !writer.isShort(own.batch)) {
+      return false;
+    }
+    waiting.removeFirst();
+    isBusy = true;
+    return true;
+  }
+
+  /** Runs a task that syncs or closes on the writer thread, after a deferred batch. */
+  void runOnWriter(Runnable task) {
+    handOver();
+    settings
+        .writer()
+        .execute(
+            () -> {
+              syncLock.lock();
+              try {
+                task.run();
+              } finally {
+                syncLock.unlock();
+              }
+            });
+  }
+
+  private void writeWaiting() {
+    writeAndContinue(take());
   }
 
   /**
-   * Writes what has queued up. If there is more by then, it is left to another task, so that a sync
-   * may go first.
+   * Writes batches. Those that have queued up by then are left to another task of the writer
+   * thread, so that a sync may go first.
    */
-  private void writeWaiting() {
+  private void writeAndContinue(List<Appended> taken) {
     try {
-      write(take());
+      write(taken);
     } finally {
       boolean hasMore;
       synchronized (this) {
         hasMore = !waiting.isEmpty();
         isBusy = hasMore;
+        wasAlone = taken.size() == 1 && !hasMore;
       }
       if (hasMore) {
         settings.writer().execute(this::writeWaiting);

@@ -12,9 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes batches and syncs them. Only the writer thread of the log does so, with one exception: the
- * thread that appends may write a short batch itself, even while a sync runs. Any thread may call
- * {@link #durable} and {@link #failure}.
+ * Writes batches and syncs them, on the threads that {@link AppendQueue} chooses. One sync runs at a
+ * time; a short batch may be written meanwhile. Any thread may call {@link #durable} and {@link
+ * #failure}.
  *
  * <p>A segment is left in this order: the next one gets its header, which is synced, and its name,
  * which is synced; then the old one is sealed. Files that are sealed are kept until a sync has
@@ -66,14 +66,15 @@ final class SegmentWriter {
     return failure;
   }
 
-  /**
-   * Writes records in the thread of the caller if they are short and fit the current segment.
-   * Returns whether it did.
-   */
+  /** Whether any thread may write the records: they are short, and fit the current segment. */
+  synchronized boolean isShort(List<? extends LogRecord> records) {
+    return BatchCodec.batchBytes(bytes(records)) <= LogFile.MAX_UNINTERRUPTIBLE_BYTES
+        && fitting(records, 0) == records.size();
+  }
+
+  /** Writes records in the thread of the caller if they are short. Returns whether it did. */
   synchronized boolean writeIfShort(List<? extends LogRecord> records) throws IOException {
-    if (failure != null
-        || BatchCodec.batchBytes(bytes(records)) > LogFile.MAX_UNINTERRUPTIBLE_BYTES
-        || fitting(records, 0) < records.size()) {
+    if (failure != null || !isShort(records)) {
       return false;
     }
     write(records);

@@ -29,8 +29,8 @@ public final class SegmentedCommitLog implements CommitLog {
    * decided to write: it makes a new segment with the records that are not flushed, and from then
    * on the log takes more. All that a run has found is thus on stable storage before it counts.
    *
-   * The thread of the writer alone forces and switches files, and writes where each batch is
-   * synced; see AppendQueue. Readers have files of their own.
+   * Only the thread of the writer switches files. AppendQueue decides which thread writes and
+   * syncs a batch. Readers have files of their own.
    */
   private final LogFiles files;
   private final LogSettings settings;
@@ -195,6 +195,11 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   @Override
+  public @Nullable Runnable appendOrDefer(List<? extends LogRecord> batch, AppendCallback done) {
+    return writing().queue.addOrDefer(batch, done);
+  }
+
+  @Override
   public long sync(long upTo) {
     SegmentWriter writer = writing().writer;
     if (upTo <= writer.durable() && writer.failure() == null) {
@@ -217,9 +222,9 @@ public final class SegmentedCommitLog implements CommitLog {
   /** Runs a task on the thread of the writer; an interrupt does not end the wait. */
   private long onWriter(Task task, String operation) {
     CompletableFuture<Long> result = new CompletableFuture<>();
-    settings
-        .writer()
-        .execute(
+    writing()
+        .queue
+        .runOnWriter(
             () -> {
               try {
                 result.complete(task.run());

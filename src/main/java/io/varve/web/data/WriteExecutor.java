@@ -25,6 +25,7 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.problem.ProblemWriter;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -54,6 +55,7 @@ public final class WriteExecutor {
   private final WorkPools pools;
   private final TransactionTracer spans;
   private final RevisionHeaders headers;
+  private final ProblemWriter problems;
   private final ObjectWriter writer;
 
   WriteExecutor(
@@ -63,6 +65,7 @@ public final class WriteExecutor {
       WorkPools pools,
       TransactionTracer spans,
       RevisionHeaders headers,
+      ProblemWriter problems,
       JsonMapper json) {
     this.stores = stores;
     this.limits = limits;
@@ -70,6 +73,7 @@ public final class WriteExecutor {
     this.pools = pools;
     this.spans = spans;
     this.headers = headers;
+    this.problems = problems;
     this.writer = NdjsonOutput.writer(json);
   }
 
@@ -138,7 +142,7 @@ public final class WriteExecutor {
             isLarge
                 ? pools.write(
                     () -> session.transactions().execute(options, withRevisionHeader, recorded))
-                : session.transactions().execute(options, withRevisionHeader, recorded),
+                : session.transactions().execute(options, withRevisionHeader, recorded, () -> problems.sendUnknownOutcome(request, response)),
         responseFactory);
   }
 

@@ -3,6 +3,7 @@ package io.varve.web.problem;
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
+import io.varve.model.TransactionErrors;
 import io.varve.session.StoreManager;
 import io.varve.tracing.RequestTraceId;
 import io.varve.txn.conflict.Conflict;
@@ -99,6 +100,20 @@ public final class ProblemWriter {
     response.setContentLength(body.length);
     setHeaders(response, problem, status);
     response.getOutputStream().write(body);
+  }
+
+  /**
+   * Responds in place of a request's thread that waits for the disk; see docs/adr/0025. Tells the
+   * client to close the connection, whose next request would wait for that thread too.
+   */
+  public void sendUnknownOutcome(HttpServletRequest request, HttpServletResponse response) {
+    try {
+      response.setHeader(HttpHeaders.CONNECTION, "close");
+      write(request, response, TransactionErrors.unknownOutcome(null));
+      response.getOutputStream().close();
+    } catch (IOException e) {
+      log.debug("Cannot send an unknown outcome, since the client is gone: {}", e.toString());
+    }
   }
 
   /** Returns the members of a problem, in order, for a response of which it is only a part. */

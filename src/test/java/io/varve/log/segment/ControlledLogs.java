@@ -51,6 +51,7 @@ public final class ControlledLogs implements LogDirectory {
   private final Semaphore gate = new Semaphore(MANY);
   private final Semaphore arrived = new Semaphore(0);
   private final AtomicReference<@Nullable Hold> hold = new AtomicReference<>();
+  private final AtomicReference<@Nullable Hold> syncHold = new AtomicReference<>();
   private final List<List<Long>> written = new CopyOnWriteArrayList<>();
   private volatile @Nullable Thread lastWriter;
   private volatile boolean writesFail;
@@ -70,6 +71,12 @@ public final class ControlledLogs implements LogDirectory {
     if (change.kind() == HookedLogs.Kind.RECORDS) {
       passWrite(change.revisions(), action);
       return;
+    }
+    if (change.kind() == HookedLogs.Kind.FORCE && Thread.currentThread().equals(lastWriter)) {
+      Hold held = syncHold.getAndSet(null);
+      if (held != null) {
+        held.pass();
+      }
     }
     if (change.kind() == HookedLogs.Kind.FORCE && syncsFail) {
       throw new IOException("The test lets syncs fail.");
@@ -113,6 +120,13 @@ public final class ControlledLogs implements LogDirectory {
   public Hold holdNextWrite() {
     Hold next = new Hold();
     hold.set(next);
+    return next;
+  }
+
+  /** Holds up the next sync by the {@link #lastWriter}, before it takes effect. */
+  public Hold holdNextSync() {
+    Hold next = new Hold();
+    syncHold.set(next);
     return next;
   }
 

@@ -29,6 +29,14 @@ final class LogSimulation {
 
   private SegmentedCommitLog log;
   private long promised;
+
+  /** Writes that the log has left to their callers, who may be late. */
+  private final List<Runnable> deferred = new ArrayList<>();
+
+  /** Batches that were appended, and whose outcome was not checked yet. */
+  private final List<Appended> unchecked = new ArrayList<>();
+
+  private record Appended(long last, TestLog.RecordingCallback outcome) {}
   private long flushed;
   private long settled;
   private boolean isFull;
@@ -46,6 +54,9 @@ final class LogSimulation {
   void run() {
     for (int step = 0; step < STEPS; step++) {
       step();
+      if (random.nextInt(3) > 0) {
+        runDeferred();
+      }
       if (hasFailed) {
         log.append(List.of(next(last())), new TestLog.RecordingCallback());
         assertThatThrownBy(() -> log.sync(last() + 1)).isInstanceOf(StoreException.class);
@@ -67,7 +78,10 @@ final class LogSimulation {
     } else if (dice < 82) {
       trim();
     } else if (dice < 88) {
-      compare(log);
+      runDeferred();
+      if (!hasFailed) {
+        compare(log);
+      }
     } else if (dice < 90) {
       closeAndReopen();
     } else if (dice < 94) {
@@ -114,15 +128,43 @@ final class LogSimulation {
     if (!log.hasCapacity(SegmentedCommitLog.bytesFor(batch))) {
       return; // its writers would be held back
     }
-    TestLog.RecordingCallback outcome = TestLog.append(log, batch);
+    var outcome = new TestLog.RecordingCallback();
     model.addAll(batch);
-    assertThat(outcome.calls()).isEqualTo(1);
-    if (outcome.hasFailed()) {
-      hasFailed = true;
+    unchecked.add(new Appended(last(), outcome));
+    Runnable write = null;
+    if (random.nextBoolean()) {
+      write = log.appendOrDefer(batch, outcome);
     } else {
+      log.append(batch, outcome);
+    }
+    if (write == null) {
+      checkOutcomes();
+    } else {
+      assertThat(outcome.calls()).isZero();
+      deferred.add(write);
+    }
+  }
+
+  private void runDeferred() {
+    deferred.forEach(Runnable::run);
+    deferred.clear();
+    checkOutcomes();
+  }
+
+  private void checkOutcomes() {
+    for (Appended appended : unchecked) {
+      TestLog.RecordingCallback outcome = appended.outcome;
+      assertThat(outcome.calls()).isEqualTo(1);
+      if (outcome.hasFailed()) {
+        hasFailed = true;
+      } else {
+        assertThat(outcome.durable()).isBetween(settings.syncsBatches() ? appended.last : 0, last());
+        promised = Math.max(promised, outcome.durable());
+      }
+    }
+    unchecked.clear();
+    if (!hasFailed) {
       assertThat(log.bounds().last()).isEqualTo(last());
-      assertThat(outcome.durable()).isLessThanOrEqualTo(last());
-      promised = Math.max(promised, outcome.durable());
     }
   }
 
@@ -149,7 +191,10 @@ final class LogSimulation {
   private void closeAndReopen() {
     try {
       log.close();
-      promised = last();
+      runDeferred();
+      if (!hasFailed) {
+        promised = last();
+      }
       reopen();
     } catch (StoreException e) {
       assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_IO);
@@ -167,6 +212,8 @@ final class LogSimulation {
   }
 
   private void reopen() {
+    deferred.clear();
+    unchecked.clear();
     disk.kill();
     disk.makeRoom();
     isFull = false;

@@ -1,6 +1,7 @@
 package io.varve.log.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.log.AppendCallback;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -158,6 +160,49 @@ final class SegmentedCommitLogTest extends CommitLogContract {
 
       assertThat(synced.get()).isEqualTo(2);
     }
+  }
+
+  /** Otherwise its caller could wait for the disk although its own batch is done. */
+  @Test
+  void deferredWrite_thatWasTakenOver_writesNoOtherBatch() throws IOException {
+    ControlledLogs disk = new ControlledLogs();
+    LogSettings settings = settings(true);
+    try (CommitLog log = SegmentedCommitLog.create(disk.open(settings.identity()), settings, 0, 0)) {
+      Runnable late = defer(log, 1);
+      assertThat(log.sync(1)).isEqualTo(1);
+      var _ = defer(log, 2);
+
+      late.run();
+
+      assertThat(log.sync(2)).isEqualTo(2);
+      assertThat(disk.lastWriter()).isNotSameAs(Thread.currentThread());
+    }
+  }
+
+  /** A second sync might succeed although the records are lost. */
+  @Test
+  void sync_duringADeferredSyncThatFails_failsToo() throws Exception {
+    ControlledLogs disk = new ControlledLogs();
+    LogSettings direct = TestLog.settings(true, 1);
+    try (CommitLog log = SegmentedCommitLog.create(disk.open(direct.identity()), direct, 0, 0)) {
+      ControlledLogs.Hold hold = disk.holdNextSync();
+      Thread.ofPlatform().start(defer(log, 1));
+      hold.awaitEntered();
+      FutureTask<Long> synced = new FutureTask<>(() -> log.sync(1));
+      Thread syncer = Thread.ofPlatform().start(synced);
+      await().until(() -> synced.isDone() || syncer.getState() == Thread.State.WAITING);
+
+      disk.failSyncs();
+      hold.release();
+
+      assertThatThrownBy(synced::get).hasRootCauseInstanceOf(IOException.class);
+      assertThat(log.bounds().durable()).isZero();
+    }
+  }
+
+  private static Runnable defer(CommitLog log, long revision) {
+    return Objects.requireNonNull(
+        log.appendOrDefer(TestLog.commits(revision, revision), new TestLog.RecordingCallback()));
   }
 
   @Test

@@ -498,6 +498,7 @@ final class SimulatedTransactions {
     ModelTransaction twin =
         new ModelTransaction(isolation, model.visible(), sim.clock.millis(), Long.MAX_VALUE);
     boolean givesUp = random.nextInt(10) == 0;
+    Runnable standIn = random.nextBoolean() ? () -> {} : null;
     boolean onlyReads = !records.isEmpty() && random.nextInt(3) == 0;
     try {
       Simulation.Outcome<Executed<Long>> outcome =
@@ -507,7 +508,7 @@ final class SimulatedTransactions {
                       .execute(
                           TransactionOptions.DEFAULTS.with(isolation),
                           view -> work(view, twin, onlyReads, givesUp),
-                          ahead -> checkAhead(ahead, twin, records, recordsFail)));
+                          ahead -> checkAhead(ahead, twin, records, recordsFail), standIn));
       checkExecuted(twin, outcome, stalled, !records.isEmpty());
     } catch (GivenUp _) {
       sim.didNotCommit();
