@@ -1,7 +1,5 @@
 package io.varve.model;
 
-import java.util.Map;
-
 /** Creates the errors of ranges that are mirrored from another store. */
 public final class MirrorErrors {
   private MirrorErrors() {}
@@ -110,12 +108,13 @@ public final class MirrorErrors {
         ("The range of the mirror %s is complete from revision %s on. Read that revision or a"
                 + " newer one, or read without `whole`.")
             .formatted(range.mirror(), since),
-        Map.of(
-            "mirror", range.mirror(), "follower", range.mirror(), "oldestRevision", since.value()));
+        StoreErrors.context(
+            "follower", range.mirror(), "mirror", range.mirror(), "oldestRevision", since.value()));
   }
 
   private static StoreException error(ErrorCode code, String detail, String mirror) {
     // "follower" is the deprecated name of the field.
-    return StoreErrors.error(code, detail, Map.of("mirror", mirror, "follower", mirror));
+    return StoreErrors.error(
+        code, detail, StoreErrors.context("follower", mirror, "mirror", mirror));
   }
 }

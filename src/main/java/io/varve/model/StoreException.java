@@ -38,7 +38,10 @@ public final class StoreException extends RuntimeException {
     return code;
   }
 
-  /** Machine-readable facts, for instance {@code limit} and {@code actual}, in a fixed order. */
+  /**
+   * Machine-readable facts, for instance {@code limit} and {@code actual}, in a fixed order. A
+   * client gets those that {@code ProblemJson} has as components.
+   */
   public Map<String, Object> context() {
     return context;
   }

@@ -124,9 +124,17 @@ public final class TransactionErrors {
             retryAfterMs));
   }
 
+  /** A commit that is not tried again has conflicted. */
+  public static StoreException conflict(String detail, List<?> conflicts) {
+    return error(ErrorCode.TRANSACTION_CONFLICT, detail, Map.of("conflicts", conflicts));
+  }
+
   /** The transaction conflicted in every attempt. */
-  public static StoreException conflict(String detail, Map<String, ?> context) {
-    return error(ErrorCode.TRANSACTION_CONFLICT, detail, context);
+  public static StoreException conflict(String detail, List<?> conflicts, int attempts) {
+    return error(
+        ErrorCode.TRANSACTION_CONFLICT,
+        detail,
+        context("conflicts", conflicts, "attempts", attempts));
   }
 
   /** A conflict ended an interactive transaction: it can be run again, but not committed. */

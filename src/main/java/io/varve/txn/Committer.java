@@ -21,7 +21,6 @@ import io.varve.txn.conflict.HotKeys;
 import io.varve.txn.event.CommitPhase;
 import io.varve.txn.event.TransactionListener;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -365,8 +364,7 @@ final class Committer implements AutoCloseable {
     public Supplier<Revision> requireOrdered() {
       CommitTicket ordered = ticket;
       if (ordered == null) {
-        throw TransactionErrors.conflict(
-            conflicts.getFirst().describe(), Map.of("conflicts", conflicts));
+        throw TransactionErrors.conflict(conflicts.getFirst().describe(), conflicts);
       }
       return () -> awaitVisible(ordered);
     }

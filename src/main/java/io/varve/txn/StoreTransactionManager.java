@@ -23,9 +23,7 @@ import io.varve.txn.event.TransactionListener;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -280,10 +278,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
 
   private void requireAnotherAttempt(int attempt, List<Conflict> conflicts) {
     if (attempt >= settings.maxAttempts()) {
-      Map<String, Object> context = new LinkedHashMap<>();
-      context.put("conflicts", conflicts);
-      context.put("attempts", attempt);
-      throw TransactionErrors.conflict(conflicts.getFirst().describe(), context);
+      throw TransactionErrors.conflict(conflicts.getFirst().describe(), conflicts, attempt);
     }
   }
 

@@ -55,6 +55,10 @@ final class RecordSchemas implements ModelConverter {
       required.addAll(model.getRequired());
     }
     for (RecordComponent component : type.getRecordComponents()) {
+      // List the properties in the order of their declaration.
+      if (model.getProperties().remove(component.getName()) instanceof Schema<?> property) {
+        model.addProperty(component.getName(), property);
+      }
       if (component.getType() == Duration.class) {
         model.getProperties().computeIfPresent(component.getName(), (_, d) -> isoDuration(d));
       }

@@ -18,9 +18,12 @@ import io.varve.txn.conflict.ConflictKind;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.openapi.ProblemCatalog;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
+import tools.jackson.databind.json.JsonMapper;
 
 /** An example of each problem for the OpenAPI document, created in the same way as a real one. */
 @Component
@@ -34,6 +37,12 @@ final class ProblemExamples implements ProblemCatalog {
   private static final String CHECKPOINT_ID = "20261124T104500Z-r913";
   private static final String DIRECTORY = "/var/lib/varve";
 
+  private final JsonMapper json;
+
+  ProblemExamples(JsonMapper json) {
+    this.json = json;
+  }
+
   @Override
   public int status(ErrorCode code) {
     return HttpStatuses.of(code).value();
@@ -41,10 +50,14 @@ final class ProblemExamples implements ProblemCatalog {
 
   @Override
   public Map<String, Object> example(ErrorCode code) {
-    Map<String, Object> body = ProblemWriter.body(instance(code), problem(code));
-    if (ProblemWriter.isServerFault(code)) {
-      body.put("traceId", "9b1c5e7f20a4d386");
-    }
+    StoreException problem = problem(code);
+    String traceId = ProblemWriter.isServerFault(code) ? "9b1c5e7f20a4d386" : null;
+    byte[] sent = json.writeValueAsBytes(ProblemJson.of(problem, instance(code), null, traceId));
+    LinkedHashMap<String, Object> body = json.readerFor(LinkedHashMap.class).readValue(sent);
+    // The document lists the facts in the order of the error.
+    Stream.concat(problem.context().keySet().stream(), Stream.of("traceId"))
+        .filter(body::containsKey)
+        .forEach(name -> body.putLast(name, body.get(name)));
     return body;
   }
 
@@ -137,6 +150,6 @@ final class ProblemExamples implements ProblemCatalog {
   private static StoreException conflict() {
     Conflict conflict =
         new Conflict(KEY, ConflictKind.READ_WRITE, SNAPSHOT, NEWEST, TRANSACTION_ID, "billing");
-    return TransactionErrors.conflict(conflict.describe(), Map.of("conflicts", List.of(conflict)));
+    return TransactionErrors.conflict(conflict.describe(), List.of(conflict));
   }
 }

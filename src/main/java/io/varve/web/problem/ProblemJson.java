@@ -1,19 +1,40 @@
 package io.varve.web.problem;
 
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.ErrorCode;
+import io.varve.model.StoreException;
+import io.varve.txn.conflict.Conflict;
+import io.varve.web.http.HttpStatuses;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.util.ClassUtils;
 
 /**
- * The members of the problems that {@link ProblemWriter} writes, for the OpenAPI document. Which of
- * the later ones a problem has depends on its code.
+ * The body of an error. The members after {@code retryable} come from {@link
+ * StoreException#context}, by name. What is no component here is not sent.
  */
 @Schema(
     name = "Problem",
     description =
         "An error in the form of RFC 9457. The members after `retryable` depend on the code."
             + " Clients must ignore members that they do not know.")
+@JsonPropertyOrder({
+  "type",
+  "title",
+  "status",
+  "code",
+  "detail",
+  "instance",
+  "retryable",
+  "conflicts"
+})
 public record ProblemJson(
     @Schema(
             description = "The kind of problem as a URN, which cannot be fetched.",
@@ -136,4 +157,43 @@ public record ProblemJson(
     @Schema(
             description = "The id that leads to the failure in the log of the server.",
             example = "9b1c5e7f20a4d386")
-        @Nullable String traceId) {}
+        @Nullable String traceId) {
+  private static final List<RecordComponent> MEMBERS =
+      List.of(ProblemJson.class.getRecordComponents());
+  private static final Constructor<ProblemJson> CONSTRUCTOR =
+      BeanUtils.getResolvableConstructor(ProblemJson.class);
+
+  public ProblemJson {
+    // A retry could apply a write with an unknown outcome twice, and revives no ended transaction.
+    retryable = retryable && outcome == null && state == null;
+  }
+
+  static ProblemJson of(
+      StoreException problem, String instance, @Nullable Long line, @Nullable String traceId) {
+    ErrorCode code = problem.code();
+    Map<String, @Nullable Object> facts = new HashMap<>(problem.context());
+    facts.put(
+        "type", "urn:varve:problem:" + code.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    facts.put("title", code.title());
+    facts.put("status", HttpStatuses.of(code).value());
+    facts.put("code", code);
+    facts.put("detail", problem.detail());
+    facts.put("instance", instance);
+    facts.put("retryable", code.retryable());
+    facts.put("line", line);
+    facts.put("traceId", traceId);
+    if (facts.get("conflicts") instanceof List<?> all) {
+      facts.put(
+          "conflicts",
+          all.stream().map(c -> c instanceof Conflict it ? ConflictJson.of(it) : c).toList());
+    }
+    Object[] members = new Object[MEMBERS.size()];
+    for (int i = 0; i < members.length; i++) {
+      Object fact = facts.get(MEMBERS.get(i).getName());
+      if (fact != null && ClassUtils.isAssignableValue(MEMBERS.get(i).getType(), fact)) {
+        members[i] = fact;
+      }
+    }
+    return BeanUtils.instantiateClass(CONSTRUCTOR, members);
+  }
+}

@@ -6,7 +6,6 @@ import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.session.StoreManager;
 import io.varve.tracing.RequestTraceId;
-import io.varve.txn.conflict.Conflict;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.http.EntityTags;
 import io.varve.web.http.HttpStatuses;
@@ -20,12 +19,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpHeaders;
@@ -39,7 +35,6 @@ public final class ProblemWriter {
   private static final Logger log = LoggerFactory.getLogger(ProblemWriter.class);
 
   private static final String MEDIA_TYPE = "application/problem+json";
-  private static final String TYPE = "urn:varve:problem:";
   private static final long MS_PER_SECOND = 1000;
 
   private final JsonMapper json;
@@ -92,14 +87,14 @@ public final class ProblemWriter {
           "Cannot send an error, since the response is already committed: {}", problem.toString());
       return;
     }
-    HttpStatus status = HttpStatuses.of(problem.code());
-    byte[] body = json.writeValueAsBytes(body(request, problem));
+    ProblemJson body = body(request, problem, /* line= */ null);
+    byte[] bytes = json.writeValueAsBytes(body);
     response.resetBuffer();
-    response.setStatus(status.value());
+    response.setStatus(body.status());
     response.setContentType(MEDIA_TYPE);
-    response.setContentLength(body.length);
-    setHeaders(response, problem, status);
-    response.getOutputStream().write(body);
+    response.setContentLength(bytes.length);
+    setHeaders(response, body);
+    response.getOutputStream().write(bytes);
   }
 
   /**
@@ -116,29 +111,11 @@ public final class ProblemWriter {
     }
   }
 
-  /** Returns the members of a problem, in order, for a response of which it is only a part. */
-  public static Map<String, Object> body(HttpServletRequest request, StoreException problem) {
-    Map<String, Object> body = body(instance(request), problem);
-    if (isServerFault(problem.code())) {
-      body.put("traceId", logWithTraceId(request, problem));
-    }
-    return body;
-  }
-
-  /** Returns the members of a problem without the trace id that internal errors have. */
-  static Map<String, Object> body(String instance, StoreException problem) {
-    ErrorCode code = problem.code();
-    Map<String, Object> body = new LinkedHashMap<>();
-    body.put("type", TYPE + code.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    body.put("title", code.title());
-    body.put("status", HttpStatuses.of(code).value());
-    body.put("code", code.name());
-    body.put("detail", problem.detail());
-    body.put("instance", instance);
-    body.put("retryable", isRetryable(problem));
-    problem.context().forEach((name, fact) -> body.put(name, toJson(fact)));
-    body.remove("directory"); // of the server
-    return body;
+  /** Returns the body of a problem, and logs a server fault; {@code line} is for bulk loads. */
+  public static ProblemJson body(
+      HttpServletRequest request, StoreException problem, @Nullable Long line) {
+    String traceId = isServerFault(problem.code()) ? logWithTraceId(request, problem) : null;
+    return ProblemJson.of(problem, instance(request), line, traceId);
   }
 
   /** Returns the path that the client asked for, even if the server has forwarded the request. */
@@ -148,26 +125,6 @@ public final class ProblemWriter {
     }
     // There is none where the request line could not be read.
     return PercentEncoding.toValidPath(Objects.requireNonNullElse(request.getRequestURI(), "/"));
-  }
-
-  /**
-   * Whether the request may be sent again. A write whose outcome is unknown may be stored: a retry
-   * could apply it twice. A transaction that has ended stays as it is, however often its commit is
-   * sent.
-   */
-  private static boolean isRetryable(StoreException problem) {
-    Map<String, Object> context = problem.context();
-    return problem.code().retryable()
-        && !context.containsKey("outcome")
-        && !context.containsKey("state");
-  }
-
-  private static Object toJson(Object fact) {
-    return fact instanceof List<?> list
-        ? list.stream()
-            .map(item -> item instanceof Conflict conflict ? ConflictJson.of(conflict) : item)
-            .toList()
-        : fact;
   }
 
   static boolean isServerFault(ErrorCode code) {
@@ -187,15 +144,15 @@ public final class ProblemWriter {
     return traceId;
   }
 
-  private void setHeaders(HttpServletResponse response, StoreException problem, HttpStatus status) {
-    Map<String, Object> facts = problem.context();
+  private void setHeaders(HttpServletResponse response, ProblemJson problem) {
+    HttpStatus status = HttpStatuses.of(problem.code());
     boolean isTemporary =
         status == HttpStatus.TOO_MANY_REQUESTS
             || status == HttpStatus.SERVICE_UNAVAILABLE
             || problem.code() == ErrorCode.JOB_RUNNING
             || problem.code() == ErrorCode.IDEMPOTENCY_IN_PROGRESS;
-    if (isTemporary && isRetryable(problem)) {
-      long ms = facts.get("retryAfterMs") instanceof Long wait ? wait : MS_PER_SECOND;
+    if (isTemporary && problem.retryable()) {
+      long ms = Objects.requireNonNullElse(problem.retryAfterMs(), MS_PER_SECOND);
       response.setHeader(
           HttpHeaders.RETRY_AFTER, Long.toString(Math.max(1, Math.ceilDiv(ms, MS_PER_SECOND))));
     }
@@ -205,10 +162,10 @@ public final class ProblemWriter {
     if (status == HttpStatus.UNAUTHORIZED) {
       response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
     }
-    if (facts.get("currentStoreId") instanceof String current) {
+    if (problem.currentStoreId() instanceof String current) {
       response.setHeader(HttpHeaders.ETAG, '"' + current + '"');
     }
-    if (facts.get("currentRevision") instanceof Long current) {
+    if (problem.currentRevision() instanceof Long current) {
       response.setHeader(HttpHeaders.ETAG, EntityTags.of(stores.storeId(), new Revision(current)));
     }
   }

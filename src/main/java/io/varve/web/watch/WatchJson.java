@@ -11,7 +11,6 @@ import io.varve.web.problem.ProblemJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A line of a watch, or the data of one of its events. */
@@ -206,11 +205,7 @@ sealed interface WatchJson {
   }
 
   @Schema(name = "BrokenWatch", description = "The last line of a stream that has failed.")
-  record Failure(
-      @Schema(
-              description = "The problem that ended the stream.",
-              implementation = ProblemJson.class)
-          Map<String, Object> problem)
+  record Failure(@Schema(description = "The problem that ended the stream.") ProblemJson problem)
       implements WatchJson {
     @Override
     public String event() {

@@ -125,7 +125,7 @@ final class WatchStreamer {
   }
 
   private static WatchJson failure(ApiRequest request, StoreException e) {
-    return new WatchJson.Failure(ProblemWriter.body(request, withRemedy(e)));
+    return new WatchJson.Failure(ProblemWriter.body(request, withRemedy(e), /* line= */ null));
   }
 
   private final class Stream {

@@ -23,13 +23,13 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.problem.ProblemJson;
 import io.varve.web.problem.ProblemWriter;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.InstantSource;
-import java.util.Map;
 import org.apache.catalina.connector.ClientAbortException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -250,13 +250,9 @@ final class BulkController {
         && (failure instanceof SocketTimeoutException || isTimeout(failure.getCause()));
   }
 
-  private static Map<String, Object> problem(ApiRequest request, LoadResult.Failed failed) {
-    Map<String, Object> problem = ProblemWriter.body(request, failed.problem());
+  private static ProblemJson problem(ApiRequest request, LoadResult.Failed failed) {
     request.setErrorCode(failed.problem().code());
-    if (failed.line() != null) {
-      problem.put("line", failed.line());
-    }
-    return problem;
+    return ProblemWriter.body(request, failed.problem(), failed.line());
   }
 
   private static void awaitFirst(LineReader lines) throws IOException {

@@ -12,7 +12,6 @@ import io.varve.web.problem.ProblemJson;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Map;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -231,7 +230,7 @@ final class BulkResponse implements AutoCloseable {
   }
 
   /** Writes the last line of a load that ended early. Call this after {@link #close}. */
-  void writeProblem(Map<String, Object> problem) throws IOException {
+  void writeProblem(ProblemJson problem) throws IOException {
     writeLast(new Ended(false, operations, chunks, lastRevision(), problem));
   }
 
@@ -308,7 +307,6 @@ final class BulkResponse implements AutoCloseable {
       @Schema(
               description =
                   "The problem that ended the load, with the number of the invalid line as `line`,"
-                      + " if there is one.",
-              implementation = ProblemJson.class)
-          Map<String, Object> problem) {}
+                      + " if there is one.")
+          ProblemJson problem) {}
 }

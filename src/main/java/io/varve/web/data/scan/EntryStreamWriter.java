@@ -18,7 +18,6 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.ObjectWriter;
@@ -67,7 +66,7 @@ public final class EntryStreamWriter {
           writeSteps(view, scan, limit, out, share);
         } catch (StoreException e) {
           if (response.isCommitted()) {
-            out.line(new Failure(ProblemWriter.body(request, e)));
+            out.line(new Failure(ProblemWriter.body(request, e, /* line= */ null)));
             out.flush();
           }
           throw e;
@@ -129,9 +128,5 @@ public final class EntryStreamWriter {
       @Schema(description = "The number of entries in the stream.", example = "12") long entries) {}
 
   @Schema(name = "BrokenStream", description = "The last line of a stream that failed midway.")
-  record Failure(
-      @Schema(
-              description = "The problem that ended the stream.",
-              implementation = ProblemJson.class)
-          Map<String, Object> problem) {}
+  record Failure(@Schema(description = "The problem that ended the stream.") ProblemJson problem) {}
 }

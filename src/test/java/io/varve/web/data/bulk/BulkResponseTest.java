@@ -7,13 +7,15 @@ import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.web.json.NdjsonOutput;
+import io.varve.web.problem.ProblemJson;
+import io.varve.web.problem.ProblemWriter;
 import java.io.IOException;
 import java.io.UnsupportedEncodingException;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -22,6 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(60)
 final class BulkResponseTest {
   private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final ProblemJson PROBLEM =
+      ProblemWriter.body(new MockHttpServletRequest(), TransactionErrors.unknownOutcome(null), 7L);
 
   private final MockHttpServletResponse response = new MockHttpServletResponse();
 
@@ -123,7 +127,7 @@ final class BulkResponseTest {
     }
     assertThat(operations).isEqualTo(all * (all + 1L) / 2);
     assertThat(last).isEqualTo(all);
-    response.writeProblem(Map.of("code", "X"));
+    response.writeProblem(PROBLEM);
     assertThat(body())
         .endsWith(
             "{\"done\":false,\"operations\":"
@@ -132,7 +136,9 @@ final class BulkResponseTest {
                 + all
                 + ",\"revision\":"
                 + all
-                + ",\"problem\":{\"code\":\"X\"}}\n");
+                + ",\"problem\":"
+                + JSON.writeValueAsString(PROBLEM)
+                + "}\n");
   }
 
   @Test
@@ -150,9 +156,12 @@ final class BulkResponseTest {
     }
     assertThat(response.failure()).isNotNull();
     assertThat(response.failure().context()).containsEntry("outcome", "unknown");
-    response.writeProblem(Map.of());
+    response.writeProblem(PROBLEM);
     assertThat(body())
-        .endsWith("{\"done\":false,\"operations\":5,\"chunks\":1,\"revision\":3,\"problem\":{}}\n");
+        .endsWith(
+            "{\"done\":false,\"operations\":5,\"chunks\":1,\"revision\":3,\"problem\":"
+                + JSON.writeValueAsString(PROBLEM)
+                + "}\n");
   }
 
   private static void awaitQuietly(CountDownLatch latch) {
