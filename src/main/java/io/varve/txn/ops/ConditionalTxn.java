@@ -39,6 +39,8 @@ public record ConditionalTxn(
   private static final long MIN_RESULT_ENTRIES = 100_000;
   private static final long RESULT_BYTES_PER_ENTRY = 200;
 
+  private static final OperationResult WRITTEN = new OperationResult.Written();
+
   /**
    * How much a conditional transaction may read.
    *
@@ -85,10 +87,48 @@ public record ConditionalTxn(
     return new Result(holds, results);
   }
 
+  /**
+   * Executes {@linkplain Operation#isBlindWrite blind writes}. Unlike {@link #run}, it reads
+   * nothing, so it cannot tell what a delete has found.
+   *
+   * @return the pending keys of the appends that no later operation has deleted
+   */
+  public static List<Key> writeAll(List<Operation> writes, WriteView view) {
+    List<Key> pending = new ArrayList<>();
+    for (Operation operation : writes) {
+      if (write(operation, view) instanceof OperationResult.Appended(Key key)) {
+        pending.add(key);
+      } else if (operation instanceof Operation.DeleteRange delete) {
+        pending.removeIf(delete.range()::contains);
+      }
+    }
+    return pending;
+  }
+
+  /** Executes one write without reading. The result of a delete is that of a put. */
+  public static OperationResult write(Operation operation, WriteView view) {
+    switch (operation) {
+      case Operation.Append append -> {
+        return new OperationResult.Appended(view.append(append.prefix(), append.value()));
+      }
+      case Operation.Put put -> view.put(put.key(), put.value());
+      case Operation.Delete delete -> view.delete(delete.key());
+      case Operation.DeleteRange delete -> view.deleteRange(delete.range());
+      case Operation.Get _,
+          Operation.Scan _,
+          Operation.Count _,
+          Operation.Add _,
+          Operation.Touch _,
+          Operation.Pop _ ->
+          throw new IllegalArgumentException(operation.getClass().getSimpleName() + " must read");
+    }
+    return WRITTEN;
+  }
+
   /** An append that was deleted gets no key. */
   private static OperationResult afterDelete(KeyRange deleted, OperationResult result) {
     return result instanceof OperationResult.Appended(Key pending) && deleted.contains(pending)
-        ? new OperationResult.Written()
+        ? WRITTEN
         : result;
   }
 
@@ -117,13 +157,8 @@ public record ConditionalTxn(
     OperationResult apply(Operation operation) {
       return switch (operation) {
         case Operation.Get get -> new OperationResult.Got(counted(view.get(get.key())));
-        case Operation.Put put -> {
-          view.put(put.key(), put.value());
-          yield new OperationResult.Written();
-        }
-        case Operation.Append append ->
-            new OperationResult.Appended(view.append(append.prefix(), append.value()));
-        case Operation.Delete delete -> delete(delete.key());
+        case Operation.Put _, Operation.Append _ -> write(operation, view);
+        case Operation.Delete delete -> delete(delete);
         case Operation.Scan scan -> scan(scan);
         case Operation.Add add -> add(add);
         case Operation.Count count -> count(count.range());
@@ -163,7 +198,7 @@ public record ConditionalTxn(
 
     private OperationResult deleteRange(Operation.DeleteRange delete) {
       KeyCount counted = count(delete.range(), delete.countAll() ? Long.MAX_VALUE : COUNTED_KEYS);
-      view.deleteRange(delete.range());
+      var _ = write(delete, view);
       return new OperationResult.RangeDeleted(counted.keys(), counted.rest() != null);
     }
 
@@ -176,9 +211,9 @@ public record ConditionalTxn(
       return new OperationResult.Popped(page.entries(), page.rest() != null);
     }
 
-    private OperationResult delete(Key key) {
-      boolean existed = view.head(key) != null;
-      view.delete(key); // even if missing: the delete conflicts with a put
+    private OperationResult delete(Operation.Delete delete) {
+      boolean existed = view.head(delete.key()) != null;
+      var _ = write(delete, view); // even if missing: the delete conflicts with a put
       return new OperationResult.Deleted(existed);
     }
 

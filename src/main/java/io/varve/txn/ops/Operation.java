@@ -6,6 +6,27 @@ import io.varve.model.Value;
 
 /** An operation of a conditional transaction. CONTRIBUTING.md tells how to add one. */
 public sealed interface Operation {
+  /** The number of keys from which reading them is long work. */
+  int MANY_KEYS = 256;
+
+  /** Whether it can write without reading, so that {@link ConditionalTxn#write} takes it. */
+  default boolean isBlindWrite() {
+    return switch (this) {
+      case Put _, Append _, Delete _ -> true;
+      case DeleteRange delete -> !delete.countAll();
+      case Get _, Scan _, Count _, Add _, Touch _, Pop _ -> false;
+    };
+  }
+
+  /** Whether it may look through many keys. */
+  default boolean isLong() {
+    return switch (this) {
+      case Scan _, Count _, DeleteRange _ -> true;
+      case Pop pop -> pop.limit() >= MANY_KEYS;
+      case Get _, Put _, Append _, Delete _, Add _, Touch _ -> false;
+    };
+  }
+
   /** Reads a key. */
   record Get(Key key) implements Operation {}
 

@@ -6,9 +6,8 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
-import io.varve.model.Key;
 import io.varve.model.StoreErrors;
-import io.varve.txn.WriteView;
+import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
@@ -23,7 +22,6 @@ import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -79,7 +77,7 @@ final class BatchController {
         request,
         response,
         options.labelled(FieldValidation.label(body.label())),
-        view -> apply(operations, view),
+        view -> ConditionalTxn.writeAll(operations, view),
         (keys, revision, durable) ->
             WriteExecutor.WriteResponse.ok(
                 new BatchResponse(
@@ -104,40 +102,19 @@ final class BatchController {
 
   private static void requireWrites(List<Operation> operations) {
     for (int i = 0; i < operations.size(); i++) {
-      if (!(operations.get(i) instanceof Operation.Put)
-          && !(operations.get(i) instanceof Operation.Append)
-          && !(operations.get(i) instanceof Operation.Delete)
-          && !(operations.get(i) instanceof Operation.DeleteRange)) {
+      if (operations.get(i) instanceof Operation.DeleteRange delete && delete.countAll()) {
+        throw StoreErrors.malformed(
+            "operations[" + i + "].deleteRange.countAll",
+            "A batch does not count keys. Send the operation to " + TxnController.PATH + ".");
+      }
+      if (!operations.get(i).isBlindWrite()) {
         throw StoreErrors.malformed(
             "operations[" + i + "]",
             "A batch takes put, delete and deleteRange. Send other operations to "
                 + TxnController.PATH
                 + ".");
       }
-      if (operations.get(i) instanceof Operation.DeleteRange delete && delete.countAll()) {
-        throw StoreErrors.malformed(
-            "operations[" + i + "].deleteRange.countAll",
-            "A batch does not count keys. Send the operation to " + TxnController.PATH + ".");
-      }
     }
-  }
-
-  /** Returns the pending keys that the commit will generate. */
-  private static List<Key> apply(List<Operation> operations, WriteView view) {
-    List<Key> pending = new ArrayList<>();
-    for (Operation operation : operations) {
-      if (operation instanceof Operation.Put put) {
-        view.put(put.key(), put.value());
-      } else if (operation instanceof Operation.Append append) {
-        pending.add(view.append(append.prefix(), append.value()));
-      } else if (operation instanceof Operation.Delete delete) {
-        view.delete(delete.key());
-      } else if (operation instanceof Operation.DeleteRange delete) {
-        view.deleteRange(delete.range());
-        pending.removeIf(delete.range()::contains);
-      }
-    }
-    return pending;
   }
 
   @Schema(description = "Writes to apply in one commit.")

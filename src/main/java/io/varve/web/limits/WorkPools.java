@@ -90,7 +90,7 @@ public final class WorkPools implements AutoCloseable {
    * keys, or the {@code share} of their request has many bytes for them.
    */
   public static boolean isLarge(ByteBudget.Share share, List<Operation> operations) {
-    return isLarge(share, operations.size()) || operations.stream().anyMatch(WorkPools::isLong);
+    return isLarge(share, operations.size()) || operations.stream().anyMatch(Operation::isLong);
   }
 
   /**
@@ -110,13 +110,6 @@ public final class WorkPools implements AutoCloseable {
       }
     }
     return false;
-  }
-
-  private static boolean isLong(Operation operation) {
-    return operation instanceof Operation.Scan
-        || operation instanceof Operation.Count
-        || operation instanceof Operation.DeleteRange
-        || (operation instanceof Operation.Pop pop && pop.limit() >= LARGE_OPERATIONS);
   }
 
   @Override

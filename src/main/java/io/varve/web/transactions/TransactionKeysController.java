@@ -7,10 +7,12 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.txn.WriteView;
+import io.varve.txn.ops.ConditionalTxn;
+import io.varve.txn.ops.Operation.Delete;
+import io.varve.txn.ops.Operation.Put;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.ApiEntryResponses;
 import io.varve.web.data.EntryResponseWriter;
@@ -127,18 +129,14 @@ final class TransactionKeysController {
     Caller caller = request.caller();
     caller.require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
-    Value value = body == null ? null : body.read(request);
+    var operation = body == null ? new Delete(key) : new Put(key, body.read(request));
     Function<WriteView, BufferedResponse> write =
         view -> {
           headers.set(response, view.readRevision());
           if (preconditions.isAny()) {
             preconditions.check(stores.storeId(), key, view.head(key));
           }
-          if (value == null) {
-            view.delete(key);
-          } else {
-            view.put(key, value);
-          }
+          var _ = ConditionalTxn.write(operation, view);
           return BufferedResponse.BUFFERED;
         };
     return bulkheads.read(() -> stores.registry().call(caller.transaction(id), write));

@@ -42,6 +42,7 @@ final class ConditionalTxnTest {
   private static final class MapView implements WriteView {
     private final TreeMap<Key, Entry> entries = new TreeMap<>();
     private final List<Key> read = new ArrayList<>();
+    private final List<KeyRange> counted = new ArrayList<>();
 
     @Override
     public Revision readRevision() {
@@ -63,6 +64,7 @@ final class ConditionalTxnTest {
 
     @Override
     public KeyCount count(KeyRange range, long limit) {
+      counted.add(range);
       return new KeyCount(scan(range, ScanOptions.first(1000)).entries().size(), null);
     }
 
@@ -136,6 +138,26 @@ final class ConditionalTxnTest {
     } finally {
       fixture.close();
     }
+  }
+
+  @Test
+  void writeAll_readsNothing_andReturnsTheAppendsThatAreLeft() {
+    store("b", "old");
+    List<Operation> writes =
+        List.of(
+            new Operation.Put(A, Value.EMPTY),
+            new Operation.Append(Key.of("gone/"), Value.EMPTY),
+            new Operation.Append(Key.of("kept/"), Value.EMPTY),
+            new Operation.Delete(Key.of("b")),
+            new Operation.DeleteRange(KeyRange.prefix(Key.of("gone/")), false));
+
+    List<Key> pending = ConditionalTxn.writeAll(writes, view);
+
+    assertThat(writes).allMatch(Operation::isBlindWrite);
+    assertThat(pending).singleElement().matches(KeyRange.prefix(Key.of("kept/"))::contains);
+    assertThat(view.entries).containsOnlyKeys(A, pending.getFirst());
+    assertThat(view.read).isEmpty();
+    assertThat(view.counted).isEmpty();
   }
 
   private ConditionalTxn.Result run(Operation... operations) {
