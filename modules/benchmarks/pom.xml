@@ -20,7 +20,7 @@
     <varve.tags.system>!lab</varve.tags.system>
     <maven.install.skip>true</maven.install.skip>
     <!-- Error Prone reads the programs that judge correctness, not those that only measure. -->
-    <error-prone.module>-XepExcludedPaths:.*/(?:jmh_generated|bench|measure|stores|worker|compare|mixed|tuning|evm|http|watch|log|codec|segment|mvcc|memtable|txn)/[^/]+|.*/SoakCommand.java</error-prone.module>
+    <error-prone.module>-XepExcludedPaths:.*/(?:jmh_generated|bench|measure|stores|worker|compare|mixed|tuning|evm|http|servers|watch|log|codec|segment|mvcc|memtable|txn)/[^/]+|.*/SoakCommand.java</error-prone.module>
   </properties>
 
   <dependencies>

@@ -1,12 +1,14 @@
-// Draws throughput against threads, one line per system, from what `compare --threads … --json` wrote.
+// Draws throughput against threads, one line per system, from what `compare --threads … --json` wrote,
+// or throughput and processor time, one bar per server, from what `servers --csv` wrote.
 //
 //   node plot.mjs RESULT.json OUT.svg [workload]
+//   node plot.mjs RESULT.csv OUT.svg
 //
 // The background is transparent, and all colours lie midway between black and white, so that the
 // picture can be read on either.
 
 import { readFile, writeFile } from "node:fs/promises";
-import { View, parse } from "vega";
+import { View, parse, read } from "vega";
 import { compile } from "vega-lite";
 
 const TEXT = "#7a7a7a";
@@ -17,6 +19,15 @@ const COLOURS = {
   transactiondb: "#2a9d5c",
   optimistic: "#a561d6",
   mvstore: "#a98600",
+};
+
+const CONFIG = {
+  font: "sans-serif",
+  view: { stroke: null },
+  title: { color: TEXT, subtitleColor: TEXT },
+  axis: { labelColor: TEXT, titleColor: TEXT, domainColor: TEXT, tickColor: TEXT, gridColor: GRID },
+  legend: { labelColor: TEXT, titleColor: TEXT, symbolOpacity: 1 },
+  header: { labelColor: TEXT, labelFontSize: 12, labelFontWeight: "bold" },
 };
 
 class UsageError extends Error {}
@@ -95,13 +106,68 @@ function specification(report, comparison) {
         encoding: { x: threads, y: perSecond("median"), color: colour },
       },
     ],
-    config: {
-      font: "sans-serif",
-      view: { stroke: null },
-      title: { color: TEXT, subtitleColor: TEXT },
-      axis: { labelColor: TEXT, titleColor: TEXT, domainColor: TEXT, tickColor: TEXT, gridColor: GRID },
-      legend: { labelColor: TEXT, titleColor: TEXT, symbolOpacity: 1 },
+    config: CONFIG,
+  };
+}
+
+/** A column with a panel for each load. Whiskers, if any, go from the field `low` to the field `high`. */
+function serverPanels(title, field, { low, high = field, hasLabels }) {
+  const x = (name) => ({ field: name, type: "quantitative", title: null, axis: { format: "~s", tickCount: 4 } });
+  const colour = {
+    field: "kind",
+    scale: { domain: ["varve", "floor", "postgresql", "valkey", "etcd"], range: [COLOURS.varve, "#a5a5a5", ...Array(3).fill(COLOURS.rocksdb)] },
+    legend: null,
+  };
+  return {
+    title: { text: title, anchor: "end", fontSize: 12 },
+    facet: {
+      row: { field: "load", sort: null, title: null, header: { labels: hasLabels, labelAngle: 0, labelAlign: "left" } },
     },
+    spec: {
+      width: 230,
+      height: { step: 16 },
+      encoding: { y: { field: "label", sort: null, title: null, axis: { labels: hasLabels, ticks: false, labelPadding: 6 } } },
+      layer: [
+        { mark: "bar", encoding: { x: x(field), color: colour } },
+        ...(low ? [{ mark: { type: "rule", color: "#555" }, encoding: { x: x(low), x2: { field: high } } }] : []),
+        { mark: { type: "text", align: "left", dx: 4, color: TEXT }, encoding: { x: x(high), text: { field, format: ",.0f" } } },
+      ],
+    },
+    resolve: { scale: { x: "independent" } },
+  };
+}
+
+function serverSpecification(csv) {
+  const rows = read(csv, { type: "csv" })
+    .filter((row) => row.workload !== "first-puts")
+    .map((row) => ({
+      ...row,
+      load: `${row.workload}, ${row.connections} connection${row.connections === "1" ? "" : "s"}`,
+      label: `${row.server} ${row.version}`.trim(),
+      rate: Number(row.requests_per_second),
+      min: Number(row.min_per_second),
+      max: Number(row.max_per_second),
+      cpu: Number(row.server_cpu_us),
+    }));
+  const [first] = rows;
+  return {
+    background: null,
+    title: {
+      text: `Puts and gets of ${first.value_bytes} bytes, ${Number(first.keys).toLocaleString("en-US")} keys`,
+      subtitle: [
+        `Median of ${first.rounds} rounds of ${Number(first.seconds)} s; lines from least to most`,
+        ...(rows.some((row) => row.kind === "floor") ? ["Gray: a map behind one servlet, which writes nothing to disk"] : []),
+        `${first.processor}, ${first.cores} cores shared with the load generator; ${first.time.slice(0, 10)}`,
+      ],
+      anchor: "start",
+      offset: 14,
+    },
+    data: { values: rows },
+    hconcat: [
+      serverPanels("Requests per second (more is better)", "rate", { low: "min", high: "max", hasLabels: true }),
+      serverPanels("Server's processor time per request, µs (less is better)", "cpu", { hasLabels: false }),
+    ],
+    config: CONFIG,
   };
 }
 
@@ -116,10 +182,12 @@ async function draw(specified) {
 
 async function main(input, output, label) {
   if (!input || !output) {
-    throw new UsageError("Usage: node plot.mjs RESULT.json OUT.svg [workload]");
+    throw new UsageError("Usage: node plot.mjs RESULT.json OUT.svg [workload], or RESULT.csv OUT.svg");
   }
-  const report = JSON.parse(await readFile(input, "utf8"));
-  await writeFile(output, `${await draw(specification(report, choose(report, label)))}\n`);
+  const text = await readFile(input, "utf8");
+  const report = input.endsWith(".csv") ? null : JSON.parse(text);
+  const specified = report ? specification(report, choose(report, label)) : serverSpecification(text);
+  await writeFile(output, `${await draw(specified)}\n`);
 }
 
 try {

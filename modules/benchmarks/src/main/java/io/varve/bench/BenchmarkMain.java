@@ -4,6 +4,7 @@ import io.varve.bench.compare.CompareCommand;
 import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.http.HttpLoad;
 import io.varve.bench.mixed.MixedCommand;
+import io.varve.bench.servers.ServersCommand;
 import io.varve.bench.soak.SoakCommand;
 import io.varve.bench.stores.ContenderKind;
 import io.varve.bench.tuning.ScaleCommand;
@@ -32,6 +33,7 @@ import picocli.CommandLine;
       PowerCutsCommand.class,
       RangesCommand.class,
       ScaleCommand.class,
+      ServersCommand.class,
       SustainedCommand.class,
       SoakCommand.class,
       TuningCommand.class,

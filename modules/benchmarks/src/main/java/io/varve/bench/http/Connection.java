@@ -16,26 +16,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connection implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 5_000;
-  private static final int CONFLICT = 409;
 
   private final InetSocketAddress address;
   private final Request request;
-  private final ExpectedResponse expected;
+  private final Codec codec;
   private final ConnectionStatistics tally;
-  private final ResponseReader response = new ResponseReader();
   private @Nullable SocketChannel channel;
   private ByteBuffer unsent = ByteBuffer.allocate(0);
   private boolean waiting;
   private long sentNanos;
 
-  Connection(
-      InetSocketAddress address,
-      Request request,
-      ExpectedResponse expected,
-      ConnectionStatistics tally) {
+  Connection(InetSocketAddress address, Request request, Codec codec, ConnectionStatistics tally) {
     this.address = address;
     this.request = request;
-    this.expected = expected;
+    this.codec = codec;
     this.tally = tally;
   }
 
@@ -55,6 +49,8 @@ final class Connection implements AutoCloseable {
     channel = opening;
     opening.setOption(StandardSocketOptions.TCP_NODELAY, true);
     opening.socket().connect(address, CONNECT_TIMEOUT_MS);
+    opening.socket().setSoTimeout(CONNECT_TIMEOUT_MS);
+    codec.handshake(opening.socket());
   }
 
   /** Sends a request with keys at random; false if a part of it has yet to be sent. */
@@ -68,8 +64,7 @@ final class Connection implements AutoCloseable {
   }
 
   private boolean send(ByteBuffer bytes) throws IOException {
-    response.reset();
-    unsent = bytes;
+    unsent = codec.begin(bytes);
     waiting = true;
     sentNanos = System.nanoTime();
     return sendRest();
@@ -83,13 +78,13 @@ final class Connection implements AutoCloseable {
 
   /** Takes in what has come; true when the response is complete. Then it has been judged. */
   boolean receive() throws IOException {
-    if (!response.readFrom(open())) {
+    if (!codec.readFrom(open())) {
       return false;
     }
     waiting = false;
     long receivedNanos = System.nanoTime();
     judge(receivedNanos);
-    if (response.closes()) {
+    if (codec.closes()) {
       tally.closed(receivedNanos);
       close();
     }
@@ -97,13 +92,11 @@ final class Connection implements AutoCloseable {
   }
 
   private void judge(long receivedNanos) {
-    int status = response.status();
-    if (status == CONFLICT) {
+    String failure = codec.failure(request.lastKey());
+    if (codec.isConflict()) {
       tally.conflict(sentNanos);
-    } else if (status < 200 || status >= 300) {
-      tally.failed("status " + status);
-    } else if (!response.matches(expected, request.lastKey())) {
-      tally.failed("status " + status + " with an unexpected body");
+    } else if (failure != null) {
+      tally.failed(failure);
     } else {
       tally.good(sentNanos, receivedNanos);
     }

@@ -1,15 +1,14 @@
 package io.varve.bench.http;
 
+import io.varve.bench.measure.ProcessTree;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * CPU seconds used since each process began, or between two moments.
  *
  * @param clientSeconds of this process
- * @param serverSeconds of the server; null where its process was not named
+ * @param serverSeconds of all processes of the server; null where its process was not named
  */
 record CpuTimes(double clientSeconds, @Nullable Double serverSeconds) {
   private static final double NANOS_PER_SECOND = MeasurementWindow.NANOS_PER_SECOND;
@@ -18,14 +17,7 @@ record CpuTimes(double clientSeconds, @Nullable Double serverSeconds) {
   static CpuTimes now(@Nullable Long serverPid) {
     var bean = ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class);
     double client = bean.getProcessCpuTime() / NANOS_PER_SECOND;
-    return new CpuTimes(client, serverPid == null ? null : secondsOf(serverPid));
-  }
-
-  private static double secondsOf(long pid) {
-    Optional<Duration> used =
-        ProcessHandle.of(pid).flatMap(process -> process.info().totalCpuDuration());
-    return used.map(duration -> duration.toNanos() / NANOS_PER_SECOND)
-        .orElseThrow(() -> new IllegalStateException("No CPU time of process " + pid + "."));
+    return new CpuTimes(client, serverPid == null ? null : new ProcessTree(serverPid).cpuSeconds());
   }
 
   CpuTimes minus(CpuTimes earlier) {

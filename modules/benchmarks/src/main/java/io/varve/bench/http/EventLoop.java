@@ -35,10 +35,15 @@ final class EventLoop {
     this.window = window;
   }
 
-  /** Runs until the last response has come, or ten seconds passed without it; then closes all. */
-  static void run(List<Connection> connections, MeasurementWindow window) throws IOException {
+  /**
+   * Runs until the last response has come, or ten seconds passed without it. Then runs {@code
+   * beforeClosing}, and closes all connections.
+   */
+  static void run(List<Connection> connections, MeasurementWindow window, Runnable beforeClosing)
+      throws IOException {
     try (Selector selector = Selector.open()) {
       new EventLoop(selector, connections, window).run();
+      beforeClosing.run();
     } finally {
       for (Connection connection : connections) {
         if (connection.isWaiting()) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * not a parser.
  */
 final class ExpectedResponse {
-  private static final byte[] THE_KEY = {RequestText.KEY};
+  private static final byte[] THE_KEY = {};
 
   private final List<byte[]> parts;
   private final int bytes;
@@ -22,7 +22,16 @@ final class ExpectedResponse {
 
   /** A body with these parts in this order; {@link RequestText#KEY} is the key asked for. */
   static ExpectedResponse withParts(String... parts) {
-    return new ExpectedResponse(Stream.of(parts).map(part -> part.getBytes(US_ASCII)).toList(), -1);
+    return new ExpectedResponse(Stream.of(parts).map(ExpectedResponse::bytes).toList(), -1);
+  }
+
+  private static byte[] bytes(String part) {
+    return part.equals(String.valueOf(RequestText.KEY)) ? THE_KEY : part.getBytes(US_ASCII);
+  }
+
+  /** A body of exactly so many bytes that holds the key asked for. */
+  static ExpectedResponse ofLengthWithKey(int bytes) {
+    return new ExpectedResponse(List.of(THE_KEY), bytes);
   }
 
   /** A body of exactly so many bytes. */
@@ -37,7 +46,7 @@ final class ExpectedResponse {
     }
     int position = start;
     for (int i = 0; i < parts.size(); i++) {
-      byte[] part = parts.get(i).length == 1 && parts.get(i)[0] == THE_KEY[0] ? key : parts.get(i);
+      byte[] part = parts.get(i) == THE_KEY ? key : parts.get(i);
       position = endOf(part, source, position, end);
       if (position < 0) {
         return false;

@@ -134,7 +134,7 @@ public final class HttpLoad implements Callable<Integer> {
     LoadRun load = open();
     if (!skipLoad) {
       long started = System.nanoTime();
-      load.preload();
+      load.preloadInBatches(batch);
       double took = (System.nanoTime() - started) / (double) MeasurementWindow.NANOS_PER_SECOND;
       out.printf("%,d keys written in %.1f s%n", keys, took);
     }
@@ -172,8 +172,9 @@ public final class HttpLoad implements Callable<Integer> {
     InetSocketAddress address = new InetSocketAddress(url.getHost(), port);
     require(!address.isUnresolved(), "--url: " + url.getHost() + " has no address.");
     Entries entries = new Entries(keys, valueBytes);
-    return new LoadRun(
-        address, url.getRawAuthority(), System.getenv(TOKEN), target, entries, batch, serverPid);
+    Protocol protocol =
+        new HttpProtocol(target, url.getRawAuthority(), System.getenv(TOKEN), entries, batch);
+    return new LoadRun(address, protocol, entries, serverPid);
   }
 
   private void checkOptions() {

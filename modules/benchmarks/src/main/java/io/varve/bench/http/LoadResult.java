@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param corrected the same, corrected for coordinated omission
  * @param clientCpuSeconds what this program used in the window
  * @param serverCpuSeconds what the server used in it; null where its process was not named
+ * @param serverResidentBytes its memory at the end of the window; null where that is unknown
  */
-record LoadResult(
+public record LoadResult(
     int connections,
     int round,
     double seconds,
@@ -34,7 +35,8 @@ record LoadResult(
     Percentiles service,
     Percentiles corrected,
     double clientCpuSeconds,
-    @Nullable Double serverCpuSeconds) {
+    @Nullable Double serverCpuSeconds,
+    @Nullable Long serverResidentBytes) {
   /*
    * Coordinated omission: a connection that waits for a slow response does not send what users who do
    * not wait would have sent, so a stall of a second is one slow request where they would have seen
@@ -48,7 +50,8 @@ record LoadResult(
       MeasurementWindow window,
       int entriesPerRequest,
       List<ConnectionStatistics> tallies,
-      CpuTimes used) {
+      CpuTimes used,
+      @Nullable Long serverResidentBytes) {
     Histogram service = ConnectionStatistics.newHistogram();
     Histogram corrected = ConnectionStatistics.newHistogram();
     Map<String, Long> failures = new TreeMap<>();
@@ -76,7 +79,8 @@ record LoadResult(
         Percentiles.of(service),
         Percentiles.of(corrected),
         used.clientSeconds(),
-        used.serverSeconds());
+        used.serverSeconds(),
+        serverResidentBytes);
   }
 
   private static Histogram corrected(ConnectionStatistics tally, MeasurementWindow window) {

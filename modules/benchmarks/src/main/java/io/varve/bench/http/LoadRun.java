@@ -1,5 +1,6 @@
 package io.varve.bench.http;
 
+import io.varve.bench.measure.ProcessTree;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -7,57 +8,96 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A server and the requests that it gets. */
-final class LoadRun {
+public final class LoadRun {
+  /** The protocols in which the generator can put and get. */
+  public enum Api {
+    VARVE,
+    POSTGRESQL,
+    RESP,
+    ETCD_GRPC
+  }
+
+  /** The statement that PostgreSQL needs before it gets requests. */
+  public static final String POSTGRESQL_TABLE = PostgresProtocol.CREATE_TABLE;
+
   private static final int PRELOAD_SECONDS = 3600;
 
   private final InetSocketAddress address;
-  private final String authority;
-  private final @Nullable String token;
-  private final LoadTarget target;
+  private final Protocol protocol;
   private final Entries entries;
-  private final int batchEntries;
   private final @Nullable Long serverPid;
 
-  /**
-   * Requests to {@code address}.
-   *
-   * @param authority host and port as they stand in requests
-   * @param token that requests show, or null
-   * @param serverPid whose CPU time is measured; null for none
-   */
-  LoadRun(
-      InetSocketAddress address,
-      String authority,
-      @Nullable String token,
-      LoadTarget target,
-      Entries entries,
-      int batchEntries,
-      @Nullable Long serverPid) {
+  private record Usage(CpuTimes cpu, @Nullable Long serverResidentBytes) {}
+
+  /** Requests to {@code address}. The usage of process {@code serverPid} is measured, if given. */
+  LoadRun(InetSocketAddress address, Protocol protocol, Entries entries, @Nullable Long serverPid) {
     this.address = address;
-    this.authority = authority;
-    this.token = token;
-    this.target = target;
+    this.protocol = protocol;
     this.entries = entries;
-    this.batchEntries = batchEntries;
     this.serverPid = serverPid;
   }
 
-  /** Writes all keys. */
-  void preload() throws IOException {
+  /** Puts and gets on loopback. Each value begins with its key, which a get must find there. */
+  public static LoadRun onLoopback(Api api, int port, long serverPid, int keys, int valueBytes) {
+    Entries entries = Entries.withKeyInValue(keys, valueBytes);
+    String authority = "127.0.0.1:" + port;
+    Protocol protocol =
+        switch (api) {
+          case VARVE -> new HttpProtocol(LoadTarget.VARVE, authority, null, entries, 1);
+          case POSTGRESQL -> new PostgresProtocol(entries);
+          case RESP -> new RespProtocol(entries);
+          case ETCD_GRPC -> new EtcdGrpcProtocol(authority, entries);
+        };
+    return new LoadRun(new InetSocketAddress("127.0.0.1", port), protocol, entries, serverPid);
+  }
+
+  /** Writes all keys over one connection. */
+  void preloadInBatches(int batchEntries) throws IOException {
+    preload(LoadWorkload.BULK, 0, entries.keys(), batchEntries);
+  }
+
+  /** Writes keys 0 to {@code keys - 1}, with a put for each. */
+  public void preload(int keys, int connections) throws IOException, InterruptedException {
+    try (ExecutorService threads = Executors.newFixedThreadPool(connections)) {
+      List<Future<?>> parts = new ArrayList<>();
+      for (long part = 0; part < connections; part++) {
+        int start = (int) (keys * part / connections);
+        int end = (int) (keys * (part + 1) / connections);
+        parts.add(
+            threads.submit(
+                () -> {
+                  preload(LoadWorkload.PUT, start, end, 1);
+                  return null;
+                }));
+      }
+      for (Future<?> part : parts) {
+        part.get();
+      }
+    } catch (ExecutionException e) {
+      throw new IOException("Cannot write the keys: " + e.getCause().getMessage(), e);
+    }
+  }
+
+  private void preload(LoadWorkload workload, int start, int end, int batchEntries)
+      throws IOException {
     ConnectionStatistics tally = new ConnectionStatistics(MeasurementWindow.of(0, PRELOAD_SECONDS));
     Connection connection =
-        connection(LoadWorkload.BULK, template(LoadWorkload.BULK), new SplittableRandom(0), tally);
-    new Preload(connection, tally).run(entries.keys(), batchEntries);
+        connection(workload, protocol.template(workload), new SplittableRandom(start), tally);
+    new Preload(connection, tally).run(start, end, batchEntries);
   }
 
   /** Keeps {@code count} connections busy. */
-  LoadResult run(LoadWorkload workload, int count, int round, int warmupSeconds, int seconds)
+  public LoadResult run(
+      LoadWorkload workload, int count, int round, double warmupSeconds, double seconds)
       throws IOException, InterruptedException {
-    RequestTemplate template = template(workload);
+    RequestTemplate template = protocol.template(workload);
     MeasurementWindow window = MeasurementWindow.of(warmupSeconds, seconds);
     SplittableRandom random = new SplittableRandom(1_000L * count + round);
     List<ConnectionStatistics> tallies = new ArrayList<>();
@@ -67,22 +107,16 @@ final class LoadRun {
       tallies.add(tally);
       connections.add(connection(workload, template, random.split(), tally));
     }
-    CompletableFuture<CpuTimes> used = measureCpu(window);
-    EventLoop.run(connections, window);
+    CompletableFuture<Usage> usage = measureUsage(window);
+    // PostgreSQL ends a process with each connection, so they stay open until the usage is read.
+    EventLoop.run(connections, window, () -> usage.exceptionally(_ -> null).join());
     try {
-      return LoadResult.of(round, window, template.entries(), tallies, used.get());
+      Usage used = usage.get();
+      return LoadResult.of(
+          round, window, template.entries(), tallies, used.cpu(), used.serverResidentBytes());
     } catch (ExecutionException e) {
       throw new IOException("CPU times could not be read: " + e.getCause().getMessage(), e);
     }
-  }
-
-  private RequestTemplate template(LoadWorkload workload) {
-    return RequestTemplate.of(
-        target.request(workload, batchEntries),
-        authority,
-        token,
-        target.encoding(),
-        entries.valueBytes());
   }
 
   private Connection connection(
@@ -91,15 +125,12 @@ final class LoadRun {
       SplittableRandom random,
       ConnectionStatistics tally) {
     return new Connection(
-        address,
-        new Request(template, entries, random),
-        target.expectedResponse(workload, entries.valueBytes()),
-        tally);
+        address, new Request(template, entries, random), protocol.newCodec(workload), tally);
   }
 
   /** What the processes use from the window's start to its end. */
-  private CompletableFuture<CpuTimes> measureCpu(MeasurementWindow window) {
-    CompletableFuture<CpuTimes> used = new CompletableFuture<>();
+  private CompletableFuture<Usage> measureUsage(MeasurementWindow window) {
+    CompletableFuture<Usage> usage = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()
         .start(
@@ -108,12 +139,14 @@ final class LoadRun {
                 sleepUntil(window.startNanos());
                 CpuTimes start = CpuTimes.now(serverPid);
                 sleepUntil(window.endNanos());
-                used.complete(CpuTimes.now(serverPid).minus(start));
+                CpuTimes cpu = CpuTimes.now(serverPid).minus(start);
+                Long bytes = serverPid == null ? null : new ProcessTree(serverPid).residentBytes();
+                usage.complete(new Usage(cpu, bytes));
               } catch (InterruptedException | RuntimeException e) {
-                used.completeExceptionally(e);
+                usage.completeExceptionally(e);
               }
             });
-    return used;
+    return usage;
   }
 
   private static void sleepUntil(long nanos) throws InterruptedException {

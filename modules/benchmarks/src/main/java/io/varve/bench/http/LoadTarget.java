@@ -21,12 +21,12 @@ enum LoadTarget {
     }
 
     @Override
-    ExpectedResponse expectedResponse(LoadWorkload workload, int valueBytes) {
+    ExpectedResponse expectedResponse(LoadWorkload workload, Entries entries) {
       String begin = "{\"succeeded\":true,\"revision\":";
       String put = "{\"put\":{\"revision\":";
       return switch (workload) {
         case GET_PUT -> ExpectedResponse.withParts(begin, "\"entry\":{\"key\":\"", K, put, "}}]}");
-        case GET -> ExpectedResponse.ofLength(valueBytes);
+        case GET -> entries.expectedValue();
         case PUT -> ExpectedResponse.withParts("{\"revision\":");
         case BULK -> ExpectedResponse.withParts(begin, put, "}}]}");
       };
@@ -53,7 +53,7 @@ enum LoadTarget {
     }
 
     @Override
-    ExpectedResponse expectedResponse(LoadWorkload workload, int valueBytes) {
+    ExpectedResponse expectedResponse(LoadWorkload workload, Entries entries) {
       String succeeded = "\"succeeded\":true";
       String found = "\"kvs\":[{\"key\":\"";
       String put = "\"response_put\":";
@@ -82,7 +82,7 @@ enum LoadTarget {
   abstract RequestText request(LoadWorkload workload, int batchEntries);
 
   /** What the body of a good response to it looks like. */
-  abstract ExpectedResponse expectedResponse(LoadWorkload workload, int valueBytes);
+  abstract ExpectedResponse expectedResponse(LoadWorkload workload, Entries entries);
 
   /** How keys and values stand in requests and responses. */
   FieldEncoding encoding() {

@@ -1,7 +1,7 @@
 package io.varve.bench.http;
 
 /** What one request does. */
-enum LoadWorkload {
+public enum LoadWorkload {
   /** Reads a key and writes it, in one transaction. */
   GET_PUT("get-put"),
   /** Reads a key. */

@@ -9,9 +9,9 @@ package io.varve.bench.http;
 record MeasurementWindow(long startNanos, long endNanos) {
   static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  static MeasurementWindow of(int warmupSeconds, int seconds) {
-    long start = System.nanoTime() + warmupSeconds * NANOS_PER_SECOND;
-    return new MeasurementWindow(start, start + seconds * NANOS_PER_SECOND);
+  static MeasurementWindow of(double warmupSeconds, double seconds) {
+    long start = System.nanoTime() + Math.round(warmupSeconds * NANOS_PER_SECOND);
+    return new MeasurementWindow(start, start + Math.round(seconds * NANOS_PER_SECOND));
   }
 
   boolean hasBegun(long nanos) {

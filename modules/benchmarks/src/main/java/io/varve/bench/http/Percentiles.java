@@ -11,7 +11,7 @@ import org.HdrHistogram.Histogram;
  * @param p999 99.9 % are not longer
  * @param max the longest
  */
-record Percentiles(double p50, double p90, double p99, double p999, double max) {
+public record Percentiles(double p50, double p90, double p99, double p999, double max) {
   private static final double NANOS_PER_MS = 1e6;
 
   /** Of times in nanoseconds. */

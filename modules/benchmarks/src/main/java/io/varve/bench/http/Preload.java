@@ -19,10 +19,10 @@ final class Preload {
     this.tally = tally;
   }
 
-  /** Writes keys 0 to {@code keys - 1}; throws if a single batch is not confirmed. */
-  void run(int keys, int batchEntries) throws IOException {
+  /** Writes keys {@code start} to {@code end - 1}; throws if a single batch is not confirmed. */
+  void run(int start, int end, int batchEntries) throws IOException {
     try (Selector selector = Selector.open()) {
-      for (int first = 0; first < keys; first += batchEntries) {
+      for (int first = start; first < end; first += batchEntries) {
         if (!connection.isOpen()) {
           connection.connect(selector);
         }

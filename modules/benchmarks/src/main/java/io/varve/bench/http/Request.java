@@ -47,7 +47,7 @@ final class Request {
         template.encoding().encode(key, encodedKey);
         System.arraycopy(encodedKey, 0, bytes, hole.offset(), encodedKey.length);
       } else {
-        entries.copyRandomValue(random, value);
+        entries.copyRandomValue(random, key, value);
         template.encoding().encode(value, encodedValue);
         System.arraycopy(encodedValue, 0, bytes, hole.offset(), encodedValue.length);
       }

@@ -41,6 +41,13 @@ final class RequestTemplate {
     int keyWidth = encoding.width(Entries.KEY_BYTES);
     int valueWidth = encoding.width(valueBytes);
     String text = head(request, authority, token, keyWidth, valueWidth) + request.body();
+    return of(text, encoding, valueBytes);
+  }
+
+  /** A request that has a character for each byte, and the placeholders of {@link RequestText}. */
+  static RequestTemplate of(String text, FieldEncoding encoding, int valueBytes) {
+    int keyWidth = encoding.width(Entries.KEY_BYTES);
+    int valueWidth = encoding.width(valueBytes);
     StringBuilder expanded = new StringBuilder();
     List<Hole> holes = new ArrayList<>();
     int entry = 0;
@@ -56,7 +63,7 @@ final class RequestTemplate {
         expanded.append(c);
       }
     }
-    byte[] bytes = expanded.toString().getBytes(StandardCharsets.US_ASCII);
+    byte[] bytes = expanded.toString().getBytes(StandardCharsets.ISO_8859_1);
     return new RequestTemplate(bytes, List.copyOf(holes), Math.max(1, entry), encoding);
   }
 

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param body in ASCII
  */
 record RequestText(String method, String target, @Nullable String contentType, String body) {
-  /** Stands for a key. */
-  static final char KEY = '\u0001';
+  /** Stands for a key. It is no byte, so binary requests can hold it too. */
+  static final char KEY = '\uE001';
 
   /** Stands for a value; the next key after it belongs to another entry. */
-  static final char VALUE = '\u0002';
+  static final char VALUE = '\uE002';
 
   static RequestText post(String target, String json) {
     return new RequestText("POST", target, "application/json", json);

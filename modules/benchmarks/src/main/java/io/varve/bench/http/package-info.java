@@ -1,4 +1,4 @@
-/** A load program that speaks HTTP to a running server and checks every response. */
+/** A load generator that speaks HTTP, or the protocol of a peer, and checks every response. */
 @NullMarked
 package io.varve.bench.http;
 

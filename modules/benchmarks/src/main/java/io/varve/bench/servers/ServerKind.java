@@ -1,0 +1,71 @@
+package io.varve.bench.servers;
+
+import io.varve.bench.http.LoadRun;
+import io.varve.bench.http.LoadRun.Api;
+
+/**
+ * The programs that can be measured. Each has a shell script that becomes the server, with its data
+ * in {@code $DATA} and listening on {@code $PORT}. Settings that it does not name are the defaults.
+ */
+enum ServerKind {
+  VARVE(
+      Api.VARVE,
+      """
+      exec %s --server.address=127.0.0.1 --server.port=$PORT --varve.data-dir="$DATA"
+      """),
+  FLOOR(Api.VARVE, "exec %s --server.address=127.0.0.1 --server.port=$PORT"),
+  /** It refuses to run as root. By default, it syncs every commit. */
+  POSTGRESQL(
+      Api.POSTGRESQL,
+      """
+      mkdir "$DATA"
+      cd "$DATA"
+      user=
+      if [ "$(id -u)" = 0 ]; then
+        chmod a+x ../.. ..
+        chown 65534 .
+        user='setpriv --reuid=65534 --regid=65534 --clear-groups'
+      fi
+      $user initdb --username=postgres --auth=trust --locale=C .
+      echo 'TABLE' | $user postgres --single -D . postgres
+      exec $user %s -D . -h 127.0.0.1 -p $PORT -k ''
+      """
+          .replace("TABLE", LoadRun.POSTGRESQL_TABLE)),
+  VALKEY(
+      Api.RESP,
+      """
+      mkdir "$DATA"
+      exec %s --bind 127.0.0.1 --port $PORT --dir "$DATA" \
+        --appendonly yes --appendfsync always --save ''
+      """),
+  ETCD(
+      Api.ETCD_GRPC,
+      """
+      client=http://127.0.0.1:$PORT peer=http://127.0.0.1:$SECOND_PORT
+      exec %s --data-dir "$DATA" --log-level error \
+        --listen-client-urls $client --advertise-client-urls $client \
+        --listen-peer-urls $peer --initial-advertise-peer-urls $peer --initial-cluster default=$peer
+      """);
+
+  private final Api api;
+  private final String script;
+
+  ServerKind(Api api, String script) {
+    this.api = api;
+    this.script = script;
+  }
+
+  Api api() {
+    return api;
+  }
+
+  /** Returns the script that starts the server with {@code command}. */
+  String script(String command) {
+    return script.formatted(command);
+  }
+
+  /** Whether it runs on a JVM. It then has {@code /readyz}, and needs a long warm-up. */
+  boolean isJava() {
+    return api == Api.VARVE;
+  }
+}

@@ -1,0 +1,175 @@
+package io.varve.bench.servers;
+
+import io.varve.bench.http.LoadResult;
+import io.varve.bench.http.LoadWorkload;
+import io.varve.bench.measure.CsvFile;
+import io.varve.bench.measure.RoundStatistics;
+import io.varve.bench.measure.RunEnvironment;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the rounds of a run, and reports their medians. */
+final class ServerResults {
+  /** The workload of the puts that directly follow a start. */
+  private static final String FIRST_PUTS = "first-puts";
+
+  private static final double MEBIBYTE = 1 << 20;
+  private static final String COLUMNS = "%-10s %11s  %-16s %10s %18s %10s %10s %8s%n";
+
+  private final PrintStream out;
+  private final Map<Row, List<Round>> rounds = new LinkedHashMap<>();
+
+  private record Row(String workload, int connections, ServerSpec server) {}
+
+  /** The last two figures are those of a start, and null for a warm server. */
+  private record Round(LoadResult load, @Nullable Double readyMillis, @Nullable Double readyMib) {
+    double rate() {
+      return load.requestsPerSecond();
+    }
+
+    @Nullable Double serverMicros() {
+      return micros(load.serverCpuSeconds());
+    }
+
+    @Nullable Double clientMicros() {
+      return micros(load.clientCpuSeconds());
+    }
+
+    @Nullable Double residentMib() {
+      return mebibytes(load.serverResidentBytes());
+    }
+
+    private @Nullable Double micros(@Nullable Double seconds) {
+      return seconds == null || rate() == 0 ? null : seconds * 1e6 / (rate() * load.seconds());
+    }
+  }
+
+  ServerResults(PrintStream out) {
+    this.out = out;
+  }
+
+  void add(ServerSpec server, LoadWorkload workload, LoadResult load) {
+    add(new Row(workload.toString(), load.connections(), server), new Round(load, null, null));
+  }
+
+  void addStart(ServerSpec server, Duration ready, @Nullable Long readyBytes, LoadResult load) {
+    Round round = new Round(load, (double) ready.toMillis(), mebibytes(readyBytes));
+    add(new Row(FIRST_PUTS, load.connections(), server), round);
+  }
+
+  private void add(Row row, Round round) {
+    rounds.computeIfAbsent(row, _ -> new ArrayList<>()).add(round);
+    print(row, List.of(round));
+  }
+
+  void printHeader(String title) {
+    out.printf("%n%s%n", title);
+    out.printf(
+        COLUMNS,
+        "workload",
+        "connections",
+        "server",
+        "requests/s",
+        "range",
+        "server us",
+        "client us",
+        "MiB");
+  }
+
+  void printMedians() {
+    printHeader("Medians");
+    rounds.forEach(this::print);
+    rounds.forEach(
+        (row, all) -> {
+          if (row.workload().equals(FIRST_PUTS)) {
+            out.printf(
+                Locale.ROOT,
+                "%s: ready after %s ms with %s MiB; its first puts run at %.2f of the warm rate%n",
+                row.server().name(),
+                whole(median(all, Round::readyMillis)),
+                whole(median(all, Round::readyMib)),
+                shareOfWarmRate(row));
+          }
+        });
+  }
+
+  private void print(Row row, List<Round> some) {
+    RoundStatistics rate = RoundStatistics.of(some, Round::rate);
+    out.printf(
+        COLUMNS,
+        row.workload(),
+        row.connections(),
+        row.server().name(),
+        whole(rate.median()),
+        some.size() == 1 ? "" : whole(rate.min()) + " to " + whole(rate.max()),
+        whole(median(some, Round::serverMicros)),
+        whole(median(some, Round::clientMicros)),
+        whole(median(some, Round::residentMib)));
+  }
+
+  /** Writes a line for each workload, number of connections and server. */
+  void write(CsvFile csv, RunEnvironment environment, int keys, int valueBytes) throws IOException {
+    for (Row row : rounds.keySet()) {
+      Map<String, Object> cells = cells(row);
+      cells.put("keys", keys);
+      cells.put("value_bytes", valueBytes);
+      cells.put("time", environment.time());
+      cells.put("processor", environment.processor());
+      cells.put("cores", environment.cores());
+      cells.replaceAll((_, value) -> value == null ? "" : value);
+      csv.append(cells);
+    }
+  }
+
+  private Map<String, Object> cells(Row row) throws IOException {
+    List<Round> all = rounds.get(row);
+    RoundStatistics rate = RoundStatistics.of(all, Round::rate);
+    Map<String, Object> cells = new LinkedHashMap<>();
+    cells.put("workload", row.workload());
+    cells.put("connections", row.connections());
+    cells.put("server", row.server().name());
+    cells.put("kind", row.server().kind().name().toLowerCase(Locale.ROOT));
+    cells.put("version", row.server().version());
+    cells.put("requests_per_second", rate.median());
+    cells.put("min_per_second", rate.min());
+    cells.put("max_per_second", rate.max());
+    cells.put("p99_ms", median(all, round -> round.load().service().p99()));
+    cells.put("server_cpu_us", median(all, Round::serverMicros));
+    cells.put("client_cpu_us", median(all, Round::clientMicros));
+    cells.put("resident_mib", median(all, Round::residentMib));
+    cells.put("ready_ms", median(all, Round::readyMillis));
+    cells.put("ready_resident_mib", median(all, Round::readyMib));
+    cells.put(
+        "share_of_warm_rate", row.workload().equals(FIRST_PUTS) ? shareOfWarmRate(row) : null);
+    cells.put("rounds", all.size());
+    cells.put("seconds", all.getFirst().load().seconds());
+    return cells;
+  }
+
+  private double shareOfWarmRate(Row first) {
+    Row warm = new Row(LoadWorkload.PUT.toString(), first.connections(), first.server());
+    return median(rounds.get(first), Round::rate) / median(rounds.get(warm), Round::rate);
+  }
+
+  private static @Nullable Double median(
+      List<Round> all, Function<Round, @Nullable Double> figure) {
+    RoundStatistics statistics = RoundStatistics.of(all, figure);
+    return statistics == null ? null : statistics.median();
+  }
+
+  private static @Nullable Double mebibytes(@Nullable Long bytes) {
+    return bytes == null ? null : bytes / MEBIBYTE;
+  }
+
+  private static String whole(@Nullable Double figure) {
+    return figure == null ? "-" : String.format(Locale.ROOT, "%,.0f", figure);
+  }
+}
