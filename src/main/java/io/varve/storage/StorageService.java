@@ -37,7 +37,8 @@ public interface StorageService extends AutoCloseable {
   @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to);
 
   /** Returns the row that {@link #first} finds, with at most {@code maxBytes} of its value. */
-  default @Nullable StorageRow firstUpTo(ColumnFamily family, byte[] from, byte[] to, int maxBytes) {
+  default @Nullable StorageRow firstUpTo(
+      ColumnFamily family, byte[] from, byte[] to, int maxBytes) {
     StorageRow row = first(family, from, to);
     return row == null || row.value().length <= maxBytes
         ? row

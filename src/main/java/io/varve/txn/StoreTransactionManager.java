@@ -184,7 +184,11 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       Function<Executed<T>, List<IdempotencyRecord>> records,
       @Nullable Runnable standIn) {
     return execute(
-        options, () -> committer.readClock().snapshotNow(store::snapshotOfOrdered), work, records, standIn);
+        options,
+        () -> committer.readClock().snapshotNow(store::snapshotOfOrdered),
+        work,
+        records,
+        standIn);
   }
 
   /**
@@ -195,7 +199,8 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       TransactionOptions options,
       Supplier<Snapshot> ordered,
       Function<? super Transaction, T> work,
-      Function<Executed<T>, List<IdempotencyRecord>> records, @Nullable Runnable standIn) {
+      Function<Executed<T>, List<IdempotencyRecord>> records,
+      @Nullable Runnable standIn) {
     Reservation reservation = null;
     try {
       for (int attempt = 1; ; attempt++) {

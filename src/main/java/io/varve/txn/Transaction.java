@@ -127,7 +127,8 @@ public final class Transaction implements WriteView, AutoCloseable {
       if (value == null) {
         return null;
       }
-      return new Entry(key, withValue ? snapshot.resolve(key, value) : value.expiryOnly(), Revision.ZERO);
+      return new Entry(
+          key, withValue ? snapshot.resolve(key, value) : value.expiryOnly(), Revision.ZERO);
     }
     if (buffer.deletedKeys().contains(key)) {
       return null;
@@ -332,7 +333,8 @@ public final class Transaction implements WriteView, AutoCloseable {
       return committer
           .commit(
               CommitRequest.ofTransaction(
-                  writes, records, options, buffer, snapshot, phases, reservation), standIn)
+                  writes, records, options, buffer, snapshot, phases, reservation),
+              standIn)
           .await();
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do

@@ -139,10 +139,12 @@ final class LoneCommitTest {
     assertLastWrittenByTheLog();
     put("after a group", "v");
     assertLastWrittenByTheLog();
-    await().until(() -> {
-      put("alone again", "v");
-      return Thread.currentThread().equals(manager.log.lastWriter());
-    });
+    await()
+        .until(
+            () -> {
+              put("alone again", "v");
+              return Thread.currentThread().equals(manager.log.lastWriter());
+            });
   }
 
   @ParameterizedTest
@@ -197,7 +199,12 @@ final class LoneCommitTest {
     Future<Revision> commit = run(() -> put("a", "v"));
     hold.awaitEntered();
 
-    Future<Boolean> abandoned = run(() -> { manager.transactions.abandon("The test has ended it."); return true; });
+    Future<Boolean> abandoned =
+        run(
+            () -> {
+              manager.transactions.abandon("The test has ended it.");
+              return true;
+            });
 
     await().until(() -> standInCalls.get() == 1);
     assertThat(abandoned).isNotDone();

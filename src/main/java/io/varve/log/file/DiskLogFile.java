@@ -47,7 +47,11 @@ final class DiskLogFile implements LogFile {
   // Guarded by this.
   private boolean isClosed;
 
-  private DiskLogFile(Path path, FileChannel channel, @Nullable RandomAccessFile writable, @Nullable AsynchronousFileChannel syncable) {
+  private DiskLogFile(
+      Path path,
+      FileChannel channel,
+      @Nullable RandomAccessFile writable,
+      @Nullable AsynchronousFileChannel syncable) {
     this.path = path;
     this.channel = channel;
     this.writable = writable;
@@ -156,7 +160,8 @@ final class DiskLogFile implements LogFile {
   @Override
   public synchronized void close() throws IOException {
     isClosed = true;
-    try (RandomAccessFile _ = writable; AsynchronousFileChannel _ = syncable) {
+    try (RandomAccessFile _ = writable;
+        AsynchronousFileChannel _ = syncable) {
       channel.close();
     }
   }

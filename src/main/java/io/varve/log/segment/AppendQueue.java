@@ -39,7 +39,9 @@ final class AppendQueue {
   @GuardedBy("this")
   private final Deque<Appended> waiting = new ArrayDeque<>();
 
-  /** Whether the last write had one batch, and none behind it. If not, a group is to be expected. */
+  /**
+   * Whether the last write had one batch, and none behind it. If not, a group is to be expected.
+   */
   @GuardedBy("this")
   private boolean wasAlone = true;
 
@@ -69,7 +71,9 @@ final class AppendQueue {
     }
   }
 
-  /** Implements {@link CommitLog#appendOrDefer}. Called by one thread at a time, as {@link #add} is. */
+  /**
+   * Implements {@link CommitLog#appendOrDefer}. Called by one thread at a time, as {@link #add} is.
+   */
   @Nullable Runnable addOrDefer(List<? extends LogRecord> batch, AppendCallback done) {
     if (!settings.syncsBatches()) {
       add(batch, done);

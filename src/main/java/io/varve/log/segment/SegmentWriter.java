@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes batches and syncs them, on the threads that {@link AppendQueue} chooses. One sync runs at a
- * time; a short batch may be written meanwhile. Any thread may call {@link #durable} and {@link
+ * Writes batches and syncs them, on the threads that {@link AppendQueue} chooses. One sync runs at
+ * a time; a short batch may be written meanwhile. Any thread may call {@link #durable} and {@link
  * #failure}.
  *
  * <p>A segment is left in this order: the next one gets its header, which is synced, and its name,

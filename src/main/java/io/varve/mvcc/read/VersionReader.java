@@ -83,7 +83,8 @@ record VersionReader(
         storage.firstUpTo(
             ColumnFamily.VERSIONS,
             VersionedKeyCodec.encode(key, snapshot),
-            VersionedKeyCodec.upperBound(key), maxBytes);
+            VersionedKeyCodec.upperBound(key),
+            maxBytes);
     if (row == null) {
       return ReadCache.Cached.ABSENT;
     }

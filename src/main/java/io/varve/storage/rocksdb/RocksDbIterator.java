@@ -2,8 +2,6 @@ package io.varve.storage.rocksdb;
 
 import io.varve.storage.FirstCorruption;
 import io.varve.storage.StorageIterator;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;

@@ -41,15 +41,17 @@ record RocksDbPointReads(RocksDB db, RocksDbOptionsFactory options, ReadOptions 
     }
   }
 
-  private static @Nullable StorageRow first(RocksIterator cursor, byte[] from, byte[] to, int maxBytes)
-      throws RocksDBException {
+  private static @Nullable StorageRow first(
+      RocksIterator cursor, byte[] from, byte[] to, int maxBytes) throws RocksDBException {
     cursor.seek(from);
     if (!cursor.isValid()) {
       cursor.status();
       return null;
     }
     byte[] key = cursor.key();
-    return Arrays.compareUnsigned(key, to) < 0 ? new StorageRow(key, value(cursor, maxBytes)) : null;
+    return Arrays.compareUnsigned(key, to) < 0
+        ? new StorageRow(key, value(cursor, maxBytes))
+        : null;
   }
 
   /** Copies at most {@code maxBytes} of the value that {@code cursor} is on. */

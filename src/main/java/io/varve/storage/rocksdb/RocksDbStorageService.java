@@ -273,7 +273,8 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public @Nullable StorageRow firstUpTo(ColumnFamily family, byte[] from, byte[] to, int maxBytes) {
-    return guarded("read a row", () -> pointReads.first(database.family(family), from, to, maxBytes));
+    return guarded(
+        "read a row", () -> pointReads.first(database.family(family), from, to, maxBytes));
   }
 
   @Override

@@ -142,7 +142,13 @@ public final class WriteExecutor {
             isLarge
                 ? pools.write(
                     () -> session.transactions().execute(options, withRevisionHeader, recorded))
-                : session.transactions().execute(options, withRevisionHeader, recorded, () -> problems.sendUnknownOutcome(request, response)),
+                : session
+                    .transactions()
+                    .execute(
+                        options,
+                        withRevisionHeader,
+                        recorded,
+                        () -> problems.sendUnknownOutcome(request, response)),
         responseFactory);
   }
 

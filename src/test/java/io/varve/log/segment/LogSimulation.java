@@ -37,6 +37,7 @@ final class LogSimulation {
   private final List<Appended> unchecked = new ArrayList<>();
 
   private record Appended(long last, TestLog.RecordingCallback outcome) {}
+
   private long flushed;
   private long settled;
   private boolean isFull;
@@ -158,7 +159,8 @@ final class LogSimulation {
       if (outcome.hasFailed()) {
         hasFailed = true;
       } else {
-        assertThat(outcome.durable()).isBetween(settings.syncsBatches() ? appended.last : 0, last());
+        assertThat(outcome.durable())
+            .isBetween(settings.syncsBatches() ? appended.last : 0, last());
         promised = Math.max(promised, outcome.durable());
       }
     }

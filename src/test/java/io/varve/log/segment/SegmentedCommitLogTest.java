@@ -167,7 +167,8 @@ final class SegmentedCommitLogTest extends CommitLogContract {
   void deferredWrite_thatWasTakenOver_writesNoOtherBatch() throws IOException {
     ControlledLogs disk = new ControlledLogs();
     LogSettings settings = settings(true);
-    try (CommitLog log = SegmentedCommitLog.create(disk.open(settings.identity()), settings, 0, 0)) {
+    try (CommitLog log =
+        SegmentedCommitLog.create(disk.open(settings.identity()), settings, 0, 0)) {
       Runnable late = defer(log, 1);
       assertThat(log.sync(1)).isEqualTo(1);
       var _ = defer(log, 2);

@@ -67,7 +67,8 @@ final class ModelTransaction {
   static @Nullable Entry head(@Nullable Entry entry) {
     return entry == null
         ? null
-        : new Entry(entry.key(), Value.EMPTY.expiringAt(entry.value().expiresAtMs()), entry.revision());
+        : new Entry(
+            entry.key(), Value.EMPTY.expiringAt(entry.value().expiresAtMs()), entry.revision());
   }
 
   static @Nullable Entry unexpired(@Nullable Entry entry, long timeMs) {

@@ -144,7 +144,9 @@ final class SimulatedTransactions {
     }
     twin.operations++;
     Entry expected = twin.get(model, key);
-    assertThat(outcome.get().orElse(null)).as("get %s", key).isEqualTo(isHead ? ModelTransaction.head(expected) : expected);
+    assertThat(outcome.get().orElse(null))
+        .as("get %s", key)
+        .isEqualTo(isHead ? ModelTransaction.head(expected) : expected);
   }
 
   private boolean isTooLong(ModelTransaction twin, @Nullable ErrorCode code) {
@@ -508,7 +510,8 @@ final class SimulatedTransactions {
                       .execute(
                           TransactionOptions.DEFAULTS.with(isolation),
                           view -> work(view, twin, onlyReads, givesUp),
-                          ahead -> checkAhead(ahead, twin, records, recordsFail), standIn));
+                          ahead -> checkAhead(ahead, twin, records, recordsFail),
+                          standIn));
       checkExecuted(twin, outcome, stalled, !records.isEmpty());
     } catch (GivenUp _) {
       sim.didNotCommit();

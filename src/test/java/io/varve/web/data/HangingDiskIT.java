@@ -44,8 +44,7 @@ final class HangingDiskIT {
   @Test
   void loneWrite_getsAnUnknownOutcome_whileReadsAndProbesGoOn() throws Exception {
     Api api = new Api(port);
-    await()
-        .until(() -> api.put("/v1/kv/a", "before").status() == 200 && isWrittenByARequest());
+    await().until(() -> api.put("/v1/kv/a", "before").status() == 200 && isWrittenByARequest());
     ControlledLogs.Hold hold = disk.logs.holdNextSync();
     FutureTask<Response> put = new FutureTask<>(() -> putOnce(api));
     try {
