@@ -13,7 +13,6 @@ import org.springframework.boot.micrometer.observation.autoconfigure.Observation
 import org.springframework.boot.tomcat.autoconfigure.metrics.TomcatMetricsAutoConfiguration;
 import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 import org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfiguration;
-import org.springframework.context.ConfigurableApplicationContext;
 
 /** Starts the server, or runs a command of the command line. */
 @SpringBootApplication(
@@ -45,16 +44,11 @@ public final class VarveApplication {
     if (Cli.isCommand(args)) {
       System.exit(Cli.run(args, new CheckCommand()));
     }
-    var _ = start(args);
-  }
-
-  /** Starts the server, and returns once it listens. */
-  static ConfigurableApplicationContext start(String... args) {
     VirtualThreadTuning.setUp(Runtime.getRuntime().availableProcessors());
     DnsCacheTuning.setUp();
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(
         context -> SigtermHandler.install(context, status -> System.exit(status)));
-    return application.run(args);
+    application.run(args);
   }
 }
