@@ -1,5 +1,5 @@
 /**
- * The servlet filters that each request passes before its controller, and their order: cross-site
+ * The filters that each request passes before its controller, and their order: cross-site
  * protection, timeouts, rate limits and draining. Start at {@code FilterConfiguration}.
  */
 @NullMarked
