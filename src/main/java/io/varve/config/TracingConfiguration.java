@@ -7,7 +7,6 @@ import io.micrometer.tracing.propagation.Propagator;
 import io.varve.tracing.RequestSpanHandler;
 import io.varve.tracing.TracingFilter;
 import io.varve.tracing.TransactionSpanHandler;
-import io.varve.web.http.RawRequestPath;
 import io.varve.web.request.ApiFilter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -39,7 +38,7 @@ final class TracingConfiguration {
   ApiFilter tracingFilter(ObservationRegistry observations) {
     var tracing = new TracingFilter(observations);
     return (request, response, chain) -> {
-      if (request.area() == RawRequestPath.Area.API) {
+      if (request.getServletPath().startsWith("/v1/")) { // decoded, as routes are
         tracing.doFilter(request, response, (_, _) -> chain.proceed(response));
       } else {
         chain.proceed(response);

@@ -114,6 +114,13 @@ final class TracingIT {
   }
 
   @Test
+  void get_withAnEncodedPrefix_isTraced() {
+    Api.Response get = api.get("/%761/kv/nothing-here");
+
+    assertThat(named(awaitSpans(traceId(get), 1), "GET /v1/kv/**").parentId()).isEmpty();
+  }
+
+  @Test
   void invalidTraceparent_isIgnored() {
     Api.Response get = api.get("/v1/limits", "traceparent", "00-" + CALLER_TRACE + "-zz-01");
     assertThat(named(awaitSpans(traceId(get), 1), "GET /v1/limits").parentId()).isEmpty();
