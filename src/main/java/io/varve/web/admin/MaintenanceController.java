@@ -13,7 +13,6 @@ import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
-import io.varve.security.access.Action;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.limits.WorkPools;
@@ -79,7 +78,7 @@ final class MaintenanceController {
     Retention rule = body == null ? null : body.rule(retention);
     boolean dryRun = body != null && Boolean.TRUE.equals(body.dryRun());
     if (rule != null && !dryRun) {
-      request.caller().require(Action.ADMINISTER); // it may remove history that the settings retain
+      request.caller().requireAdmin(); // it may remove history that the settings retain
     }
     return JobJson.Prune.of(
         JobTotals.of(pools.job(() -> prune.runNow(() -> pruneJob.runOnce(rule, dryRun)))));

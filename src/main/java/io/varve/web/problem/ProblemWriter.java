@@ -162,10 +162,11 @@ public final class ProblemWriter {
     if (status == HttpStatus.UNAUTHORIZED) {
       response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
     }
-    if (problem.currentStoreId() instanceof String current) {
-      response.setHeader(HttpHeaders.ETAG, '"' + current + '"');
+    if (problem.currentStoreId() != null) {
+      response.setHeader(HttpHeaders.ETAG, '"' + problem.currentStoreId() + '"');
     }
-    if (problem.currentRevision() instanceof Long current) {
+    Long current = problem.currentRevision();
+    if (current != null) {
       response.setHeader(HttpHeaders.ETAG, EntityTags.of(stores.storeId(), new Revision(current)));
     }
   }

@@ -79,6 +79,11 @@ public final class Caller {
     }
   }
 
+  /** Throws {@code FORBIDDEN} unless the caller may administer the service. */
+  public void requireAdmin() {
+    require(Action.ADMINISTER);
+  }
+
   /** Throws FORBIDDEN unless there are keys with which the caller may do this. */
   public void requireSome(Action action) {
     isAuthorizationChecked = true;
