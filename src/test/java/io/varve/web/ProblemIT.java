@@ -254,7 +254,7 @@ final class ProblemIT {
                     + " up. Try again later.",
                 "/test/stall")
             .asRetryable()
-            .with("\"actual\":256,\"limit\":256,\"retryAfterMs\":4001"));
+            .with("\"limit\":256,\"actual\":256,\"retryAfterMs\":4001"));
     assertThat(response.header("Retry-After")).isEqualTo("5");
   }
 
