@@ -56,7 +56,8 @@ final class RecordSchemas implements ModelConverter {
     }
     for (RecordComponent component : type.getRecordComponents()) {
       // List the properties in the order of their declaration.
-      if (model.getProperties().remove(component.getName()) instanceof Schema<?> property) {
+      Schema<?> property = model.getProperties().remove(component.getName());
+      if (property != null) {
         model.addProperty(component.getName(), property);
       }
       if (component.getType() == Duration.class) {
