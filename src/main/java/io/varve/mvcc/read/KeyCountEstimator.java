@@ -12,11 +12,13 @@ import java.util.List;
 
 /**
  * Estimates how many keys have flushed versions. The engine estimates the number of versions, and
- * samples show how many of them a key has. Exact in a small store.
+ * samples show how many of them a key has. Exact for up to 4,096 keys, however long their
+ * histories.
  */
 public final class KeyCountEstimator {
   private static final int SAMPLES = 16;
   private static final int SAMPLE_ROWS = 256;
+  private static final int MAX_EXACT_KEYS = 4096;
 
   private final StorageService storage;
   private long rows;
@@ -28,10 +30,9 @@ public final class KeyCountEstimator {
 
   /** Reads a few thousand rows at most. If they cannot be read, each version counts as a key. */
   public static long of(StorageService storage) {
-    KeyCountEstimator estimate = new KeyCountEstimator(storage);
     try {
-      boolean all = estimate.count(VersionedKeyCodec.FIRST_VERSION, SAMPLES * SAMPLE_ROWS);
-      return all ? estimate.keys : estimate.extrapolate();
+      long counted = countKeys(storage, MAX_EXACT_KEYS + 1);
+      return counted <= MAX_EXACT_KEYS ? counted : new KeyCountEstimator(storage).extrapolate();
     } catch (StoreException e) {
       if (e.code() != ErrorCode.STORAGE_CORRUPTED && e.code() != ErrorCode.STORAGE_IO) {
         throw e;
@@ -40,24 +41,38 @@ public final class KeyCountEstimator {
     }
   }
 
+  /** Counts keys up to {@code limit}, and seeks past their older versions. */
+  private static long countKeys(StorageService storage, int limit) {
+    long keys = 0;
+    try (StorageIterator cursor = storage.iterate(ColumnFamily.VERSIONS)) {
+      cursor.seek(VersionedKeyCodec.FIRST_VERSION);
+      for (; keys < limit && cursor.valid(); keys++) {
+        byte[] above = VersionedKeyCodec.upperBound(VersionedKeyCodec.key(cursor.key()));
+        cursor.next();
+        if (cursor.valid() && Arrays.compareUnsigned(cursor.key(), above) < 0) {
+          cursor.seek(above);
+        }
+      }
+    }
+    return keys;
+  }
+
   private long extrapolate() {
     List<byte[]> starts = new ArrayList<>(storage.sampleKeys(ColumnFamily.VERSIONS));
     starts.sort(Arrays::compareUnsigned);
     int stride = Math.max(1, starts.size() / SAMPLES);
-    if (!starts.isEmpty()) {
-      // What was counted at the beginning would outweigh the samples.
-      rows = 0;
-      keys = 0;
+    if (starts.isEmpty()) {
+      sample(VersionedKeyCodec.FIRST_VERSION, SAMPLES * SAMPLE_ROWS);
     }
     for (int i = 0; i < starts.size(); i += stride) {
-      count(starts.get(i), SAMPLE_ROWS);
+      sample(starts.get(i), SAMPLE_ROWS);
     }
     double keysPerRow = (double) keys / rows;
     return Math.round(storage.stats().estimatedVersions() * keysPerRow);
   }
 
-  /** Counts up to {@code limit} rows from {@code start} on. Returns true if there are no more. */
-  private boolean count(byte[] start, int limit) {
+  /** Counts up to {@code limit} rows from {@code start} on, and their keys. */
+  private void sample(byte[] start, int limit) {
     try (StorageIterator cursor = storage.iterate(ColumnFamily.VERSIONS)) {
       cursor.seek(
           Arrays.compareUnsigned(start, VersionedKeyCodec.FIRST_VERSION) < 0
@@ -73,7 +88,6 @@ public final class KeyCountEstimator {
         }
         cursor.next();
       }
-      return !cursor.valid();
     }
   }
 }

@@ -32,6 +32,16 @@ final class KeyCountEstimatorTest {
   }
 
   @Test
+  void of_fewKeysWithLongHistories_isExact() {
+    try (StorageService storage =
+        RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db")))) {
+      write(storage, 0, 300, 1);
+      write(storage, 300, 500, 100);
+      assertThat(KeyCountEstimator.of(storage)).isEqualTo(500);
+    }
+  }
+
+  @Test
   void of_largeStore_isClose() {
     RocksDbSettings settings =
         RocksDbSettings.defaults(directory.resolve("db")).withSstTargetBytes(1 << 18);
