@@ -3,6 +3,7 @@
 import uPlot from './lib/uplot/dist/uPlot.esm.js';
 
 const HEIGHT = 150;
+const MIN_SPAN_SECONDS = 60;
 const STROKES = ['--line-1', '--line-2'];
 
 /** A chart in an element of its own. It is drawn anew with `draw`, which takes times in seconds and a list for each line. */
@@ -30,8 +31,12 @@ export class Chart {
       title: this.title,
       width: this.element.clientWidth,
       height: HEIGHT,
-      scales: {y: {range: (_, low, high) => [Math.min(0, low), high > 0 ? high * 1.1 : 1]}},
-      axes: [axis, {...axis, size: 64, values: (_, values) => values.map(this.format)}],
+      scales: {
+        // Left to itself, uPlot spreads a single sample over a thousand days.
+        x: {range: ({data: [times]}) => [Math.min(times[0], times.at(-1) - MIN_SPAN_SECONDS), times.at(-1)]},
+        y: {range: (_, low, high) => [Math.min(0, low), high > 0 ? high * 1.1 : 1]},
+      },
+      axes: [{...axis, space: 80, values: '{HH}:{mm}:{ss}'}, {...axis, size: 64, values: (_, values) => values.map(this.format)}],
       series: [{}, ...this.lines.map((label, i) => ({
         label, stroke: style.getPropertyValue(STROKES[i]), width: 2, points: {show: false}, value: (_, value) => value === null ? '–' : this.format(value),
       }))],

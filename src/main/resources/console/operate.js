@@ -9,11 +9,12 @@ const POLL_INTERVAL_MS = 2000;
 const MAX_SAMPLES = 300;
 
 const whole = value => Math.round(value).toLocaleString();
-const milliseconds = value => `${value < 10 ? value.toFixed(1) : whole(value)} ms`;
+const rounded = value => value < 10 ? value.toFixed(1) : whole(value);
+const milliseconds = value => `${rounded(value)} ms`;
 
 /** Each with what it takes from a status, and from the one before. */
 const CHARTS = [
-  ['Commits per second', ['commits'], whole, (now, before) => [perSecond(now, before, status => status.revision)]],
+  ['Commits per second', ['commits'], rounded, (now, before) => [perSecond(now, before, status => status.revision)]],
   ['Latency', ['p50', 'p99'], milliseconds, now => [now.transactions.p50Ms, now.transactions.p99Ms]],
   ['Failed transactions', ['share'], value => `${(value * 100).toFixed(1)} %`, now => [1 - (now.transactions.successRatio ?? 1)]],
   ['Memtable size', ['bytes'], size, now => [now.memtableBytes]],

@@ -30,6 +30,8 @@ import tools.jackson.databind.json.JsonMapper;
 @VarveServer
 @DirtiesContext // one test replaces the store
 final class ConsoleIT {
+  private static final String STATUS_POLLS =
+      "performance.getEntriesByName(new URL('/v1/status', location).href).length";
   private static final Logger log = LoggerFactory.getLogger(ConsoleIT.class);
 
   /** In {@link #manyKeys_areReadAsTheyAreLookedAt}; a million are no more to the browser. */
@@ -228,11 +230,32 @@ final class ConsoleIT {
   }
 
   @Test
+  void chart_ofOneSample_spansAMinute() {
+    open("#operate");
+
+    double seconds =
+        browser.measure(
+            """
+            import('./chart.js').then(async ({Chart}) => {
+              const chart = new Chart('Test', ['line'], String);
+              document.body.append(chart.element);
+              chart.draw([[Date.now() / 1000], [1]]);
+              await new Promise(requestAnimationFrame);
+              chart.element.remove();
+              return chart.plot.scales.x.max - chart.plot.scales.x.min;
+            })
+            """);
+
+    assertThat(seconds).isEqualTo(60);
+  }
+
+  @Test
   void checkpoint_isMadeAndRestoredOnceItsStoreIsNamed() throws IOException {
     open("#operate");
     browser.click("Create checkpoint");
     browser.awaitText("Create checkpoint: done.");
     browser.find(".uplot canvas");
+    await().atMost(ServerProcess.PATIENCE).until(() -> browser.measure(STATUS_POLLS) >= 4); // lines
     browser.depict("operate");
     api.put("/v1/kv/note", "made later");
     browser.click("Restore …");
