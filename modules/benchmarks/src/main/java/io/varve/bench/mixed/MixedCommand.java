@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Measures writers and probes beside busy readers. */
@@ -22,7 +22,7 @@ import picocli.CommandLine;
       "Measures writers and probes beside busy readers.",
       "",
       "Two clients write one key each, two ask /livez and /readyz every 20 ms, and the readers do"
-          + " one thing as fast as they can. With --against, two builds are measured in turns in"
+          + " one thing as fast as they can. With --against, builds are measured in turns in"
           + " the same run, and what counts is the ratio."
     })
 public final class MixedCommand implements Callable<Integer> {
@@ -38,8 +38,8 @@ public final class MixedCommand implements Callable<Integer> {
   @CommandLine.Option(
       names = "--against",
       paramLabel = "FILE",
-      description = "Another build to compare it with.")
-  private @Nullable Path against;
+      description = "Another build to compare it with. May be repeated.")
+  private List<Path> against = new ArrayList<>();
 
   @CommandLine.Option(
       names = "--kinds",
@@ -84,6 +84,7 @@ public final class MixedCommand implements Callable<Integer> {
       description = "Deleted keys before a live one. Default: ${DEFAULT-VALUE}.")
   private int deleted;
 
+  private final List<MixedTarget> targets = new ArrayList<>();
   private final List<MixedReport.Round> done = new ArrayList<>();
 
   @Override
@@ -96,18 +97,23 @@ public final class MixedCommand implements Callable<Integer> {
     RunDirectory directory = options.runDirectory();
     MachineInfo machine = MachineInfo.describe(directory);
     String started = RunOptions.now();
-    try (MixedTarget build = start("build", jar, directory);
-        MixedTarget other = against == null ? null : start("against", against, directory)) {
+    try {
+      start("build", jar, directory);
+      for (Path other : against) {
+        start("against" + targets.size(), other, directory);
+      }
       printHead();
       for (MixedReader kind : chosen) {
         for (int round = 0; round < rounds; round++) {
-          measure(kind, round, build, other);
+          measure(kind, round);
         }
-        printMedians(kind, other != null);
+        printMedians(kind);
         options.write(
             new MixedReport(
                 started, options.commandLine(), machine, options.jvmOptions(), readers, done));
       }
+    } finally {
+      targets.forEach(MixedTarget::close);
     }
     return 0;
   }
@@ -119,22 +125,18 @@ public final class MixedCommand implements Callable<Integer> {
         .orElseThrow(() -> options.refuse("--kinds has " + label + ", which is none."));
   }
 
-  private MixedTarget start(String label, Path file, RunDirectory directory)
+  private void start(String label, Path file, RunDirectory directory)
       throws IOException, InterruptedException {
     MixedTarget target =
         MixedTarget.start(label, file.toAbsolutePath(), directory.next(), options.jvmOptions());
+    targets.add(target);
     target.fill(entries, deleted);
-    return target;
   }
 
   /** The build that goes first changes from round to round. */
-  private void measure(MixedReader kind, int round, MixedTarget build, @Nullable MixedTarget other)
-      throws InterruptedException {
-    List<MixedTarget> turns = new ArrayList<>();
-    turns.add(build);
-    if (other != null) {
-      turns.add(round % 2, other);
-    }
+  private void measure(MixedReader kind, int round) throws InterruptedException {
+    List<MixedTarget> turns = new ArrayList<>(targets);
+    Collections.rotate(turns, round);
     for (MixedTarget target : turns) {
       byte[] batch = kind == MixedReader.BATCH ? MixedReader.batch() : new byte[0];
       MixedReport.Round result =
@@ -177,22 +179,21 @@ public final class MixedCommand implements Callable<Integer> {
         round.unit());
   }
 
-  private void printMedians(MixedReader kind, boolean compared) {
-    printMedian(kind, "put p99", compared, round -> round.put().p99());
-    printMedian(kind, "livez p99", compared, round -> round.livez().p99());
-    printMedian(kind, "readyz p99", compared, round -> round.readyz().p99());
+  private void printMedians(MixedReader kind) {
+    printMedian(kind, "put p99", round -> round.put().p99());
+    printMedian(kind, "livez p99", round -> round.livez().p99());
+    printMedian(kind, "readyz p99", round -> round.readyz().p99());
     if (kind != MixedReader.NONE) {
-      printMedian(kind, "read", compared, MixedReport.Round::throughput);
+      printMedian(kind, "read", MixedReport.Round::throughput);
     }
   }
 
-  private void printMedian(
-      MixedReader kind, String what, boolean compared, ToDoubleFunction<MixedReport.Round> of) {
+  private void printMedian(MixedReader kind, String what, ToDoubleFunction<MixedReport.Round> of) {
     double build = median(kind, "build", of);
-    String ratio = "";
-    if (compared) {
-      double other = median(kind, "against", of);
-      ratio = String.format(Locale.ROOT, " against %,.1f: ratio %.3f", other, build / other);
+    StringBuilder ratio = new StringBuilder();
+    for (MixedTarget target : targets.subList(1, targets.size())) {
+      double other = median(kind, target.label(), of);
+      ratio.append(String.format(Locale.ROOT, " against %,.1f: ratio %.3f", other, build / other));
     }
     System.out.printf(Locale.ROOT, "  %s, %s, median: %,.1f%s%n", kind.label, what, build, ratio);
   }
