@@ -1,8 +1,12 @@
 package io.varve;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaConstructor.CONSTRUCTOR_NAME;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
@@ -19,6 +23,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.varve.txn.WriteView;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -370,6 +376,22 @@ final class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .because("packages in a cycle are one package"));
+  }
+
+  @Test
+  void web_writesOnlyThroughTheInterpreter() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(qualified("web.."))
+            .should()
+            .accessTargetWhere(
+                target(nameMatching("put|append|touch|delete|pop|deleteRange"))
+                    .and(
+                        targetOwner(
+                            assignableTo(WriteView.class)
+                                .or(assignableTo(AdaptiveBatchWriter.class)))))
+            .because("an operation has one meaning, which ConditionalTxn defines"));
   }
 
   @Test

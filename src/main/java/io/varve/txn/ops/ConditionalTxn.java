@@ -12,9 +12,11 @@ import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.txn.WriteView;
+import io.varve.txn.bulk.AdaptiveBatchWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * A transaction in one request: if all conditions hold, it executes one list of operations,
  * otherwise the other. Reads see the writes before them in the list. Plain data; {@link #run} may
  * be called more than once.
+ *
+ * <p>This is the one interpreter of operations: every write of the API goes through {@link #run} or
+ * one of the static methods, which read less.
  *
  * @param conditions conditions that must all hold; an empty list always does
  * @param success operations to execute if they hold
@@ -103,6 +108,31 @@ public record ConditionalTxn(
       }
     }
     return pending;
+  }
+
+  /**
+   * Executes a transaction that consists of one write, and returns whether its key existed. It
+   * reads the {@linkplain WriteView#head head} of the key, but not its value. A missing key is not
+   * deleted, so such a delete creates no revision and never conflicts.
+   *
+   * @param precondition receives the head, or null, and throws to refuse the write
+   */
+  public static boolean writeAlone(
+      Operation.KeyWrite write, Consumer<@Nullable Entry> precondition, WriteView view) {
+    Entry head = view.head(write.key());
+    precondition.accept(head);
+    if (head != null || write instanceof Operation.Put) {
+      var _ = write(write, view);
+    }
+    return head != null;
+  }
+
+  /** Adds one write to a bulk load, which has no snapshot to read. */
+  public static void load(Operation.KeyWrite write, AdaptiveBatchWriter load) {
+    switch (write) {
+      case Operation.Put put -> load.put(put.key(), put.value());
+      case Operation.Delete delete -> load.delete(delete.key());
+    }
   }
 
   /** Executes one write without reading. The result of a delete is that of a put. */

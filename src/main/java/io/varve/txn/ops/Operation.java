@@ -30,8 +30,13 @@ public sealed interface Operation {
   /** Reads a key. */
   record Get(Key key) implements Operation {}
 
+  /** A put or a delete of a known key. */
+  sealed interface KeyWrite extends Operation {
+    Key key();
+  }
+
   /** Writes a key. */
-  record Put(Key key, Value value) implements Operation {}
+  record Put(Key key, Value value) implements KeyWrite {}
 
   /**
    * Writes a key that ends with the revision of the commit after {@code prefix}, see {@link
@@ -40,7 +45,7 @@ public sealed interface Operation {
   record Append(Key prefix, Value value) implements Operation {}
 
   /** Deletes a key, whether it exists or not. */
-  record Delete(Key key) implements Operation {}
+  record Delete(Key key) implements KeyWrite {}
 
   /**
    * Reads the first {@code limit} entries of a range.

@@ -5,11 +5,14 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.model.Entry;
 import io.varve.model.Key;
-import io.varve.model.Value;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
+import io.varve.txn.WriteView;
+import io.varve.txn.ops.ConditionalTxn;
+import io.varve.txn.ops.Operation.Delete;
+import io.varve.txn.ops.Operation.KeyWrite;
+import io.varve.txn.ops.Operation.Put;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.KeyConverter;
@@ -91,20 +94,15 @@ final class KvController {
     Key key = KeyConverter.fromPath(request);
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
-    Value value = values.read(request);
+    Put put = new Put(key, values.read(request));
     writes.run(
         request,
         response,
         options,
-        view -> {
-          Entry current = view.head(key);
-          preconditions.check(stores.storeId(), key, current);
-          view.put(key, value);
-          return current == null;
-        },
-        (created, revision, _) ->
+        view -> write(put, preconditions, view),
+        (existed, revision, _) ->
             new WriteExecutor.WriteResponse(
-                created ? CREATED : OK, true, new PutResponse(revision, created)));
+                existed ? OK : CREATED, true, new PutResponse(revision, !existed)));
   }
 
   @Operation(
@@ -126,16 +124,15 @@ final class KvController {
         request,
         response,
         options,
-        view -> {
-          Entry current = view.head(key);
-          preconditions.check(stores.storeId(), key, current);
-          if (current != null) {
-            view.delete(key);
-          }
-          return current != null;
-        },
+        view -> write(new Delete(key), preconditions, view),
         (deleted, revision, _) ->
             WriteExecutor.WriteResponse.ok(new DeleteResponse(revision, deleted)));
+  }
+
+  /** Returns whether the key existed. */
+  private boolean write(KeyWrite write, Preconditions preconditions, WriteView view) {
+    return ConditionalTxn.writeAlone(
+        write, head -> preconditions.check(stores.storeId(), write.key(), head), view);
   }
 
   @Schema(description = "The result of a PUT.")

@@ -42,6 +42,7 @@ final class ConditionalTxnTest {
   private static final class MapView implements WriteView {
     private final TreeMap<Key, Entry> entries = new TreeMap<>();
     private final List<Key> read = new ArrayList<>();
+    private final List<Key> deleted = new ArrayList<>();
     private final List<KeyRange> counted = new ArrayList<>();
 
     @Override
@@ -97,6 +98,7 @@ final class ConditionalTxnTest {
 
     @Override
     public void delete(Key key) {
+      deleted.add(key);
       entries.remove(key);
     }
 
@@ -158,6 +160,29 @@ final class ConditionalTxnTest {
     assertThat(view.entries).containsOnlyKeys(A, pending.getFirst());
     assertThat(view.read).isEmpty();
     assertThat(view.counted).isEmpty();
+  }
+
+  @Test
+  void writeAlone_tellsWhetherTheKeyExisted_andDeletesNoMissingKey() {
+    var delete = new Operation.Delete(A);
+    var put = new Operation.Put(A, Value.EMPTY);
+
+    assertThat(ConditionalTxn.writeAlone(delete, _ -> {}, view)).isFalse();
+    assertThat(view.deleted).isEmpty();
+    assertThat(ConditionalTxn.writeAlone(put, _ -> {}, view)).isFalse();
+    assertThat(ConditionalTxn.writeAlone(put, _ -> {}, view)).isTrue();
+    assertThat(ConditionalTxn.writeAlone(delete, _ -> {}, view)).isTrue();
+    assertThat(view.entries).isEmpty();
+  }
+
+  @Test
+  void writeAlone_showsThePreconditionTheOldRevision_withoutTheValue() {
+    store("a", "old");
+    List<@Nullable Entry> heads = new ArrayList<>();
+
+    var _ = ConditionalTxn.writeAlone(new Operation.Put(A, Value.of("new")), heads::add, view);
+
+    assertThat(heads).containsExactly(new Entry(A, Value.EMPTY, new Revision(5)));
   }
 
   private ConditionalTxn.Result run(Operation... operations) {

@@ -1,19 +1,16 @@
 package io.varve.web.data.bulk;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.Key;
 import io.varve.model.StoreErrors;
-import io.varve.security.access.Action;
-import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.ops.Operation;
 import io.varve.web.data.TxnRequest;
 import io.varve.web.data.TxnRequest.KeyJson;
 import io.varve.web.data.TxnRequest.PutJson;
 import io.varve.web.json.JsonErrorTranslator;
 import io.varve.web.limits.ByteBudget;
-import io.varve.web.request.Caller;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectReader;
@@ -48,23 +45,16 @@ record BulkLine(
     return line;
   }
 
-  /**
-   * Adds the operation to {@code writer}. Throws FORBIDDEN where {@code caller} may not write the
-   * key.
-   */
-  void writeTo(AdaptiveBatchWriter writer, Caller caller, InstantSource clock) {
+  /** Returns the operation of this line. Throws MALFORMED_REQUEST. */
+  Operation.KeyWrite toOperation(InstantSource clock) {
     TxnRequest.requireOne(LINE, "put and delete", put, delete);
-    if (put != null) {
-      if (!(put.toOperation("put", clock) instanceof Operation.Put operation)) {
-        throw StoreErrors.malformed(
-            "put.key", "A bulk load cannot generate keys from the revision. Use /v1/batch.");
-      }
-      caller.require(Action.WRITE, operation.key());
-      writer.put(operation.key(), operation.value());
-    } else if (delete != null) {
-      Key key = TxnRequest.keyOf("delete", delete.key());
-      caller.require(Action.WRITE, key);
-      writer.delete(key);
+    if (delete != null) {
+      return new Operation.Delete(TxnRequest.keyOf("delete", delete.key()));
     }
+    if (Objects.requireNonNull(put).toOperation("put", clock) instanceof Operation.Put operation) {
+      return operation;
+    }
+    throw StoreErrors.malformed(
+        "put.key", "A bulk load cannot generate keys from the revision. Use /v1/batch.");
   }
 }

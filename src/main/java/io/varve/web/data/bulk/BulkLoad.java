@@ -3,8 +3,11 @@ package io.varve.web.data.bulk;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
+import io.varve.security.access.Action;
 import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.txn.ops.ConditionalTxn;
+import io.varve.txn.ops.Operation;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.Caller;
@@ -93,7 +96,9 @@ final class BulkLoad {
       requireNotFailed();
       while (true) {
         if (!lines.isBlank()) {
-          BulkLine.read(lines, reader, share).writeTo(writer, caller, clock);
+          Operation.KeyWrite write = BulkLine.read(lines, reader, share).toOperation(clock);
+          caller.require(Action.WRITE, write.key());
+          ConditionalTxn.load(write, writer);
         }
         if (!lines.hasNext()) {
           break;
