@@ -2,6 +2,7 @@ package io.varve.web.compression;
 
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
+import io.varve.web.http.ArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,7 @@ import org.springframework.http.HttpHeaders;
  * at once. Throws MALFORMED_REQUEST for a body that is truncated or corrupt, or goes on after the
  * end of the compressed data. Used by one thread.
  */
-public final class DecompressingInputStream extends InputStream {
+public final class DecompressingInputStream extends ArrayInputStream {
   /*
    * The reader bounds the output. Input that yields no output, such as empty blocks or an endless
    * name, is bounded here: in each read, and in proportion to the output so far. A byte that is
@@ -45,11 +46,6 @@ public final class DecompressingInputStream extends InputStream {
   DecompressingInputStream(InputStream body, ContentCoding coding, long contentLength) {
     this.source = new Source(body, contentLength);
     this.coding = coding;
-  }
-
-  @Override
-  public int read() throws IOException {
-    return readByte(this);
   }
 
   @Override
@@ -114,11 +110,6 @@ public final class DecompressingInputStream extends InputStream {
         FIELD, "The body does not match its Content-Encoding. Compress it, or remove the header.");
   }
 
-  private static int readByte(InputStream input) throws IOException {
-    byte[] one = new byte[1];
-    return input.read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-  }
-
   /** Frees native memory, and leaves the request body open. */
   @Override
   public void close() throws IOException {
@@ -157,7 +148,7 @@ public final class DecompressingInputStream extends InputStream {
   }
 
   /** The compressed bytes. Enforces their bounds, and remembers a failure of the connection. */
-  private final class Source extends InputStream {
+  private final class Source extends ArrayInputStream {
     private final InputStream body;
     private final long contentLength;
     private long bytes;
@@ -167,11 +158,6 @@ public final class DecompressingInputStream extends InputStream {
     Source(InputStream body, long contentLength) {
       this.body = body;
       this.contentLength = contentLength;
-    }
-
-    @Override
-    public int read() throws IOException {
-      return readByte(this);
     }
 
     @Override

@@ -77,40 +77,18 @@ public record ResultJson(
     };
   }
 
-  private static ResultJson of(GetResult get) {
-    return new ResultJson(get, null, null, null, null, null, null, null, null);
-  }
-
-  private static ResultJson of(PutResult put) {
-    return new ResultJson(null, put, null, null, null, null, null, null, null);
-  }
-
-  private static ResultJson of(DeleteResult delete) {
-    return new ResultJson(null, null, delete, null, null, null, null, null, null);
-  }
-
-  private static ResultJson of(ScanResult scan) {
-    return new ResultJson(null, null, null, scan, null, null, null, null, null);
-  }
-
-  private static ResultJson of(AddResult add) {
-    return new ResultJson(null, null, null, null, add, null, null, null, null);
-  }
-
-  private static ResultJson of(CountResult count) {
-    return new ResultJson(null, null, null, null, null, count, null, null, null);
-  }
-
-  private static ResultJson of(PopResult pop) {
-    return new ResultJson(null, null, null, null, null, null, pop, null, null);
-  }
-
-  private static ResultJson of(DeleteRangeResult deleteRange) {
-    return new ResultJson(null, null, null, null, null, null, null, deleteRange, null);
-  }
-
-  private static ResultJson of(TouchResult touch) {
-    return new ResultJson(null, null, null, null, null, null, null, null, touch);
+  /** Puts a result into the field of its type. */
+  private static ResultJson of(Record result) {
+    return new ResultJson(
+        result instanceof GetResult it ? it : null,
+        result instanceof PutResult it ? it : null,
+        result instanceof DeleteResult it ? it : null,
+        result instanceof ScanResult it ? it : null,
+        result instanceof AddResult it ? it : null,
+        result instanceof CountResult it ? it : null,
+        result instanceof PopResult it ? it : null,
+        result instanceof DeleteRangeResult it ? it : null,
+        result instanceof TouchResult it ? it : null);
   }
 
   @JsonInclude(JsonInclude.Include.ALWAYS)

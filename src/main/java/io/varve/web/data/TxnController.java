@@ -25,7 +25,6 @@ import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -82,7 +81,8 @@ final class TxnController {
   void runTransaction(
       ApiRequest request, HttpServletResponse response, @RequestBody TxnRequest body)
       throws IOException {
-    List<Condition> conditions = conditions(body.compare());
+    List<Condition> conditions =
+        TxnRequest.convert("compare", body.compare(), CompareJson::toCondition);
     List<Operation> success = OperationJson.toOperations("success", body.success(), limits, clock);
     List<Operation> failure = OperationJson.toOperations("failure", body.failure(), limits, clock);
     Caller caller = request.caller();
@@ -140,17 +140,6 @@ final class TxnController {
         revision,
         durable,
         ResultJson.of(done == null ? List.of() : done, result.results(), revision));
-  }
-
-  private static List<Condition> conditions(@Nullable List<@Nullable CompareJson> compare) {
-    List<Condition> conditions = new ArrayList<>();
-    if (compare != null) {
-      for (CompareJson one : compare) {
-        String field = "compare[" + conditions.size() + "]";
-        conditions.add(OperationJson.given(field, one).toCondition(field));
-      }
-    }
-    return conditions;
   }
 
   @Schema(description = "The result of a transaction.")

@@ -19,6 +19,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
@@ -212,21 +213,7 @@ public record TxnRequest(
         @Nullable List<@Nullable OperationJson> list,
         WebLimits limits,
         InstantSource clock) {
-      List<Operation> operations = new ArrayList<>();
-      if (list != null) {
-        for (OperationJson one : list) {
-          String field = name + "[" + operations.size() + "]";
-          operations.add(given(field, one).toOperation(field, limits, clock));
-        }
-      }
-      return operations;
-    }
-
-    static <T> T given(String field, @Nullable T one) {
-      if (one == null) {
-        throw StoreErrors.malformed(field, "This must be an object.");
-      }
-      return one;
+      return convert(name, list, (one, field) -> one.toOperation(field, limits, clock));
     }
 
     Operation toOperation(String field, WebLimits limits, InstantSource clock) {
@@ -457,6 +444,22 @@ public record TxnRequest(
       throw StoreErrors.malformed(
           field, "This must be the decimal text of an integer of at most 64 bits.");
     }
+  }
+
+  /** Converts the objects of a list, which errors call {@code name}; none if it is left out. */
+  static <J, T> List<T> convert(
+      String name, @Nullable List<@Nullable J> list, BiFunction<J, String, T> converter) {
+    List<T> converted = new ArrayList<>();
+    if (list != null) {
+      for (J one : list) {
+        String field = name + "[" + converted.size() + "]";
+        if (one == null) {
+          throw StoreErrors.malformed(field, "This must be an object.");
+        }
+        converted.add(converter.apply(one, field));
+      }
+    }
+    return converted;
   }
 
   public static Key keyOf(String field, @Nullable Bytes key) {

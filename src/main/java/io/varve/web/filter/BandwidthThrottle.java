@@ -1,15 +1,14 @@
 package io.varve.web.filter;
 
+import io.varve.web.http.ArrayInputStream;
 import io.varve.web.limits.CallerTokenBuckets;
-import jakarta.servlet.ReadListener;
-import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
 import org.springframework.http.MediaType;
@@ -32,12 +31,14 @@ final class BandwidthThrottle {
     this.caller = caller;
   }
 
-  HttpServletRequest wrap(HttpServletRequest request) {
+  InputStream wrap(HttpServletRequest request, InputStream body) {
     boolean isStream = request.getServletPath().equals("/v1/bulk"); // in any spelling
-    return new HttpServletRequestWrapper(request) {
+    return new ArrayInputStream() {
       @Override
-      public ServletInputStream getInputStream() throws IOException {
-        return new ThrottledInput(super.getInputStream(), isStream);
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int some = body.read(target, offset, isStream ? Math.min(length, STEP_BYTES) : length);
+        charge(Math.max(0, some), isStream);
+        return some;
       }
     };
   }
@@ -58,50 +59,6 @@ final class BandwidthThrottle {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("The service is shutting down.");
-    }
-  }
-
-  private final class ThrottledInput extends ServletInputStream {
-    private final ServletInputStream body;
-    private final boolean isStream;
-
-    ThrottledInput(ServletInputStream body, boolean isStream) {
-      this.body = body;
-      this.isStream = isStream;
-    }
-
-    @Override
-    public int read() throws IOException {
-      int one = body.read();
-      charge(one < 0 ? 0 : 1, isStream);
-      return one;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      int some = body.read(target, offset, isStream ? Math.min(length, STEP_BYTES) : length);
-      charge(Math.max(0, some), isStream);
-      return some;
-    }
-
-    @Override
-    public int available() throws IOException {
-      return body.available();
-    }
-
-    @Override
-    public boolean isFinished() {
-      return body.isFinished();
-    }
-
-    @Override
-    public boolean isReady() {
-      return body.isReady();
-    }
-
-    @Override
-    public void setReadListener(ReadListener listener) {
-      body.setReadListener(listener);
     }
   }
 

@@ -1,15 +1,14 @@
 package io.varve.web.filter;
 
 import io.varve.model.LimitErrors;
+import io.varve.web.http.ArrayInputStream;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
-import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 
 /**
@@ -30,7 +29,7 @@ final class BodyTimeoutFilter implements ApiFilter {
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
     if (hasBody(request) && !isBulkLoad(request)) {
-      request.decorate(TimedRequest::new);
+      request.decorateBody(TimedStream::new);
     }
     chain.proceed(response);
   }
@@ -47,82 +46,30 @@ final class BodyTimeoutFilter implements ApiFilter {
     return request.getRequestURI().equals(request.getServletContext().getContextPath() + BULK_PATH);
   }
 
-  private final class TimedRequest extends HttpServletRequestWrapper {
-    TimedRequest(HttpServletRequest request) {
-      super(request);
-    }
-
-    @Override
-    public ServletInputStream getInputStream() throws IOException {
-      return new TimedStream(super.getInputStream());
-    }
-  }
-
   /** Used by one thread. */
-  private final class TimedStream extends ServletInputStream {
-    private final ServletInputStream body;
+  private final class TimedStream extends ArrayInputStream {
+    private final InputStream body;
 
     /** When the body was first read. A client may wait until then before it sends. */
     private long startedNanos;
 
     private boolean isStarted;
 
-    TimedStream(ServletInputStream body) {
+    TimedStream(InputStream body) {
       this.body = body;
     }
 
     @Override
-    public int read() throws IOException {
-      startTimer();
-      int one = body.read();
-      checkTime();
-      return one;
-    }
-
-    @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-      startTimer();
-      int some = body.read(target, offset, length);
-      checkTime();
-      return some;
-    }
-
-    private void startTimer() {
       if (!isStarted) {
         isStarted = true;
         startedNanos = System.nanoTime();
       }
-    }
-
-    private void checkTime() {
+      int some = body.read(target, offset, length);
       if (System.nanoTime() - startedNanos > timeout.toNanos()) {
         throw LimitErrors.requestTimeout(timeout.toMillis());
       }
-    }
-
-    @Override
-    public int available() throws IOException {
-      return body.available();
-    }
-
-    @Override
-    public void close() throws IOException {
-      body.close();
-    }
-
-    @Override
-    public boolean isFinished() {
-      return body.isFinished();
-    }
-
-    @Override
-    public boolean isReady() {
-      return body.isReady();
-    }
-
-    @Override
-    public void setReadListener(ReadListener listener) {
-      body.setReadListener(listener);
+      return some;
     }
   }
 }

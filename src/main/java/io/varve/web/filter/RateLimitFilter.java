@@ -64,7 +64,7 @@ final class RateLimitFilter implements ApiFilter {
       chain.proceed(response);
     } else {
       var traffic = new BandwidthThrottle(bytes, caller);
-      request.decorate(traffic::wrap);
+      request.decorateBody(body -> traffic.wrap(request, body));
       chain.proceed(traffic.wrap(response));
     }
   }

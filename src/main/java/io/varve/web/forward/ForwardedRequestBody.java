@@ -1,6 +1,7 @@
 package io.varve.web.forward;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.web.http.ArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.locks.ReentrantLock;
@@ -10,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * thread may still wait for the client when the request ends, and the server then uses the same
  * objects for another request. So closing waits for the thread, and keeps it out from then on.
  */
-final class ForwardedRequestBody extends InputStream {
+final class ForwardedRequestBody extends ArrayInputStream {
   private final InputStream body;
 
   /** Fair, so that a thread that reads on and on does not hold up {@link #close}. */
@@ -23,12 +24,6 @@ final class ForwardedRequestBody extends InputStream {
 
   ForwardedRequestBody(InputStream body) {
     this.body = body;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.security.ClientCertificate;
 import io.varve.web.auth.ClientCertificateResolver;
-import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.http.ForwardingHeaders;
 import io.varve.web.http.HttpMethods;
 import io.varve.web.http.RawRequestPath;
@@ -16,9 +15,6 @@ import io.varve.web.input.EndpointInputSpec;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import io.varve.web.tomcat.ClientDisconnectValve;
-import jakarta.servlet.ServletInputStream;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -145,7 +141,7 @@ final class RequestForwarder {
         byte[] buffered =
             REPLAYABLE_BODY.readAll(request.getInputStream(), length, request.budget());
         // This node may yet serve the request itself.
-        request.decorate(received -> new BufferedRequest(received, buffered));
+        request.decorateBody(_ -> new ByteArrayInputStream(buffered));
         this.streamedBody = null;
         this.body = BodyPublishers.ofByteArray(buffered);
       } else {
@@ -186,21 +182,6 @@ final class RequestForwarder {
           streamedBody.close();
         }
       }
-    }
-  }
-
-  /** A request whose body was read already. */
-  private static final class BufferedRequest extends HttpServletRequestWrapper {
-    private final ServletInputStream body;
-
-    BufferedRequest(HttpServletRequest request, byte[] body) {
-      super(request);
-      this.body = new DelegatingServletInputStream(new ByteArrayInputStream(body));
-    }
-
-    @Override
-    public ServletInputStream getInputStream() {
-      return body;
     }
   }
 

@@ -102,11 +102,6 @@ public final class KeyConverter {
     }
   }
 
-  /** The key of the UTF-8 form of {@code text}. */
-  static Key fromText(String text) {
-    return Key.wrap(text.getBytes(StandardCharsets.UTF_8));
-  }
-
   /** Decodes a key in base64url; errors name {@code field}. */
   static Key fromBase64Url(String field, String text) {
     byte[] bytes = Base64Url.decode(text);

@@ -17,15 +17,10 @@ public final class PercentEncoding {
     for (int i = 0; i < part.length(); i++) {
       char c = part.charAt(i);
       if (c == '%') {
-        if (i + 2 >= part.length()) {
+        if (!isEncoded(part, i)) {
           return null;
         }
-        int high = Character.digit(part.charAt(i + 1), 16);
-        int low = Character.digit(part.charAt(i + 2), 16);
-        if (high < 0 || low < 0) {
-          return null;
-        }
-        bytes.write(high << 4 | low);
+        bytes.write(HexFormat.fromHexDigits(part, i + 1, i + 3));
         i += 2;
       } else if (c < 0x80) {
         bytes.write(c);

@@ -208,6 +208,6 @@ public final class QueryParameters {
     if (text == null || text.isEmpty()) {
       return null;
     }
-    return has(ENCODING) ? KeyConverter.fromBase64Url(name, text) : KeyConverter.fromText(text);
+    return has(ENCODING) ? KeyConverter.fromBase64Url(name, text) : Key.of(text);
   }
 }

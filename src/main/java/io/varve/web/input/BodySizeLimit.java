@@ -3,9 +3,9 @@ package io.varve.web.input;
 import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreException;
+import io.varve.web.http.ArrayInputStream;
 import io.varve.web.limits.ByteBudget;
 import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -46,42 +46,23 @@ public record BodySizeLimit(ErrorCode code, String subject, long bytes) {
    * Wraps {@code body} to enforce the limit, and adds the bytes to {@code share} as they are read.
    */
   InputStream limit(InputStream body, ByteBudget.Share share) {
-    return new LimitedStream(body, share);
+    return new ArrayInputStream() {
+      private long bytesRead;
+
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int some = body.read(target, offset, length);
+        bytesRead += Math.max(0, some);
+        if (bytesRead > bytes) {
+          throw tooLarge(bytesRead);
+        }
+        share.add(Math.max(0, some));
+        return some;
+      }
+    };
   }
 
   private StoreException tooLarge(long actual) {
     return LimitErrors.tooLarge(code, subject, "bytes", bytes, actual);
-  }
-
-  private final class LimitedStream extends FilterInputStream {
-    private final ByteBudget.Share share;
-    private long read;
-
-    LimitedStream(InputStream body, ByteBudget.Share share) {
-      super(body);
-      this.share = share;
-    }
-
-    @Override
-    public int read() throws IOException {
-      int one = super.read();
-      count(one < 0 ? 0 : 1);
-      return one;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      int some = super.read(target, offset, length);
-      count(Math.max(0, some));
-      return some;
-    }
-
-    private void count(int more) {
-      read += more;
-      if (read > bytes) {
-        throw tooLarge(read);
-      }
-      share.add(more);
-    }
   }
 }

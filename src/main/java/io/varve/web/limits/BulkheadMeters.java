@@ -3,6 +3,7 @@ package io.varve.web.limits;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import org.springframework.stereotype.Component;
 
@@ -24,46 +25,14 @@ final class BulkheadMeters implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    bulkheads
-        .limits()
-        .forEach(
-            (kind, limit) -> {
-              gauge("varve.inflight", limit, Bulkhead::running, "Running calls, by class")
-                  .tag("class", kind)
-                  .register(registry);
-              gauge("varve.inflight.waiting", limit, Bulkhead::waiting, "Queued calls, by class")
-                  .tag("class", kind)
-                  .register(registry);
-              gauge(
-                      "varve.inflight.limit",
-                      limit,
-                      Bulkhead::maxRunning,
-                      "Calls that may run at a time, by class")
-                  .tag("class", kind)
-                  .register(registry);
-            });
-    pools
-        .pools()
-        .forEach(
-            (name, pool) -> {
-              gauge("varve.pool.running", pool, WorkPool::running, "Tasks that run, by pool")
-                  .tag("pool", name)
-                  .register(registry);
-              gauge(
-                      "varve.pool.waiting",
-                      pool,
-                      WorkPool::waiting,
-                      "Tasks that wait for a thread, by pool")
-                  .tag("pool", name)
-                  .register(registry);
-              gauge(
-                      "varve.pool.threads",
-                      pool,
-                      WorkPool::threads,
-                      "Maximum number of threads, by pool")
-                  .tag("pool", name)
-                  .register(registry);
-            });
+    var classes = new Gauges<>(registry, "class", bulkheads.limits());
+    classes.add("varve.inflight", Bulkhead::running, "Running calls");
+    classes.add("varve.inflight.waiting", Bulkhead::waiting, "Queued calls");
+    classes.add("varve.inflight.limit", Bulkhead::maxRunning, "Calls that may run at a time");
+    var threads = new Gauges<>(registry, "pool", pools.pools());
+    threads.add("varve.pool.running", WorkPool::running, "Tasks that run");
+    threads.add("varve.pool.waiting", WorkPool::waiting, "Tasks that wait for a thread");
+    threads.add("varve.pool.threads", WorkPool::threads, "Maximum number of threads");
     gauge("varve.inflight", bytes, ByteBudget::held, "Heap used by request and response bodies")
         .baseUnit("bytes")
         .register(registry);
@@ -74,6 +43,17 @@ final class BulkheadMeters implements MeterBinder {
             "Heap that request and response bodies may use")
         .baseUnit("bytes")
         .register(registry);
+  }
+
+  /** Registers a gauge for each of {@code sources}, whose names are the values of {@code tag}. */
+  private record Gauges<T>(MeterRegistry registry, String tag, Map<String, T> sources) {
+    void add(String name, ToDoubleFunction<T> value, String description) {
+      sources.forEach(
+          (kind, source) ->
+              gauge(name, source, value, description + ", by " + tag)
+                  .tag(tag, kind)
+                  .register(registry));
+    }
   }
 
   private static <T> Gauge.Builder<T> gauge(

@@ -3,12 +3,13 @@ package io.varve.web.limits;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
-import java.util.concurrent.CountDownLatch;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,13 +78,13 @@ public final class WorkPool implements AutoCloseable {
     if (isInPool()) {
       return call.run();
     }
-    Task<T, E> task = new Task<>(call, mean);
+    FutureTask<T> task = new FutureTask<>(() -> timed(call));
     try {
       executor.execute(task);
     } catch (RejectedExecutionException _) {
       throw StoreErrors.shuttingDown();
     }
-    return task.await();
+    return this.<T, E>await(task);
   }
 
   private StoreException rejection() {
@@ -97,80 +98,43 @@ public final class WorkPool implements AutoCloseable {
         mean.retryMs(waiting(), threads));
   }
 
-  /** A call and its result. The first thread to claim it runs it or drops it. */
-  private static final class Task<T extends @Nullable Object, E extends Exception>
-      implements Runnable {
-    private final Bulkhead.Call<T, E> call;
-    private final Ewma mean;
-    private final AtomicBoolean claimed = new AtomicBoolean();
-    private final CountDownLatch done = new CountDownLatch(1);
-
-    /** Written before the latch opens and read after it. */
-    private Bulkhead.@Nullable Call<T, E> completion;
-
-    Task(Bulkhead.Call<T, E> call, Ewma mean) {
-      this.call = call;
-      this.mean = mean;
+  private <T extends @Nullable Object, E extends Exception> T timed(Bulkhead.Call<T, E> call)
+      throws E {
+    long started = System.nanoTime();
+    try {
+      return call.run();
+    } finally {
+      mean.record(System.nanoTime() - started);
     }
+  }
 
-    @Override
-    public void run() {
-      if (!claimed.compareAndSet(false, true)) {
-        return;
-      }
-      long started = System.nanoTime();
-      try {
-        T result = call.run();
-        completion = () -> result;
-      } catch (Exception e) {
-        completion =
-            () -> {
-              throw Task.<E>as(e);
-            };
-      } catch (Error e) {
-        completion =
-            () -> {
-              throw e;
-            };
-      } finally {
-        mean.record(System.nanoTime() - started);
-        done.countDown();
-      }
-    }
-
-    /** Casts an exception of a call, which is unchecked or of the type that the call declares. */
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private static <E extends Exception> E as(Exception e) {
-      return (E) e;
-    }
-
-    /**
-     * Waits for the task and returns its result. A task that has begun is awaited even after an
-     * interrupt, since it uses what belongs to the waiting request.
-     */
-    T await() throws E {
-      boolean interrupted = false;
+  /**
+   * Waits for a task and returns its result. A task that has begun is awaited even after an
+   * interrupt, since it uses what belongs to the waiting request.
+   */
+  @SuppressWarnings("unchecked") // a call throws E, or what is unchecked
+  private <T extends @Nullable Object, E extends Exception> T await(FutureTask<T> task) throws E {
+    boolean interrupted = false;
+    try {
       while (true) {
         try {
-          done.await();
-          break;
+          return task.get();
         } catch (InterruptedException _) {
           interrupted = true;
-          if (claimed.compareAndSet(false, true)) {
-            Thread.currentThread().interrupt();
+          if (executor.remove(task)) {
             throw StoreErrors.shuttingDown();
           }
         }
       }
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw (E) Objects.requireNonNull(e.getCause());
+    } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
-      Bulkhead.Call<T, E> ended = completion;
-      if (ended == null) {
-        throw new IllegalStateException(
-            "A pool task has finished without a result or an exception.");
-      }
-      return ended.run();
     }
   }
 

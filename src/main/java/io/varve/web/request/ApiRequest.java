@@ -2,12 +2,16 @@ package io.varve.web.request;
 
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.limits.ByteBudget;
+import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.io.IOException;
+import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -66,9 +70,20 @@ public final class ApiRequest extends HttpServletRequestWrapper {
     return (HttpServletRequest) getRequest();
   }
 
-  /** Puts a wrapper beneath this object, for instance one that decodes the body. */
-  public void decorate(UnaryOperator<HttpServletRequest> wrapper) {
-    setRequest(wrapper.apply(delegate()));
+  /** Passes the body through {@code wrapper}, which is applied when the body is first asked for. */
+  public void decorateBody(UnaryOperator<InputStream> wrapper) {
+    setRequest(
+        new HttpServletRequestWrapper(delegate()) {
+          private @Nullable ServletInputStream body;
+
+          @Override
+          public ServletInputStream getInputStream() throws IOException {
+            if (body == null) {
+              body = new DelegatingServletInputStream(wrapper.apply(super.getInputStream()));
+            }
+            return body;
+          }
+        });
   }
 
   /** Returns the part of the service that the path belongs to. */

@@ -169,8 +169,7 @@ final class TransactionsController {
   @ApiErrors.InTransaction
   @ApiResponse(responseCode = "200", description = "The transaction is rolled back.")
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
-  TransactionJson rollbackTransaction(ApiRequest request, @PathVariable String id)
-      throws IOException {
+  TransactionJson rollbackTransaction(ApiRequest request, @PathVariable String id) {
     stores.registry().rollback(request.caller().transaction(id));
     return TransactionJson.rolledBack(id);
   }
@@ -182,7 +181,7 @@ final class TransactionsController {
   @ApiResponse(responseCode = "201", description = "The savepoint was created.")
   @PostMapping(path = SAVEPOINTS, produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.CREATED)
-  SavepointResponse makeSavepoint(ApiRequest request, @PathVariable String id) throws IOException {
+  SavepointResponse makeSavepoint(ApiRequest request, @PathVariable String id) {
     return new SavepointResponse(stores.registry().savepoint(request.caller().transaction(id)));
   }
 
@@ -206,8 +205,7 @@ final class TransactionsController {
       path = SAVEPOINTS + "/{savepoint}/rollback",
       produces = MediaType.APPLICATION_JSON_VALUE)
   SavepointResponse rollbackToSavepoint(
-      ApiRequest request, @PathVariable String id, @PathVariable String savepoint)
-      throws IOException {
+      ApiRequest request, @PathVariable String id, @PathVariable String savepoint) {
     if (!NUMBER.matcher(savepoint).matches()) {
       throw StoreErrors.malformed("savepoint", "This must be the number of a savepoint.");
     }

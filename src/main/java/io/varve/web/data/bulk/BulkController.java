@@ -20,7 +20,6 @@ import io.varve.web.http.HttpStatuses;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.Bulkheads;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.problem.ProblemJson;
@@ -134,13 +133,9 @@ final class BulkController {
   private void load(
       ApiRequest request, HttpServletResponse response, @Nullable String label, long expected)
       throws IOException {
-    var growth = new LineGrowth(request.budget());
     var lines =
         new LineReader(
-            request.getInputStream(),
-            request.getContentLengthLong(),
-            limits.requestBytes(),
-            growth::add);
+            request.getInputStream(), request.getContentLengthLong(), limits.requestBytes());
     awaitFirst(lines);
     var _ = bulkheads.bulkLoad(() -> true); // a refusal here still sets the status
     BulkResponse progress = BulkResponse.start(NdjsonOutput.to(response, writer));
@@ -154,35 +149,13 @@ final class BulkController {
               clock,
               reader,
               progress,
-              stores.transactions().bulkWriter(expected, label, progress::add),
-              growth.bytes);
-      growth.load = load;
+              stores.transactions().bulkWriter(expected, label, progress::add));
       result = run(load, lines, expected);
     }
     StoreException failure = progress.failure();
     switch (failure == null ? result : new LoadResult.Failed(failure, null)) {
       case LoadResult.Done done -> progress.writeDone(done.report());
       case LoadResult.Failed failed -> progress.writeProblem(problem(request, failed));
-    }
-  }
-
-  /** Bytes of long lines, which the load accounts for once it runs. Used by one thread. */
-  private static final class LineGrowth {
-    private final ByteBudget.Share share;
-    private long bytes;
-    private @Nullable BulkLoad load;
-
-    LineGrowth(ByteBudget.Share share) {
-      this.share = share;
-    }
-
-    void add(long more) {
-      if (load != null) {
-        load.growLine(more);
-      } else {
-        share.add(more);
-        bytes += more;
-      }
     }
   }
 
@@ -259,12 +232,8 @@ final class BulkController {
     try {
       lines.awaitFirst();
     } catch (IOException e) {
-      throw aborted(e);
+      // The client is gone, or has given up.
+      throw e instanceof ClientAbortException ? e : new ClientAbortException(e);
     }
-  }
-
-  /** The error for a body without its end: the client is gone, or has given up. */
-  private static IOException aborted(IOException e) {
-    return e instanceof ClientAbortException ? e : new ClientAbortException(e);
   }
 }

@@ -15,14 +15,14 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ObjectReader;
 
 /** One bulk load while it runs: its lines, and the pending chunk. */
 final class BulkLoad {
   /*
-   * The thread of the request reads. It processes the lines that have arrived in one step, under a permit of Bulkheads. While it waits for more lines it holds no permit, so a load whose client
+   * The thread of the request reads. It processes the lines that have arrived in one step, under a
+   * permit of Bulkheads. While it waits for more lines it holds no permit, so a load whose client
    * pauses does not block other loads. When a chunk has been pending for long enough, another
    * thread commits it as it is, whether or not a line comes.
    *
@@ -41,26 +41,25 @@ final class BulkLoad {
   private final InstantSource clock;
   private final ObjectReader reader;
   private final BulkResponse response;
-  private final ReentrantLock lock = new ReentrantLock();
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private final AdaptiveBatchWriter writer;
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private long lineBytes;
 
   /** Whether a task waits for the pending chunk to be due. */
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private boolean isTimerScheduled;
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private boolean isFinished;
 
   /** Why a chunk that was due could not be committed. */
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private @Nullable StoreException failure;
 
-  /** Starts a load whose lines already take {@code lineBytes} of {@code share}. */
+  /** Starts a load for which {@code share} has {@link #OPEN_BYTES}. */
   BulkLoad(
       Bulkheads bulkheads,
       ByteBudget.Share share,
@@ -68,8 +67,7 @@ final class BulkLoad {
       InstantSource clock,
       ObjectReader reader,
       BulkResponse response,
-      AdaptiveBatchWriter writer,
-      long lineBytes) {
+      AdaptiveBatchWriter writer) {
     this.bulkheads = bulkheads;
     this.share = share;
     this.caller = caller;
@@ -77,12 +75,11 @@ final class BulkLoad {
     this.reader = reader;
     this.response = response;
     this.writer = writer;
-    this.lineBytes = lineBytes;
   }
 
   /** Reads and writes all lines. Throws {@link IOException} where the body ends early. */
   AdaptiveBatchReport run(LineReader lines) throws IOException {
-    while (lines.next()) {
+    while (lines.next(this::growLine)) {
       response.requireConnected();
       bulkheads.bulkStep(() -> step(lines));
     }
@@ -90,30 +87,25 @@ final class BulkLoad {
   }
 
   /** Processes the current line of {@code lines}, and the next ones that have been received. */
-  private boolean step(LineReader lines) throws IOException {
-    lock.lock();
-    try {
-      requireNotFailed();
-      while (true) {
-        if (!lines.isBlank()) {
-          Operation.KeyWrite write = BulkLine.read(lines, reader, share).toOperation(clock);
-          caller.require(Action.WRITE, write.key());
-          ConditionalTxn.load(write, writer);
-        }
-        if (!lines.hasNext()) {
-          break;
-        }
-        var _ = lines.next();
+  private synchronized boolean step(LineReader lines) throws IOException {
+    requireNotFailed();
+    while (true) {
+      if (!lines.isBlank()) {
+        Operation.KeyWrite write = BulkLine.read(lines, reader, share).toOperation(clock);
+        caller.require(Action.WRITE, write.key());
+        ConditionalTxn.load(write, writer);
       }
-      updateShare();
-      scheduleTimer();
-      return true;
-    } finally {
-      lock.unlock();
+      if (!lines.hasNext()) {
+        break;
+      }
+      var _ = lines.next(this::growLine);
     }
+    updateShare();
+    scheduleTimer();
+    return true;
   }
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private void requireNotFailed() {
     if (failure != null) {
       throw failure;
@@ -121,7 +113,7 @@ final class BulkLoad {
   }
 
   /** Adjusts the share to what the load takes. If that is refused, the chunk is committed early. */
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private void updateShare() {
     long open = OPEN_BYTES + lineBytes;
     try {
@@ -140,7 +132,7 @@ final class BulkLoad {
     }
   }
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private void scheduleTimer() {
     long nanos = writer.nanosLeft();
     if (!isTimerScheduled && nanos != Long.MAX_VALUE) {
@@ -150,8 +142,7 @@ final class BulkLoad {
     }
   }
 
-  private boolean commitIfDue() {
-    lock.lock();
+  private synchronized boolean commitIfDue() {
     try {
       isTimerScheduled = false;
       if (!isFinished) {
@@ -166,44 +157,28 @@ final class BulkLoad {
       failure = e; // for the thread of the request, once it has a line
       isFinished = true;
       return false;
-    } finally {
-      lock.unlock();
     }
   }
 
   /** Adds the heap bytes of a long line to the share. */
-  void growLine(long bytes) {
-    lock.lock();
-    try {
-      share.add(bytes);
-      lineBytes += bytes;
-    } finally {
-      lock.unlock();
-    }
+  private synchronized void growLine(long bytes) {
+    share.add(bytes);
+    lineBytes += bytes;
   }
 
   /** Commits what was received and is not committed yet; nothing is committed after it. */
   AdaptiveBatchReport finish() {
-    return bulkheads.bulkStep(
-        () -> {
-          lock.lock();
-          try {
-            requireNotFailed();
-            isFinished = true;
-            return writer.finish();
-          } finally {
-            lock.unlock();
-          }
-        });
+    return bulkheads.bulkStep(this::commitRest);
+  }
+
+  private synchronized AdaptiveBatchReport commitRest() {
+    requireNotFailed();
+    isFinished = true;
+    return writer.finish();
   }
 
   /** Drops the pending chunk, if there is one. */
-  void abort() {
-    lock.lock();
-    try {
-      isFinished = true;
-    } finally {
-      lock.unlock();
-    }
+  synchronized void abort() {
+    isFinished = true;
   }
 }

@@ -27,7 +27,6 @@ final class LineReader {
   private final InputStream body;
   private final long announced;
   private final int maxBytes;
-  private final LongConsumer growth;
 
   /** Holds the line and what was read after it. */
   private byte[] buffer = new byte[INITIAL_BYTES];
@@ -48,10 +47,8 @@ final class LineReader {
   /**
    * @param announced the Content-Length of the body, or -1 if it is unknown
    * @param maxBytes the maximum length of a line
-   * @param growth called with the heap bytes that a long line takes; may throw
    */
-  LineReader(InputStream body, long announced, long maxBytes, LongConsumer growth) {
-    this.growth = growth;
+  LineReader(InputStream body, long announced, long maxBytes) {
     this.body = body;
     this.announced = announced;
     this.maxBytes = (int) Math.min(maxBytes, Integer.MAX_VALUE - (1 << 10));
@@ -59,14 +56,16 @@ final class LineReader {
 
   /** Waits for the first bytes of the body. A client that waits for 100 Continue gets it then. */
   void awaitFirst() throws IOException {
-    var _ = fill();
+    var _ = fill(_ -> {}); // an empty buffer does not grow
   }
 
   /**
    * Moves to the next line; false after the last. Throws REQUEST_TOO_LARGE for a line over the
    * bound, and {@link IOException} where the body ends early.
+   *
+   * @param growth called with the heap bytes that a long line takes; may throw
    */
-  boolean next() throws IOException {
+  boolean next(LongConsumer growth) throws IOException {
     start = next;
     int from = start;
     while (true) {
@@ -80,7 +79,7 @@ final class LineReader {
         throw tooLong(maxBytes + 1L); // or longer still: it has no end yet
       }
       from = end - start;
-      if (!fill()) {
+      if (!fill(growth)) {
         return takeLast();
       }
     }
@@ -129,7 +128,7 @@ final class LineReader {
   }
 
   /** Moves the line that has begun to the front and reads on; false at the end of the body. */
-  private boolean fill() throws IOException {
+  private boolean fill(LongConsumer growth) throws IOException {
     System.arraycopy(buffer, start, buffer, 0, end - start);
     end -= start;
     start = 0;

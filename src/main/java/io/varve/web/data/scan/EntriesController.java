@@ -103,38 +103,17 @@ final class EntriesController {
     QueryParameters query = request.query();
     int limit = pages.limit(request, query);
     Revision since = pages.changedSince(request, query);
-    if (since != null) {
-      return changes(request, response, query, since, limit);
-    }
-    ScanRequest scan = pages.scan(request, query, PageToken.NO_TRANSACTION);
+    String scope = since == null ? PageToken.NO_TRANSACTION : PageToken.changesSince(since);
+    ScanRequest scan = pages.scan(request, query, scope);
     Function<ReadView, EntryPageReader.EntriesResponse> read =
         view -> {
-          headers.set(response, view.readRevision());
-          requireState(query, scan.whole(), view.readRevision());
-          return renewLease(pages.page(request, view, scan, limit, PageToken.NO_TRANSACTION));
+          requireState(response, query, scan.whole(), view);
+          return renewLease(
+              since == null
+                  ? pages.page(request, view, scan, limit, scope)
+                  : pages.changes(request, view, scan, since, limit, scope));
         };
     return bulkheads.scan(() -> work.work(() -> pages.read(scan, read)));
-  }
-
-  private EntryPageReader.EntriesResponse changes(
-      ApiRequest request,
-      HttpServletResponse response,
-      QueryParameters query,
-      Revision since,
-      int limit) {
-    String scope = PageToken.changesSince(since);
-    ScanRequest scan = pages.scan(request, query, scope);
-    return bulkheads.scan(
-        () ->
-            work.work(
-                () -> {
-                  EntryPageReader.EntriesResponse page =
-                      pages.changes(request, scan, since, limit, scope);
-                  Revision read = new Revision(page.revision());
-                  headers.set(response, read);
-                  requireState(query, scan.whole(), read);
-                  return renewLease(page);
-                }));
   }
 
   /** Renews the lease on the revision of a page if another page may follow. */
@@ -145,8 +124,11 @@ final class EntriesController {
     return page;
   }
 
-  /** Checks what the query demands of the state that is read. */
-  private void requireState(QueryParameters query, KeyRange range, Revision read) {
+  /** Names the state that is read in the response, and checks what the query demands of it. */
+  private void requireState(
+      HttpServletResponse response, QueryParameters query, KeyRange range, ReadView view) {
+    Revision read = view.readRevision();
+    headers.set(response, read);
     query.requireAtLeast(read);
     if (query.flag("whole")) {
       stores.transactions().mirrors().requireWhole(range, read);
@@ -173,8 +155,7 @@ final class EntriesController {
               pages.read(
                   scan,
                   view -> {
-                    headers.set(response, view.readRevision());
-                    requireState(query, scan.whole(), view.readRevision());
+                    requireState(response, query, scan.whole(), view);
                     stream.write(view, scan, limit, request, response);
                     return true;
                   }));
@@ -198,8 +179,7 @@ final class EntriesController {
     request.caller().require(Action.READ, range);
     Function<ReadView, CountResponse> read =
         view -> {
-          headers.set(response, view.readRevision());
-          requireState(query, range, view.readRevision());
+          requireState(response, query, range, view);
           return new CountResponse(view.readRevision().value(), count(view, range));
         };
     return bulkheads.scan(() -> stores.transactions().read(point, read));

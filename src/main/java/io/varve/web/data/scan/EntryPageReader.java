@@ -17,7 +17,6 @@ import io.varve.txn.ReadView;
 import io.varve.web.data.EntryJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.json.OffloadableResponse;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
@@ -106,13 +105,8 @@ public final class EntryPageReader {
   /** Reads a page, and adds its bytes to the share of the request. */
   public EntriesResponse page(
       ApiRequest request, ReadView view, ScanRequest scan, int limit, String scope) {
-    ByteBudget.Share share = request.budget();
-    share.add(limits.pageBytes());
-    ScanPage page =
-        view.scan(
-            scan.remaining(),
-            new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly()));
-    share.resize(page.heapBytes());
+    ScanPage page = view.scan(scan.remaining(), reservePage(request, scan, limit));
+    request.budget().resize(page.heapBytes());
     List<EntryJson> entries =
         page.entries().stream().map(entry -> EntryJson.of(entry, 0, scan.keysOnly())).toList();
     return toResponse(request, view.readPoint(), scan, limit, scope, page.rest(), entries);
@@ -120,27 +114,28 @@ public final class EntryPageReader {
 
   /** Reads a page of the keys that were put or deleted after {@code since}. */
   EntriesResponse changes(
-      ApiRequest request, ScanRequest scan, Revision since, int limit, String scope) {
-    ByteBudget.Share share = request.budget();
-    share.add(limits.pageBytes());
-    ScanOptions options =
-        new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly());
-    return read(
-        scan,
-        view -> {
-          ReadPoint.AtRevision read = view.readPoint();
-          ChangePage page =
-              stores
-                  .transactions()
-                  .changes(read, scan.remaining(), since, options, (_, found) -> found);
-          share.resize(
-              page.changes().stream()
-                  .mapToLong(one -> Entry.heapBytes(one.key(), one.value()))
-                  .sum());
-          List<EntryJson> entries =
-              page.changes().stream().map(one -> EntryJson.of(one, scan.keysOnly())).toList();
-          return toResponse(request, read, scan, limit, scope, page.rest(), entries);
-        });
+      ApiRequest request,
+      ReadView view,
+      ScanRequest scan,
+      Revision since,
+      int limit,
+      String scope) {
+    ScanOptions options = reservePage(request, scan, limit);
+    ReadPoint.AtRevision read = view.readPoint();
+    ChangePage page =
+        stores.transactions().changes(read, scan.remaining(), since, options, (_, found) -> found);
+    long bytes =
+        page.changes().stream().mapToLong(one -> Entry.heapBytes(one.key(), one.value())).sum();
+    request.budget().resize(bytes);
+    List<EntryJson> entries =
+        page.changes().stream().map(one -> EntryJson.of(one, scan.keysOnly())).toList();
+    return toResponse(request, read, scan, limit, scope, page.rest(), entries);
+  }
+
+  /** Adds the bytes of a full page to the share of the request, and returns its bounds. */
+  private ScanOptions reservePage(ApiRequest request, ScanRequest scan, int limit) {
+    request.budget().add(limits.pageBytes());
+    return new ScanOptions(limit, limits.pageBytes(), scan.reverse(), scan.keysOnly());
   }
 
   private EntriesResponse toResponse(

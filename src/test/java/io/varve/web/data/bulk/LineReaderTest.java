@@ -28,13 +28,13 @@ final class LineReaderTest {
   private static final ObjectReader JSON = JsonMapper.builder().build().readerFor(JsonNode.class);
 
   private static LineReader reader(String body, long maxBytes) {
-    return new LineReader(new ByteArrayInputStream(body.getBytes(UTF_8)), -1, maxBytes, _ -> {});
+    return new LineReader(new ByteArrayInputStream(body.getBytes(UTF_8)), -1, maxBytes);
   }
 
   /** What is in the lines, "blank" for those with nothing, and where each stands. */
   private static List<String> lines(LineReader reader) throws IOException {
     List<String> found = new ArrayList<>();
-    while (reader.next()) {
+    while (reader.next(_ -> {})) {
       String text =
           reader.isBlank()
               ? "blank"
@@ -60,8 +60,8 @@ final class LineReaderTest {
   void next_emptyBody() throws IOException {
     LineReader reader = reader("", 10);
     reader.awaitFirst();
-    assertThat(reader.next()).isFalse();
-    assertThat(reader.next()).isFalse();
+    assertThat(reader.next(_ -> {})).isFalse();
+    assertThat(reader.next(_ -> {})).isFalse();
     assertThat(reader.number()).isZero();
   }
 
@@ -72,8 +72,7 @@ final class LineReaderTest {
     String large = "\"" + "x".repeat(70_000) + "\"";
     String body = "1\r\n" + large + "\n2\n" + large;
     LineReader reader =
-        new LineReader(
-            inPieces(body.getBytes(UTF_8), piece), body.length(), large.length(), _ -> {});
+        new LineReader(inPieces(body.getBytes(UTF_8), piece), body.length(), large.length());
     reader.awaitFirst();
     assertThat(lines(reader)).containsExactly("1:1", "2:" + large, "3:2", "4:" + large);
   }
@@ -101,8 +100,9 @@ final class LineReaderTest {
   void next_oneByteMore(String end) throws IOException {
     for (int bound : new int[] {8, 40_000}) {
       LineReader reader = reader("1\n\"" + "x".repeat(bound - 1) + "\"" + end, bound);
-      assertThat(reader.next()).isTrue();
-      StoreException tooLong = StoreFailure.expect(ErrorCode.REQUEST_TOO_LARGE, reader::next);
+      assertThat(reader.next(_ -> {})).isTrue();
+      StoreException tooLong =
+          StoreFailure.expect(ErrorCode.REQUEST_TOO_LARGE, () -> reader.next(_ -> {}));
       assertThat(tooLong.detail())
           .isEqualTo("The line is " + (bound + 1) + " bytes; the limit is " + bound + ".");
       assertThat(reader.number()).isEqualTo(2);
@@ -129,24 +129,23 @@ final class LineReaderTest {
             return length;
           }
         };
-    LineReader reader = new LineReader(endless, -1, 100_000, _ -> {});
-    StoreFailure.expect(ErrorCode.REQUEST_TOO_LARGE, reader::next);
+    LineReader reader = new LineReader(endless, -1, 100_000);
+    StoreFailure.expect(ErrorCode.REQUEST_TOO_LARGE, () -> reader.next(_ -> {}));
     assertThat(reader.number()).isEqualTo(1);
   }
 
   @Test
   void next_bodyShorterThanAnnounced() throws IOException {
-    LineReader reader =
-        new LineReader(new ByteArrayInputStream("1\n2".getBytes(UTF_8)), 4, 10, _ -> {});
-    assertThat(reader.next()).isTrue();
-    assertThatExceptionOfType(EOFException.class).isThrownBy(reader::next);
+    LineReader reader = new LineReader(new ByteArrayInputStream("1\n2".getBytes(UTF_8)), 4, 10);
+    assertThat(reader.next(_ -> {})).isTrue();
+    assertThatExceptionOfType(EOFException.class).isThrownBy(() -> reader.next(_ -> {}));
   }
 
   @Test
   void read_invalidUtf8() throws IOException {
     byte[] body = {'"', (byte) 0xC3, '"', '\n'};
-    LineReader reader = new LineReader(new ByteArrayInputStream(body), -1, 10, _ -> {});
-    assertThat(reader.next()).isTrue();
+    LineReader reader = new LineReader(new ByteArrayInputStream(body), -1, 10);
+    assertThat(reader.next(_ -> {})).isTrue();
     assertThatExceptionOfType(JacksonException.class)
         .isThrownBy(() -> reader.read(JSON, JsonNode.class, new ByteBudget(1 << 20).open()));
   }

@@ -1,0 +1,16 @@
+package io.varve.web.http;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/** A stream that defines only the read of an array, so no read of a single byte passes it by. */
+public abstract class ArrayInputStream extends InputStream {
+  @Override
+  public abstract int read(byte[] target, int offset, int length) throws IOException;
+
+  @Override
+  public final int read() throws IOException {
+    byte[] one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+  }
+}
