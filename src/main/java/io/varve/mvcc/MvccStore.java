@@ -34,7 +34,7 @@ import io.varve.mvcc.gc.PruneResult;
 import io.varve.mvcc.gc.RetentionCutoff;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
-import io.varve.mvcc.read.KeyCountEstimator;
+import io.varve.mvcc.read.KeyCountCache;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.LogPins;
 import io.varve.mvcc.read.ReadCache;
@@ -91,6 +91,7 @@ public final class MvccStore implements AutoCloseable {
   private final MvccSettings settings;
   private final InstantSource clock;
   private final StorageService storage;
+  private final KeyCountCache keyCount = new KeyCountCache();
   private final ReadOnlyStorage readOnlyStorage;
   private final OpenedLog openedLog;
   private final SyncedRevisionFile syncedFile;
@@ -694,10 +695,10 @@ public final class MvccStore implements AutoCloseable {
     return idempotency.expiredBytes() + expiries.removedBytes();
   }
 
-  /** How many keys have flushed versions, deleted ones included. Reads a few thousand rows. */
+  /** How many keys have flushed versions, deleted ones included. May read a few thousand rows. */
   public long estimateFlushedKeys() {
     state.requireNotClosed();
-    return KeyCountEstimator.of(storage);
+    return keyCount.get(storage);
   }
 
   public StoreStatus status() {

@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.within;
 import io.varve.model.Key;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.SstIngestion;
+import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,28 @@ final class KeyCountEstimatorTest {
       write(storage, 0, 20_000, 1);
       write(storage, 20_000, 40_000, 4);
       assertThat((double) KeyCountEstimator.of(storage)).isCloseTo(40_000, within(10_000.0));
+    }
+  }
+
+  @Test
+  void cache_readsAgain_onlyAfterAChange() {
+    AtomicInteger cursors = new AtomicInteger();
+    try (StorageService storage =
+        new ForwardingStorageService(InMemoryStorageService.create()) {
+          @Override
+          public StorageIterator iterate(ColumnFamily family) {
+            cursors.incrementAndGet();
+            return super.iterate(family);
+          }
+        }) {
+      var cache = new KeyCountCache();
+      write(storage, 0, 5, 2);
+      assertThat(cache.get(storage)).isEqualTo(5);
+      assertThat(cache.get(storage)).isEqualTo(5);
+      assertThat(cursors).hasValue(1);
+
+      write(storage, 5, 7, 1);
+      assertThat(cache.get(storage)).isEqualTo(7);
     }
   }
 
