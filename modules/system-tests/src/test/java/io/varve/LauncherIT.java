@@ -9,8 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the script {@code packaging/varve} in this checkout, and as {@code bin/varve} in the
@@ -21,21 +24,27 @@ final class LauncherIT {
   private static final Path SCRIPT = Path.of("packaging", "varve").toAbsolutePath();
   private static final String THIS_JAVA = "JAVA_HOME=" + System.getProperty("java.home");
 
+  private static final String QUICK_START = "VARVE_JAVA_OPTIONS=-XX:TieredStopAtLevel=1";
+
   /** With this mode, the JVM refuses to start without a cache that fits. */
-  private static final String REQUIRE_CACHE =
-      "VARVE_JAVA_OPTIONS=-XX:AOTMode=on -XX:TieredStopAtLevel=1";
+  private static final String REQUIRE_CACHE = QUICK_START + " -XX:AOTMode=on";
 
   @TempDir private Path directory;
 
   @Test
   void archive_servesWithItsConfigurationAndRunsCommands() throws Exception {
     Path home = unpackArchive();
+    assertThat(home.resolve("bin/varve")).hasSameBinaryContentAs(SCRIPT);
+    shortenTraining(home.resolve("bin/varve"));
     Path commitLog = directory.resolve("log of the configuration");
     replace(home.resolve("conf/application.yml"), "#varve.log.dir:", "varve.log.dir: " + commitLog);
     Path onPath = Files.createDirectory(directory.resolve("on the path"));
     Path link = onPath.resolve("varve");
     Files.createSymbolicLink(link, onPath.relativize(home.resolve("bin/varve")));
-    String cache = "VARVE_CACHE_DIR=" + directory.resolve("the cache");
+    String cache = "XDG_CACHE_HOME=" + Files.createDirectory(directory.resolve("the caches"));
+    assertThat(run(THIS_JAVA, cache, link.toString(), "--prepare-cache"))
+        .isEqualTo(new Result(0, ""));
+    assertThat(commitLog).doesNotExist();
     List<String> command = List.of("env", THIS_JAVA, cache, REQUIRE_CACHE, link.toString());
 
     Path other =
@@ -43,40 +52,111 @@ final class LauncherIT {
     String location = "--spring.config.additional-location=file:" + other;
 
     try (ServerProcess server = ServerProcess.run(directory, "server", command, location)) {
-      String url = "VARVE_URL=http://127.0.0.1:" + awaitStarted(server).port();
+      String url = "VARVE_URL=http://127.0.0.1:" + server.awaitStarted().port();
       assertThat(run(THIS_JAVA, url, link.toString(), "put", "a key", "a value").status()).isZero();
       assertThat(run(THIS_JAVA, url, link.toString(), "get", "a key"))
           .isEqualTo(new Result(0, "a value"));
       server.terminate();
       assertThat(server.awaitExit()).isZero();
-      assertThat(server.log())
-          .contains("Preparing ", "[other]")
-          .doesNotContain("could not be made", "WARNING");
+      assertThat(server.log()).contains("[other]").doesNotContain("Preparing ", "WARNING");
     }
     assertThat(commitLog).isNotEmptyDirectory();
     assertThat(home.resolve("LICENSE")).hasSameBinaryContentAs(Path.of("LICENSE"));
-    assertThat(home.resolve("bin/varve")).hasSameBinaryContentAs(SCRIPT);
     assertThat(home.resolve("systemd/varve.service"))
         .content()
         .contains("ExecStart=/opt/varve/bin/varve\n");
   }
 
   @Test
-  void cacheDirectory_isPreparedOnceAndWithoutTheUsersStore() throws Exception {
+  void cache_isPreparedInTheBackgroundWithoutTheUsersSettings() throws Exception {
+    Path script = copyOfScript();
+    shortenTraining(script);
     Path usersStore = directory.resolve("store of the environment");
-    List<String> command =
+    Path caches = directory.resolve("the caches");
+    List<String> environment =
         List.of(
-            "env",
             THIS_JAVA,
+            // With a low priority, the training would wait for the other tests.
+            pathWith("nice", "shift 2; exec \"$@\""),
             "VARVE_JAR=target/varve-" + VERSION + ".jar",
-            "VARVE_CACHE_DIR=" + directory.resolve("the cache"),
-            "VARVE_LOG_DIR=" + usersStore,
-            REQUIRE_CACHE,
-            "packaging/varve");
+            "VARVE_CACHE_DIR=" + caches,
+            "VARVE_LOG_DIR=" + usersStore);
 
-    assertThat(serve("first", command)).contains("Preparing ").doesNotContain("could not be made");
-    assertThat(serve("second", command)).doesNotContain("Preparing ");
+    assertThat(serve("first", environment, QUICK_START, script)).contains("Preparing ");
+    await().atMost(ServerProcess.PATIENCE.multipliedBy(4)).until(() -> hasCache(caches));
+
+    // The settings of the Helm chart add classes, and leave the cache valid.
+    List<String> settings = new ArrayList<>(List.of(ServerProcess.clusterOfOne()));
+    settings.addAll(
+        List.of(
+            "--management.server.port=0",
+            "--management.server.address=127.0.0.1",
+            "--varve.evm.enabled=true"));
+    assertThat(serve("second", environment, REQUIRE_CACHE, script, settings.toArray(String[]::new)))
+        .doesNotContain("Preparing ");
     assertThat(usersStore).doesNotExist();
+  }
+
+  @Test
+  void cacheDirectoryThatCannotBeMade_doesNotStopTheStart() throws Exception {
+    Path script = copyOfScript();
+
+    Result result =
+        run(
+            "JAVA_HOME=" + fakeJava("started", "99"),
+            "VARVE_JAR=" + script,
+            "VARVE_CACHE_DIR=" + script.resolve("below a file"),
+            script.toString());
+
+    assertThat(result.status()).isZero();
+    assertThat(result.output()).endsWith("started").doesNotContain("Preparing ");
+  }
+
+  @Test
+  void failedTraining_leavesOnlyItsLog() throws Exception {
+    Path script = copyOfScript();
+    Path caches = directory.resolve("the caches");
+
+    Result result =
+        run(
+            "JAVA_HOME=" + fakeJava("writes no cache", "99"),
+            "VARVE_JAR=" + script,
+            "VARVE_CACHE_DIR=" + caches,
+            script.toString(),
+            "--prepare-cache");
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.output()).contains("could not be made");
+    assertThat(caches.toFile().list()).singleElement().asString().endsWith(".log");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, '', true, true",
+    "3, '', false, false",
+    "2, -Xms1g, false, true",
+    "2, -XX:+UseZGC, false, true",
+    "2, -XX:FreqInlineSize=325, true, false"
+  })
+  void smallMachine_getsItsOptionsUnlessTheUserHasOthers(
+      int processors, String usersOptions, boolean hasSmallHeap, boolean hasLessInlining)
+      throws Exception {
+    Path script = copyOfScript();
+    Path javaHome = fakeJava("prints its arguments", "99");
+    Files.writeString(
+        javaHome.resolve("bin/java"), "#!/bin/sh\necho MaxHeapSize=2147483648 \"$@\"\n");
+
+    Result result =
+        run(
+            "JAVA_HOME=" + javaHome,
+            pathWith("nproc", "echo " + processors),
+            "JAVA_TOOL_OPTIONS=" + usersOptions,
+            "VARVE_JAR=" + script,
+            script.toString());
+
+    assertThat(result.status()).isZero();
+    assertThat(result.output().contains("-Xms64m -XX:GCTimeRatio=3")).isEqualTo(hasSmallHeap);
+    assertThat(result.output().contains("-XX:FreqInlineSize=100")).isEqualTo(hasLessInlining);
   }
 
   @Test
@@ -190,22 +270,42 @@ final class LauncherIT {
     assertThat(result.output()).hasLineCount(1).contains(message);
   }
 
-  /** Starts a server, writes a key, and returns its log. */
-  private String serve(String name, List<String> command) throws IOException {
-    Path home = Files.createDirectory(directory.resolve(name));
-    String log = "--varve.log.dir=" + home.resolve("log");
-    try (ServerProcess server = ServerProcess.run(home, name, command, log)) {
-      assertThat(awaitStarted(server).api().put("/v1/kv/key", "value").status()).isEqualTo(201);
-      return server.log();
+  /** Returns the variable {@code PATH}, with a script in place of a tool. */
+  private String pathWith(String tool, String script) throws IOException {
+    Path tools = Files.createDirectory(directory.resolve("tools"));
+    Path file = Files.writeString(tools.resolve(tool), "#!/bin/sh\n" + script + "\n");
+    assertThat(file.toFile().setExecutable(true)).isTrue();
+    return "PATH=" + tools + ":" + System.getenv("PATH");
+  }
+
+  private static void shortenTraining(Path script) throws IOException {
+    replace(script, "training_rounds=20000\n", "training_rounds=100\n");
+  }
+
+  private static boolean hasCache(Path caches) throws IOException {
+    try (Stream<Path> entries = Files.list(caches)) {
+      return entries.anyMatch(
+          entry ->
+              !entry.toString().endsWith(".draft") && Files.exists(entry.resolve("varve.aot")));
     }
   }
 
-  /** Waits for a server that may prepare a cache first. */
-  private static ServerProcess awaitStarted(ServerProcess server) {
-    await()
-        .atMost(ServerProcess.PATIENCE.multipliedBy(4))
-        .until(() -> server.log().contains("Starting VarveApplication"));
-    return server.awaitStarted();
+  /** Starts a server, writes a key, and returns its log. */
+  private String serve(
+      String name, List<String> environment, String javaOptions, Path script, String... settings)
+      throws IOException {
+    Path home = Files.createDirectory(directory.resolve(name));
+    List<String> command = new ArrayList<>(List.of("env"));
+    command.addAll(environment);
+    command.addAll(
+        List.of(javaOptions, script.toString(), "--varve.log.dir=" + home.resolve("log")));
+    try (ServerProcess server = ServerProcess.run(home, name, command, settings)) {
+      server.awaitStarted();
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .until(() -> server.api().put("/v1/kv/key", "value").status() < 300);
+      return server.log();
+    }
   }
 
   /** Runs {@code env} with these variables and a command, outside of the checkout. */
