@@ -63,6 +63,7 @@ final class TrainingRun {
    * @param arguments the number of rounds of requests, then the command that starts a server. A
    *     busy machine needs longer for the rounds, but sends the same requests.
    */
+  @SuppressWarnings("SystemOut") // the output of this program is the log of the server
   static void main(String[] arguments) throws Exception {
     System.setProperty("http.maxConnections", Integer.toString(CLIENTS));
     int rounds = Integer.parseInt(arguments[0]);
