@@ -65,6 +65,9 @@ public final class CommitPipeline {
    */
   private static final int WRITE_BYTES = 10;
 
+  /** A few microseconds, for which a small commit holds the lock. Parking would cost more. */
+  private static final int MAX_SPINS = 200;
+
   private final ReentrantLock lock;
   private final MemTables memTables;
   private final MemTableLimits limits;
@@ -231,7 +234,7 @@ public final class CommitPipeline {
     while (!hasCapacity) {
       awaitLog(bytes, timeout);
       // The lock holder writes to the log, which may take as long as the disk does.
-      if (!lock.tryLock() && !lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!spinForLock() && !lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
         throw LimitErrors.logStall(timeout.toMillis());
       }
       try {
@@ -243,6 +246,14 @@ public final class CommitPipeline {
         }
       }
     }
+  }
+
+  /** Tries to take the commit lock without parking, unless others are parked for it already. */
+  private boolean spinForLock() {
+    for (int i = 0; i < MAX_SPINS && lock.isLocked() && !lock.hasQueuedThreads(); i++) {
+      Thread.onSpinWait();
+    }
+    return lock.tryLock();
   }
 
   private CommitTicket order(

@@ -112,6 +112,8 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
       if (engine.backgroundErrors() > 0) {
         store.engineFailed();
       }
+      // Writers must not wait for a compaction that waits for more writes.
+      store.allowPostponedCompaction(stats.verdict().alarm() == WriteRules.Alarm.NONE);
       return new WriteRules.Reading(
           free,
           total,

@@ -31,6 +31,7 @@ final class MaintenanceCoordinator {
   private final CommitLog log;
   private final LogSyncer logSync;
   private final CommitPipeline commits;
+  private final CompactionPostponement postponement;
 
   MaintenanceCoordinator(
       Flusher flusher,
@@ -39,7 +40,8 @@ final class MaintenanceCoordinator {
       Watermarks watermarks,
       CommitLog log,
       LogSyncer logSync,
-      CommitPipeline commits) {
+      CommitPipeline commits,
+      CompactionPostponement postponement) {
     this.flusher = flusher;
     this.collector = collector;
     this.state = state;
@@ -47,6 +49,7 @@ final class MaintenanceCoordinator {
     this.log = log;
     this.logSync = logSync;
     this.commits = commits;
+    this.postponement = postponement;
   }
 
   /** The revision up to which everything is in SST files. */
@@ -60,6 +63,7 @@ final class MaintenanceCoordinator {
       state.requireLive();
       FlushResult result = flusher.flush(this::prepareFlush);
       commits.signalCapacity();
+      postponement.afterFlush(result.bytes());
       return result;
     } finally {
       stepLock.unlock();
@@ -108,6 +112,7 @@ final class MaintenanceCoordinator {
     stepLock.lock();
     try {
       state.requireLive();
+      postponement.beforePrune();
       return collector.prune(request, this::yieldToFlush);
     } finally {
       stepLock.unlock();
@@ -121,6 +126,10 @@ final class MaintenanceCoordinator {
       stepLock.lock();
       state.requireLive();
     }
+  }
+
+  void allowPostponedCompaction(boolean allowed) {
+    postponement.allow(allowed);
   }
 
   /** Runs {@code work} while no other thread flushes or runs a step of a prune. */

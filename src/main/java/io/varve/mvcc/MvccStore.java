@@ -224,10 +224,18 @@ public final class MvccStore implements AutoCloseable {
             settings.log(),
             pins,
             holds::lowestFrom,
-            flusher::flushed);
+            flusher::flushed,
+            settings.memTableLimits().flushBytes());
     maintenance =
         new MaintenanceCoordinator(
-            flusher, collector, state, watermarks, commitLog, logSync, commits);
+            flusher,
+            collector,
+            state,
+            watermarks,
+            commitLog,
+            logSync,
+            commits,
+            new CompactionPostponement(storage));
   }
 
   private static LongConsumer reservation(StoreMeta meta, MvccSettings settings) {
@@ -664,6 +672,14 @@ public final class MvccStore implements AutoCloseable {
    */
   public void compact() {
     compacting(garbage::compactAll);
+  }
+
+  /**
+   * Sets whether heavy writes may postpone the compaction of level 0, as they may by default.
+   * Called by one thread at a time.
+   */
+  public void allowPostponedCompaction(boolean allowed) {
+    maintenance.allowPostponedCompaction(allowed);
   }
 
   /** Whether {@link #compactGarbage} would do anything. */

@@ -52,6 +52,11 @@ public final class DelegatingStorageService implements StorageService {
   }
 
   @Override
+  public void postponeCompaction(boolean postpone) {
+    current.get().postponeCompaction(postpone);
+  }
+
+  @Override
   public void checkpoint(Path directory) {
     current.get().checkpoint(directory);
   }

@@ -65,6 +65,12 @@ public interface StorageService extends AutoCloseable {
   void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last);
 
   /**
+   * Lets more ingestions into {@code VERSIONS} pile up before they are compacted, or ends that. It
+   * saves writes, and slows down seeks. A hint, which is forgotten at the next opening.
+   */
+  default void postponeCompaction(boolean postpone) {}
+
+  /**
    * Copies the database, as of one moment during the call, to {@code directory}, which must not
    * exist yet. Files that never change are linked, or copied if it is on another file system. The
    * copy is a complete database; to make it survive a power failure, the caller must sync its

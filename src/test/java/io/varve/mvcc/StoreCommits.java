@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.commit.CommitCallbacks;
 import io.varve.commit.CommitTicket;
+import io.varve.log.CommitLog;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
@@ -83,6 +84,10 @@ public final class StoreCommits {
   static long visible(CommitTicket ticket) {
     assertThat(ticket.await()).isTrue();
     return ticket.logged().revision();
+  }
+
+  public static CommitLog log(MvccStore store) {
+    return store.commitLog();
   }
 
   /** The records of the log above {@code revision}, whatever they change. */

@@ -53,6 +53,11 @@ public class ForwardingStorageService implements StorageService {
   }
 
   @Override
+  public void postponeCompaction(boolean postpone) {
+    delegate.postponeCompaction(postpone);
+  }
+
+  @Override
   public void checkpoint(Path directory) {
     delegate.checkpoint(directory);
   }

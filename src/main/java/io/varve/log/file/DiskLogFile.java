@@ -108,6 +108,11 @@ final class DiskLogFile implements LogFile {
   }
 
   @Override
+  public boolean allocate(long bytes) {
+    return Fallocate.allocate(path, bytes);
+  }
+
+  @Override
   public void read(ByteBuffer target, long position) throws IOException {
     int start = target.position();
     for (int attempt = 0; ; attempt++) {

@@ -17,6 +17,17 @@ public interface LogFile extends Closeable {
    */
   void write(ByteBuffer source, long position) throws IOException;
 
+  /**
+   * Reserves disk space for an empty file without writing it. Afterwards the file has {@code bytes}
+   * zeros, which a {@link #force} makes durable.
+   *
+   * @return false if that is not possible here, or the disk is full; the size is then undefined,
+   *     and at most {@code bytes}
+   */
+  default boolean allocate(long bytes) {
+    return false;
+  }
+
   /** Fills {@code target} as far as the file goes. */
   void read(ByteBuffer target, long position) throws IOException;
 

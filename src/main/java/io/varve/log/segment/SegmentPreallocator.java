@@ -9,9 +9,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one file ready to become the next segment. It is written in full and synced, so that
- * writing records to it allocates no blocks. The file of a trimmed segment is used again: its old
- * batches have another nonce, so they are invalid in the new segment.
+ * Keeps one file ready to become the next segment. Its space is reserved, so that writing records
+ * to it cannot meet a full disk. If each batch is synced, it is also written in full: the first
+ * write to a reserved block changes the file's metadata, which would double the cost of that sync.
+ * Otherwise zeros would only double the bytes written. The file of a trimmed segment is used again:
+ * its old batches have another nonce, so they are invalid in the new segment.
  *
  * <p>A segment file is renamed, and the directory synced, before it is written again. The file
  * system is used under the lock of this object, so that one file is made at a time.
@@ -88,7 +90,11 @@ final class SegmentPreallocator {
     LogFile file = files.open(name);
     try {
       long bytes = Math.max(nextBytes, least);
-      fill(file, bytes);
+      if (!settings.syncsBatches() && file.allocate(bytes)) {
+        file.force();
+      } else {
+        fill(file, bytes);
+      }
       nextBytes = settings.segmentBytesAfter(nextBytes);
       return new Spare(file, name, bytes);
     } catch (IOException | RuntimeException | Error e) {

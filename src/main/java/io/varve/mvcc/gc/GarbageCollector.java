@@ -71,6 +71,7 @@ public final class GarbageCollector {
    *
    * @param lowestHoldFrom returns the lowest held revision at or above its argument
    * @param flushed returns the flushed revision
+   * @param maxHeapBytes roughly the heap that a prune may take for its candidates and removals
    */
   public GarbageCollector(
       StorageService storage,
@@ -85,7 +86,8 @@ public final class GarbageCollector {
       LogRetention logRetention,
       LogPins pins,
       LongUnaryOperator lowestHoldFrom,
-      LongSupplier flushed) {
+      LongSupplier flushed,
+      long maxHeapBytes) {
     this.storage = storage;
     this.log = log;
     this.memTables = memTables;
@@ -106,6 +108,7 @@ public final class GarbageCollector {
             new GcSafePoint(meta, registry),
             expiries,
             garbage,
+            maxHeapBytes / 2,
             key -> memTables.view().hasVersion(key));
     this.pruner = new VersionPruner(storage, log, step);
     this.oneTime = new OneTimePrune(meta, registry, pruner, retention.keepVersions());

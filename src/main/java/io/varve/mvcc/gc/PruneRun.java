@@ -11,6 +11,7 @@ final class PruneRun {
   private final LongSupplier flushed;
   private final boolean dry;
   private final Runnable yieldPoint;
+  private final LongSupplier nanoTime;
   private long deadlineNanos;
 
   /**
@@ -28,19 +29,32 @@ final class PruneRun {
       boolean dry,
       Duration budget,
       Runnable yieldPoint) {
+    this(retention, cutoff, flushed, dry, budget, yieldPoint, System::nanoTime);
+  }
+
+  /** A run whose budget is measured by {@code nanoTime}. */
+  PruneRun(
+      Retention retention,
+      long cutoff,
+      LongSupplier flushed,
+      boolean dry,
+      Duration budget,
+      Runnable yieldPoint,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.retention = retention;
     this.cutoff = cutoff;
     this.flushed = flushed;
     this.dry = dry;
     this.yieldPoint = yieldPoint;
-    this.deadlineNanos = System.nanoTime() + budget.toNanos();
+    this.deadlineNanos = nanoTime.getAsLong() + budget.toNanos();
   }
 
   /** Lets waiting work go first. Returns whether there is time for another step after that. */
   boolean yieldAndCheckTime() {
-    long began = System.nanoTime();
+    long began = nanoTime.getAsLong();
     yieldPoint.run();
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     // Otherwise a store that flushes without a pause would never be pruned.
     deadlineNanos += now - began;
     return now - deadlineNanos < 0;

@@ -1,10 +1,8 @@
 package io.varve.mvcc.gc;
 
 import io.varve.log.codec.VersionValueCodec;
+import io.varve.model.Invariant;
 import io.varve.model.Key;
-import io.varve.model.Revision;
-import io.varve.model.Value;
-import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
@@ -17,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param safePoint the safe point to raise before anything is removed
  * @param expiries the table whose rows go with their versions
  * @param garbage counts what is removed
+ * @param maxHeapBytes the heap that the candidates of a batch may take, and as much for its
+ *     removals
  * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
  *     one is not its newest
  */
@@ -36,7 +37,18 @@ record PruneStep(
     GcSafePoint safePoint,
     ExpiryTable expiries,
     GarbageCompactor garbage,
+    long maxHeapBytes,
     Predicate<Key> hasUnflushed) {
+  /*
+   * Every ingestion adds a file to level 0 that spans the keys it touches, and RocksDB compacts by
+   * the number of these files. So the removals of many steps wait in the heap, and are ingested
+   * together. A flush in between does no harm: it only adds newer versions, and the safe point has
+   * been raised by then, so nobody can begin to read a version that waits for its removal.
+   */
+
+  /** Keys that are evaluated before a flush may go first. */
+  static final int KEYS_PER_STEP = 20_000;
+
   /** Bytes of values after which the cursor over the versions is opened again. */
   static final long MAX_CURSOR_BYTES = 1 << 20;
 
@@ -52,14 +64,15 @@ record PruneStep(
   record Rule(int keepVersions, long cutoff, long flushed, long position, boolean dryRun) {}
 
   /**
-   * What a step did.
+   * What a call did.
    *
    * @param keys keys evaluated
    * @param versions versions removed
    * @param bytes bytes of their keys and values
    * @param deferred keys of which something would have gone but for a snapshot
+   * @param rest keys that were not evaluated, sorted
    */
-  record Result(long keys, long versions, long bytes, Set<Key> deferred) {}
+  record Result(long keys, long versions, long bytes, Set<Key> deferred, List<Key> rest) {}
 
   /** A version: its key in the engine, and the bytes of that and of its value. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -78,71 +91,84 @@ record PruneStep(
     }
   }
 
-  /** Evaluates all of {@code keys}, and removes what may go in one ingestion. */
+  /** Evaluates at most {@link #KEYS_PER_STEP} keys, and removes what may go. */
   Result run(Collection<Key> keys, Rule rule) {
-    List<Chain> chains = read(keys, rule.flushed());
+    Result result = run(keys, rule, () -> false);
+    Invariant.check(result.rest().isEmpty(), "the keys must fit into one step");
+    return result;
+  }
+
+  /**
+   * Evaluates keys in rising order, step by step, and removes what may go in one ingestion. Takes
+   * at least one step, and ends early if its results take too much heap.
+   *
+   * @param mayContinue is asked between two steps, and may let a flush run
+   */
+  Result run(Collection<Key> keys, Rule rule, BooleanSupplier mayContinue) {
+    List<Key> sorted = keys.stream().sorted().toList();
+    Removals removals = new Removals();
+    Set<Key> deferred = new TreeSet<>();
+    int done = 0;
+    do {
+      int end = Math.min(sorted.size(), done + KEYS_PER_STEP);
+      evaluate(read(sorted.subList(done, end), rule.flushed()), rule, removals, deferred);
+      done = end;
+    } while (done < sorted.size()
+        && removals.heapBytes() < maxHeapBytes
+        && deferred.size() < KEYS_PER_STEP
+        && mayContinue.getAsBoolean());
+    if (removals.count() > 0 && !rule.dryRun()) {
+      remove(removals, rule.position());
+    }
+    List<Key> rest = sorted.subList(done, sorted.size());
+    return new Result(done, removals.count(), removals.range().bytes(), deferred, rest);
+  }
+
+  private void evaluate(List<Chain> chains, Rule rule, Removals removals, Set<Key> deferred) {
+    RetentionFilter filter = raiseSafePoint(chains, rule);
+    for (Chain chain : chains) {
+      RetentionFilter.Verdict verdict = chain.evaluate(filter);
+      if (verdict.deferred()) {
+        deferred.add(chain.key());
+      }
+      for (int i = 0; i < verdict.drops().length; i++) {
+        if (verdict.drops()[i]) {
+          Row row = chain.rows().get(i);
+          removals.add(chain.key(), row.key(), row.bytes(), row.expiresAtMs());
+        }
+      }
+    }
+  }
+
+  /** Raises the safe point as far as the chains need, and returns the filter that holds then. */
+  private RetentionFilter raiseSafePoint(List<Chain> chains, Rule rule) {
     long[] held = safePoint.held();
     RetentionFilter plan = new RetentionFilter(rule.keepVersions(), rule.cutoff(), held);
+    if (rule.dryRun()) {
+      return plan;
+    }
     long raised = 0;
     for (Chain chain : chains) {
       raised = Math.max(raised, chain.evaluate(plan).safePoint());
     }
-    RetentionFilter filter =
-        rule.dryRun()
-            ? plan
-            : new RetentionFilter(
-                rule.keepVersions(), rule.cutoff(), safePoint.raise(raised, rule.flushed(), held));
-    return remove(keys.size(), chains, filter, rule);
+    return new RetentionFilter(
+        rule.keepVersions(), rule.cutoff(), safePoint.raise(raised, rule.flushed(), held));
   }
 
-  private Result remove(int keys, List<Chain> chains, RetentionFilter filter, Rule rule) {
-    Set<Key> deferred = new TreeSet<>();
-    List<Expiry> expiring = new ArrayList<>();
-    long versions = 0;
-    GarbageCompactor.Range removed = GarbageCompactor.Range.NONE;
-    try (SstIngestion removals = storage.ingest(ColumnFamily.VERSIONS)) {
-      if (!rule.dryRun()) {
-        removals.put(
-            VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(safePoint.current()));
-        removals.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(rule.position()));
-      }
-      for (Chain chain : chains) {
-        RetentionFilter.Verdict verdict = chain.evaluate(filter);
-        if (verdict.deferred()) {
-          deferred.add(chain.key());
-        }
-        for (int i = 0; i < verdict.drops().length; i++) {
-          if (verdict.drops()[i]) {
-            Row row = chain.rows().get(i);
-            versions++;
-            removed = removed.plus(new GarbageCompactor.Range(row.bytes(), row.key(), row.key()));
-            if (!rule.dryRun()) {
-              removals.delete(row.key());
-              addExpiry(expiring, chain.key(), row);
-            }
-          }
-        }
-      }
-      if (versions > 0 && !rule.dryRun()) {
-        expiries.removePruned(expiring); // first: after a crash, only the versions lead to them
-        removals.commit();
-        garbage.add(removed);
-      }
+  private void remove(Removals removals, long position) {
+    try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
+      files.put(VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(safePoint.current()));
+      files.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(position));
+      removals.rows().forEach(files::delete);
+      // First: after a crash, only the versions lead to them.
+      expiries.removePruned(removals.expiries());
+      files.commit();
     }
-    return new Result(keys, versions, removed.bytes(), deferred);
+    garbage.add(removals.range());
   }
 
-  private static void addExpiry(List<Expiry> expiring, Key key, Row row) {
-    if (row.expiresAtMs() != Value.NEVER) {
-      Revision revision = new Revision(VersionedKeyCodec.revision(row.key()));
-      expiring.add(new Expiry(row.expiresAtMs(), revision, key));
-    }
-  }
-
-  /** Reads the versions of the keys of which something may go, sorted by key. */
-  private List<Chain> read(Collection<Key> keys, long upTo) {
-    Key[] sorted = keys.toArray(Key[]::new);
-    Arrays.sort(sorted);
+  /** Reads the versions of the sorted keys of which something may go. */
+  private List<Chain> read(List<Key> sorted, long upTo) {
     List<Chain> chains = new ArrayList<>();
     try (ForwardCursor rows = new ForwardCursor(storage)) {
       for (Key key : sorted) {

@@ -17,6 +17,7 @@ import io.varve.storage.StorageService;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,6 +40,10 @@ final class VersionPruner {
    * history of its keys, so that a version which keep-versions protected until now is found by the
    * record that pushed it out.
    *
+   * The keys of many records make a batch. A key that they write often is then evaluated once, the
+   * keys of a step lie close together, and all removals share a file. A run that is out of time
+   * leaves the rest of its batch to the next.
+   *
    * If a snapshot still needs a version, its key is kept in memory and evaluated again in each later
    * run; the position that is stored, and above which the log is not trimmed, stays below the
    * record that brought it. So a restart finds it again.
@@ -47,8 +52,12 @@ final class VersionPruner {
    * scan in key order, a bounded number of keys a step, whose position is stored. Such a scan also
    * takes the place of records that cannot be read.
    */
-  private static final int KEYS_PER_STEP = 20_000;
-  private static final int RECORDS_PER_STEP = 200_000;
+  private static final int KEYS_PER_STEP = PruneStep.KEYS_PER_STEP;
+  private static final int RECORDS_PER_BATCH = 400_000;
+
+  /** No flush can run while the records of a batch are read. */
+  private static final long LOG_BYTES_PER_BATCH = 128 << 20;
+
   private static final int MAX_DEFERRED = 100_000;
 
   private final StorageService storage;
@@ -65,6 +74,9 @@ final class VersionPruner {
   private long rangesOf;
 
   private final Deque<KeyRange> rangesLeft = new ArrayDeque<>();
+
+  /** The batch that an earlier run has not finished, or null. */
+  private @Nullable Batch unfinished;
 
   VersionPruner(StorageService storage, CommitLog log, PruneStep step) {
     this.storage = storage;
@@ -87,6 +99,36 @@ final class VersionPruner {
     }
   }
 
+  /** The keys of the records that follow {@link #scannedTo}. */
+  private static final class Batch {
+    /** Heap that a candidate takes beside the bytes of its key. */
+    private static final int OVERHEAD_BYTES = 112;
+
+    /** Each key with the revision of the first record that names it. */
+    final Map<Key, Long> candidates = new HashMap<>();
+
+    /** No record above this was looked at. A lower cutoff would overlook what some superseded. */
+    final long limit;
+
+    /** The keys that are still to be evaluated. */
+    Collection<Key> rest = candidates.keySet();
+
+    /** The last record all of whose keys are here, or were in an earlier batch. */
+    long reached;
+
+    long heapBytes;
+
+    Batch(long limit) {
+      this.limit = limit;
+    }
+
+    void add(Key key, long revision) {
+      if (candidates.putIfAbsent(key, revision) == null) {
+        heapBytes += key.length() + OVERHEAD_BYTES;
+      }
+    }
+  }
+
   /** Every record up to this revision is done with, deferred keys included. */
   long position() {
     long position = scannedTo;
@@ -103,7 +145,15 @@ final class VersionPruner {
 
   /** Notes that a scan has evaluated the key of every record up to {@code revision}. */
   void scanned(long revision) {
-    scannedTo = Math.max(scannedTo, revision);
+    if (revision > scannedTo) {
+      scannedTo = revision;
+      discardBatch();
+    }
+  }
+
+  private void discardBatch() {
+    unfinished = null;
+    rangesOf = 0; // the next batch begins these ranges again
   }
 
   /**
@@ -111,7 +161,7 @@ final class VersionPruner {
    */
   void leaveToScan(long revision) {
     deferred.clear();
-    scannedTo = Math.max(scannedTo, revision);
+    scanned(revision);
   }
 
   void retryDeferred(PruneRun run, Counts counts) {
@@ -135,54 +185,69 @@ final class VersionPruner {
    */
   boolean pruneByLog(PruneRun run, Counts counts, LongConsumer scheduleScan) {
     long limit = Math.min(run.cutoff(), run.flushed());
+    if (unfinished != null && unfinished.limit > limit) {
+      discardBatch();
+    }
     while (scannedTo < limit) {
       if (!run.yieldAndCheckTime() || deferred.size() >= MAX_DEFERRED) {
         return false;
       }
-      Map<Key, Long> candidates = new HashMap<>();
-      long reached = collect(limit, candidates, scheduleScan);
-      long partOf = rangesOf;
-      rangesOf = 0; // should the step fail, the next one begins these ranges again
-      PruneStep.Result result = step.run(candidates.keySet(), run.rule(position()));
-      rangesOf = partOf;
+      Batch batch = unfinished == null ? collect(limit, scheduleScan) : unfinished;
+      unfinished = batch;
+      PruneStep.Result result = step.run(batch.rest, run.rule(position()), run::yieldAndCheckTime);
       counts.add(result);
-      for (Key key : result.deferred()) {
-        deferred.putIfAbsent(key, candidates.getOrDefault(key, reached));
+      result.deferred().forEach(key -> deferred.putIfAbsent(key, batch.candidates.get(key)));
+      batch.rest = result.rest();
+      if (batch.rest.isEmpty()) {
+        scannedTo = batch.reached;
+        unfinished = null;
       }
-      scannedTo = reached;
     }
     return true;
   }
 
-  /**
-   * Adds the keys of the next records, each with its first record. Returns the last revision looked
-   * at.
-   */
-  private long collect(long limit, Map<Key, Long> candidates, LongConsumer scheduleScan) {
+  private Batch collect(long limit, LongConsumer scheduleScan) {
+    Batch batch = new Batch(limit);
+    try {
+      batch.reached = collect(batch, () -> scheduleScan.accept(limit));
+      return batch;
+    } catch (RuntimeException | Error e) {
+      discardBatch();
+      throw e;
+    }
+  }
+
+  /** Adds the keys of the next records. Returns the last revision that is done with. */
+  private long collect(Batch batch, Runnable skipRest) {
     // A scan of all keys finds what was trimmed before it was looked at.
     long reached = Math.max(scannedTo, log.bounds().base());
     int records = 0;
+    long logBytes = 0;
     try (LogCursor cursor = log.readAfter(reached)) {
-      Runnable skipRest = () -> scheduleScan.accept(limit);
       for (LogRecord next = read(cursor, skipRest); next != null; next = read(cursor, skipRest)) {
-        if (next.revision() > limit) {
-          return limit;
+        if (next.revision() > batch.limit) {
+          return batch.limit;
         }
         if (next instanceof Commit commit) {
-          if (!collectDeleted(commit, candidates)) {
-            return reached; // the next step continues with this one
+          if (!collectDeleted(commit, batch)) {
+            return reached; // the next batch continues with this one
           }
           for (Write write : commit.writes()) {
-            candidates.putIfAbsent(write.key(), commit.revision());
+            batch.add(write.key(), commit.revision());
+            logBytes += write.bytes();
           }
         }
         reached = next.revision();
-        if (candidates.size() >= KEYS_PER_STEP || ++records == RECORDS_PER_STEP) {
+        if (isFull(batch) || ++records == RECORDS_PER_BATCH || logBytes >= LOG_BYTES_PER_BATCH) {
           return reached;
         }
       }
     }
-    return limit;
+    return batch.limit;
+  }
+
+  private boolean isFull(Batch batch) {
+    return batch.candidates.size() >= KEYS_PER_STEP && batch.heapBytes >= step.maxHeapBytes();
   }
 
   /** Returns the next record. If that cannot be read, runs {@code otherwise} and returns null. */
@@ -199,19 +264,19 @@ final class VersionPruner {
   }
 
   /** Adds the next keys of the ranges that a commit has deleted. Returns whether none are left. */
-  private boolean collectDeleted(Commit commit, Map<Key, Long> candidates) {
+  private boolean collectDeleted(Commit commit, Batch batch) {
     if (rangesOf != commit.revision()) {
       rangesOf = commit.revision();
       rangesLeft.clear();
       rangesLeft.addAll(commit.deletedRanges());
     }
-    while (!rangesLeft.isEmpty() && candidates.size() < KEYS_PER_STEP) {
+    while (!rangesLeft.isEmpty() && batch.candidates.size() < KEYS_PER_STEP) {
       KeyRange range = rangesLeft.removeFirst();
-      KeyBatch batch =
+      KeyPage page =
           collectKeys(VersionedKeyCodec.lowerBound(range), VersionedKeyCodec.upperBound(range));
-      batch.keys().forEach(key -> candidates.putIfAbsent(key, commit.revision()));
-      if (batch.next() != null) {
-        rangesLeft.addFirst(new KeyRange(VersionedKeyCodec.key(batch.next()), range.end()));
+      page.keys().forEach(key -> batch.add(key, commit.revision()));
+      if (page.next() != null) {
+        rangesLeft.addFirst(new KeyRange(VersionedKeyCodec.key(page.next()), range.end()));
       }
     }
     boolean areDone = rangesLeft.isEmpty();
@@ -235,34 +300,34 @@ final class VersionPruner {
       Consumer<StoreMeta.FullPrune> store) {
     StoreMeta.FullPrune at = progress;
     while (run.yieldAndCheckTime()) {
-      KeyBatch batch = collectKeys(at.next(), null);
-      PruneStep.Result result = step.run(batch.keys(), run.rule(position()));
+      KeyPage page = collectKeys(at.next(), null);
+      PruneStep.Result result = step.run(page.keys(), run.rule(position()));
       counts.add(result);
       boolean anyDeferred = at.anyDeferred() || !result.deferred().isEmpty();
-      if (batch.next() == null) {
+      if (page.next() == null) {
         if (!anyDeferred) {
           return ScanEnd.DONE;
         }
         store.accept(StoreMeta.FullPrune.start(at.retention()));
         return ScanEnd.HELD_BACK;
       }
-      at = new StoreMeta.FullPrune(at.retention(), anyDeferred, batch.next());
+      at = new StoreMeta.FullPrune(at.retention(), anyDeferred, page.next());
       store.accept(at);
     }
     return ScanEnd.OUT_OF_TIME;
   }
 
   @SuppressWarnings("ArrayRecordComponent") // a position, never compared
-  private record KeyBatch(Set<Key> keys, byte @Nullable [] next) {}
+  private record KeyPage(Set<Key> keys, byte @Nullable [] next) {}
 
   /** The next keys with rows from {@code from} on, and below {@code to} unless that is null. */
-  private KeyBatch collectKeys(byte[] from, byte @Nullable [] to) {
+  private KeyPage collectKeys(byte[] from, byte @Nullable [] to) {
     Set<Key> keys = new LinkedHashSet<>();
     try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
       rows.seek(from);
       while (rows.valid() && (to == null || Arrays.compareUnsigned(rows.key(), to) < 0)) {
         if (keys.size() == KEYS_PER_STEP) {
-          return new KeyBatch(keys, rows.key());
+          return new KeyPage(keys, rows.key());
         }
         Key key = VersionedKeyCodec.key(rows.key());
         keys.add(key);
@@ -273,6 +338,6 @@ final class VersionPruner {
         }
       }
     }
-    return new KeyBatch(keys, null);
+    return new KeyPage(keys, null);
   }
 }

@@ -19,6 +19,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.SkipListMemTableConfig;
 import org.rocksdb.WALRecoveryMode;
@@ -38,6 +39,12 @@ final class RocksDbOptionsFactory {
 
   /** One seek may skip this many removed entries before the caller bounds it. */
   private static final int POINT_READ_MAX_SKIPPED = 64;
+
+  /** A seek reads a block in every file of versions at level 0, so few are left there. */
+  private static final int LEVEL_0_FILES = 4;
+
+  /** Eight large flushes, which then share one rewrite of the next level. */
+  private static final int POSTPONED_LEVEL_0_FILES = 16;
 
   private final RocksDbSettings settings;
   private final RocksDbHandles handles;
@@ -185,14 +192,20 @@ final class RocksDbOptionsFactory {
     ColumnFamilyOptions options = base(cache, 4 * KIB);
     options
         .setWriteBufferSize(64 * KIB) // never written to
-        // A seek reads a block in every file at level 0, so few are left there.
-        .setLevel0FileNumCompactionTrigger(4)
+        .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
         // A stall here would block writes of metadata as well. Admission is limited above this
         // layer, so these must be above what that admits.
         .setLevel0SlowdownWritesTrigger(10_000)
         .setLevel0StopWritesTrigger(20_000);
     options.setSoftPendingCompactionBytesLimit(0).setHardPendingCompactionBytesLimit(0);
     return options;
+  }
+
+  /** The option of the versions that changes while the database is open. */
+  static MutableColumnFamilyOptions level0Trigger(boolean isPostponed) {
+    return MutableColumnFamilyOptions.builder()
+        .setLevel0FileNumCompactionTrigger(isPostponed ? POSTPONED_LEVEL_0_FILES : LEVEL_0_FILES)
+        .build();
   }
 
   private ColumnFamilyOptions meta(Cache cache) {

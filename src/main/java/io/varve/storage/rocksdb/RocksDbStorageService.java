@@ -302,6 +302,23 @@ public final class RocksDbStorageService implements StorageService {
   }
 
   @Override
+  public void postponeCompaction(boolean postpone) {
+    guardedWrite(
+        "change its options",
+        () -> {
+          try {
+            db.setOptions(
+                database.family(ColumnFamily.VERSIONS),
+                RocksDbOptionsFactory.level0Trigger(postpone));
+          } catch (RocksDBException e) {
+            // As on a full disk. The option is in force by then, and Varve never reads that file.
+            log.warn(
+                "RocksDB could not write its OPTIONS file: {}. Check the disk.", e.getMessage());
+          }
+        });
+  }
+
+  @Override
   public void checkpoint(Path target) {
     if (Files.exists(target)) {
       throw new IllegalArgumentException(

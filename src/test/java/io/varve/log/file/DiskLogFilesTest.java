@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.Scanner;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DiskLogFilesTest {
@@ -47,6 +50,29 @@ final class DiskLogFilesTest {
       }
     }
     assertThat(temp.resolve("a")).hasBinaryContent(content);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void allocate_reservesBlocksThatReadAsZeros() throws Exception {
+    int bytes = 1 << 20;
+    try (LogFile file = new DiskLogFiles(temp).open("a")) {
+      assertThat(file.allocate(bytes)).isTrue();
+      file.force();
+    }
+
+    assertThat(temp.resolve("a")).hasBinaryContent(new byte[bytes]);
+    Process du = new ProcessBuilder("du", "-k", temp.resolve("a").toString()).start();
+    try (Scanner output = new Scanner(du.inputReader())) {
+      assertThat(output.nextLong()).as("KiB on the disk").isGreaterThanOrEqualTo(bytes >> 10);
+    }
+  }
+
+  @Test
+  void allocate_thatTheSystemRefuses_returnsFalse() throws Exception {
+    try (LogFile file = new DiskLogFiles(temp).open("a")) {
+      assertThat(file.allocate(-1)).isFalse();
+    }
   }
 
   @Test

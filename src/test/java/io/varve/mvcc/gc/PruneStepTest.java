@@ -31,6 +31,7 @@ final class PruneStepTest {
           new GcSafePoint(new StoreMeta(storage), new SnapshotRegistry((_, _) -> false)),
           new ExpiryTable(storage, new ManualClock(0)),
           new GarbageCompactor(storage, () -> 0),
+          Long.MAX_VALUE,
           _ -> false);
 
   /** An open cursor keeps the files that compactions replace, which can fill a small disk. */

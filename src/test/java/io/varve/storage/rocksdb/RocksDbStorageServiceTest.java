@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -167,6 +168,20 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
     storage.compact(VERSIONS);
     assertThat(storage.stats().level0Files()).isZero();
     assertThat(storage.stats().level0RoomBytes()).isZero();
+  }
+
+  @Test
+  void postponedCompaction_startsWhenThatEnds() {
+    storage.postponeCompaction(true);
+    for (int i = 0; i < 9; i++) {
+      ingest(VERSIONS, "a=" + i, "z=" + i);
+    }
+    assertThat(storage.stats().level0Files()).as("the first is at the last level").isEqualTo(8);
+    assertThat(storage.stats().pendingCompactionBytes()).isZero();
+
+    storage.postponeCompaction(false);
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> storage.stats().level0Files() == 0);
   }
 
   @Test

@@ -1,0 +1,63 @@
+package io.varve.mvcc;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.storage.StorageService;
+
+/**
+ * Postpones the compaction of level 0 while flushes are large. Each compaction rewrites the level
+ * below, so a busy store gains if more flushes share one. A quiet store would only lose, because a
+ * seek looks into every file that waits. Thread-safe.
+ */
+final class CompactionPostponement {
+  /** Bytes of keys and values from which a flush is large. */
+  static final long LARGE_FLUSH_BYTES = 8 << 20;
+
+  private final StorageService storage;
+
+  @GuardedBy("this")
+  private boolean isPostponed;
+
+  /** Whether there was a large flush since the last prune. */
+  @GuardedBy("this")
+  private boolean isBusy;
+
+  /** Read without the lock, which a flush may hold for as long as the disk hangs. */
+  private volatile boolean isAllowed = true;
+
+  CompactionPostponement(StorageService storage) {
+    this.storage = storage;
+  }
+
+  synchronized void afterFlush(long bytes) {
+    if (bytes >= LARGE_FLUSH_BYTES) {
+      isBusy = true;
+      set(isAllowed);
+    }
+  }
+
+  /** Prunes serve as the clock, since they also run when nothing is written. */
+  synchronized void beforePrune() {
+    if (!isBusy) {
+      set(false);
+    }
+    isBusy = false;
+  }
+
+  /** Allows postponing, or ends and forbids it. Called by one thread at a time. */
+  void allow(boolean allowed) {
+    if (allowed != isAllowed) {
+      isAllowed = allowed;
+      synchronized (this) {
+        set(isPostponed && allowed);
+      }
+    }
+  }
+
+  @GuardedBy("this")
+  private void set(boolean postpone) {
+    if (postpone != isPostponed) {
+      storage.postponeCompaction(postpone);
+      isPostponed = postpone;
+    }
+  }
+}
