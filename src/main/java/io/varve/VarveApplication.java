@@ -1,10 +1,10 @@
 package io.varve;
 
+import io.varve.carrier.CarrierScaler;
 import io.varve.check.CheckCommand;
 import io.varve.cli.Cli;
 import io.varve.process.DnsCacheTuning;
 import io.varve.process.SigtermHandler;
-import io.varve.process.VirtualThreadTuning;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -36,7 +36,7 @@ import org.springframework.boot.webmvc.autoconfigure.WebMvcObservationAutoConfig
       "org.springdoc.core.configuration.SpringDocSecurityConfiguration"
     })
 // Jackson would scan every class again for mix-ins. There are none, so it gets a small package.
-@AutoConfigurationPackage(basePackageClasses = VirtualThreadTuning.class)
+@AutoConfigurationPackage(basePackageClasses = DnsCacheTuning.class)
 public final class VarveApplication {
   private VarveApplication() {}
 
@@ -44,7 +44,7 @@ public final class VarveApplication {
     if (Cli.isCommand(args)) {
       System.exit(Cli.run(args, new CheckCommand()));
     }
-    VirtualThreadTuning.setUp(Runtime.getRuntime().availableProcessors());
+    CarrierScaler.start(Runtime.getRuntime().availableProcessors());
     DnsCacheTuning.setUp();
     SpringApplication application = new SpringApplication(VarveApplication.class);
     application.addInitializers(

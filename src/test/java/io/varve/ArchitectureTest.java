@@ -121,7 +121,8 @@ final class ArchitectureTest {
                   "web.json",
                   "web.auth",
                   "web.openapi")),
-          Map.entry("web.tomcat", Set.of("model", "web.http", "web.request", "web.problem")),
+          Map.entry(
+              "web.tomcat", Set.of("model", "carrier", "web.http", "web.request", "web.problem")),
           Map.entry("web.compression", Set.of("model", "web.http", "web.request")),
           Map.entry(
               "web.input",
@@ -310,6 +311,7 @@ final class ArchitectureTest {
                   "admission",
                   "session.checkpoint",
                   "cluster")),
+          Map.entry("carrier", Set.of()),
           Map.entry("process", Set.of("storage.rocksdb")));
 
   /** Wires everything, so it may use everything; nothing may use it. */

@@ -1,4 +1,4 @@
-/** Setup of the server's process: carrier threads, signals, the exit status and the AOT cache. */
+/** Setup of the server's process: signals, the exit status and the AOT cache. */
 @NullMarked
 package io.varve.process;
 

@@ -5,11 +5,14 @@ import io.varve.log.AppendCallback;
 import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,15 @@ import org.jspecify.annotations.Nullable;
 final class AppendQueue {
   /** Bytes from which a batch is written alone, so that smaller ones need not wait for it. */
   private static final long LARGE_BYTES = 1 << 20;
+
+  /**
+   * How long a sync waits while requests queue for a processor. Their commits then share it, and
+   * the processor time of further syncs goes to the requests (ADR 27).
+   */
+  private static final long COMMIT_DELAY_NANOS = 200_000;
+
+  private static final VirtualThreadSchedulerMXBean SCHEDULER =
+      ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
 
   private final LogSettings settings;
   private final SegmentWriter writer;
@@ -165,6 +177,9 @@ final class AppendQueue {
   }
 
   private void writeWaiting() {
+    if (settings.syncsBatches() && SCHEDULER.getQueuedVirtualThreadCount() > 0) {
+      LockSupport.parkNanos(COMMIT_DELAY_NANOS);
+    }
     writeAndContinue(take());
   }
 

@@ -12,10 +12,20 @@ final class LoopbackHosts {
               + "|\\[::1])(?::[0-9]{0,5})?",
           Pattern.CASE_INSENSITIVE);
 
+  /** The last host that matched. Most requests repeat it, and the pattern is slow. */
+  private static volatile String lastMatch = "localhost";
+
   private LoopbackHosts() {}
 
   /** Whether a Host header, with or without a port, names the local machine. */
   static boolean isLoopback(String host) {
-    return LOOPBACK.matcher(host).matches();
+    if (host.equals(lastMatch)) {
+      return true;
+    }
+    boolean matches = LOOPBACK.matcher(host).matches();
+    if (matches) {
+      lastMatch = host;
+    }
+    return matches;
   }
 }

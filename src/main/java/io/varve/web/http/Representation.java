@@ -45,8 +45,11 @@ public enum Representation {
       if (named != null) {
         return named;
       }
-      MediaType type = typeOf(stored);
       double byName = qualityByName(ENTRY_MEDIA_TYPE);
+      if (byName == 0 && qualityByName(MediaType.APPLICATION_JSON) == 0) {
+        return RAW;
+      }
+      MediaType type = typeOf(stored);
       if (byName > 0 && byName >= quality(type)) {
         return ENTRY;
       }
@@ -83,11 +86,11 @@ public enum Representation {
 
     /** The quality of ranges that name {@code type} without a wildcard, or 0. */
     private double qualityByName(MediaType type) {
-      return accepted.stream()
-          .filter(type::equalsTypeAndSubtype)
-          .mapToDouble(MediaType::getQualityValue)
-          .max()
-          .orElse(0);
+      double best = 0;
+      for (MediaType range : accepted) {
+        best = type.equalsTypeAndSubtype(range) ? Math.max(best, range.getQualityValue()) : best;
+      }
+      return best;
     }
 
     private static boolean includes(MediaType range, MediaType type) {

@@ -40,6 +40,7 @@ public final class TomcatConfiguration
   @Override
   public void customize(TomcatServletWebServerFactory server) {
     setDirectories(server);
+    server.setProtocol(KeepAliveProtocol.class.getName());
     server.addConnectorCustomizers(TomcatConfiguration::setUp);
     server.addContextCustomizers(
         context -> {
