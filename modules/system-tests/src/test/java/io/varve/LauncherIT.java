@@ -130,6 +130,62 @@ final class LauncherIT {
     assertThat(caches.toFile().list()).singleElement().asString().endsWith(".log");
   }
 
+  @Test
+  void cacheThatWouldStopTheJvm_isNotUsed() throws Exception {
+    Path cache = prepareFakeCache();
+    assertThat(withFakeCache("").output()).contains("-XX:AOTCache=");
+
+    assertThat(withFakeCache("-Xshare:off").output()).doesNotContain("-XX:AOTCache=");
+
+    Files.writeString(cache.resolve("varve.aot"), "changed\n");
+    assertThat(withFakeCache("").output()).contains("-jar").doesNotContain("-XX:AOTCache=");
+  }
+
+  @Test
+  void draftOfACache_blocksOnlyWhileItsProcessLives() throws Exception {
+    Path cache = prepareFakeCache();
+    Path draft = Files.move(cache, Path.of(cache + ".draft"));
+    String ended = Files.readString(draft.resolve("owner"));
+    String living = ended.replaceAll(" [0-9]+", " " + ProcessHandle.current().pid());
+
+    Files.writeString(draft.resolve("owner"), living);
+    assertFailsInOneLine(withFakeCache("", "--prepare-cache"), "Another process is making");
+
+    Files.writeString(draft.resolve("owner"), ended);
+    assertThat(withFakeCache("", "--prepare-cache")).isEqualTo(new Result(0, ""));
+    assertThat(draft).doesNotExist();
+  }
+
+  /** Returns the directory of a cache made by a Java that otherwise prints its arguments. */
+  private Path prepareFakeCache() throws Exception {
+    copyOfScript();
+    Files.writeString(
+        fakeJava("fake", "99").resolve("bin/java"),
+        """
+        #!/bin/sh
+        for word; do
+          case $word in -XX:AOTCacheOutput=*) echo classes >"${word#*=}" ;; esac
+        done
+        echo "$@"
+        """);
+    assertThat(withFakeCache("", "--prepare-cache")).isEqualTo(new Result(0, ""));
+    try (Stream<Path> entries = Files.list(directory.resolve("caches"))) {
+      return entries.filter(Files::isDirectory).findAny().orElseThrow();
+    }
+  }
+
+  private Result withFakeCache(String usersOptions, String... arguments) throws Exception {
+    Path script = directory.resolve("packaging/varve");
+    Stream<String> command =
+        Stream.of(
+            "JAVA_HOME=" + directory.resolve("fake"),
+            "VARVE_JAR=" + script,
+            "VARVE_CACHE_DIR=" + directory.resolve("caches"),
+            "VARVE_JAVA_OPTIONS=" + usersOptions,
+            script.toString());
+    return run(Stream.concat(command, Stream.of(arguments)).toArray(String[]::new));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "2, '', true, true",
