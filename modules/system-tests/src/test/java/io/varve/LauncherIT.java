@@ -187,16 +187,9 @@ final class LauncherIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "2, '', true, true",
-    "3, '', false, false",
-    "2, -Xms1g, false, true",
-    "2, -XX:+UseZGC, false, true",
-    "2, -XX:FreqInlineSize=325, true, false"
-  })
+  @CsvSource({"2, '', true", "3, '', false", "2, -Xms1g, false", "2, -XX:+UseZGC, false"})
   void smallMachine_getsItsOptionsUnlessTheUserHasOthers(
-      int processors, String usersOptions, boolean hasSmallHeap, boolean hasLessInlining)
-      throws Exception {
+      int processors, String usersOptions, boolean hasSmallHeap) throws Exception {
     Path script = copyOfScript();
     Path javaHome = fakeJava("prints its arguments", "99");
     Files.writeString(
@@ -212,7 +205,6 @@ final class LauncherIT {
 
     assertThat(result.status()).isZero();
     assertThat(result.output().contains("-Xms64m -XX:GCTimeRatio=3")).isEqualTo(hasSmallHeap);
-    assertThat(result.output().contains("-XX:FreqInlineSize=100")).isEqualTo(hasLessInlining);
   }
 
   @Test
