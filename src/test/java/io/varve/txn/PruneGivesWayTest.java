@@ -14,6 +14,7 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.SstIngestion;
+import io.varve.storage.StorageIterator;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -32,8 +33,8 @@ final class PruneGivesWayTest {
 
   @TempDir Path directory;
 
-  /** Who ingested versions, in order. */
-  private final List<Thread> ingested = new CopyOnWriteArrayList<>();
+  /** The uses of the versions, in order. Each step of a prune opens a cursor. */
+  private final List<String> events = new CopyOnWriteArrayList<>();
 
   private final List<Thread> flushers = new CopyOnWriteArrayList<>();
 
@@ -43,12 +44,18 @@ final class PruneGivesWayTest {
         new ForwardingStorageService(InMemoryStorageService.create()) {
           @Override
           public SstIngestion ingest(ColumnFamily family) {
+            events.add("ingest by " + Thread.currentThread().getName());
+            return super.ingest(family);
+          }
+
+          @Override
+          public StorageIterator iterate(ColumnFamily family) {
             if (family == ColumnFamily.VERSIONS) {
-              ingested.add(Thread.currentThread());
+              events.add("step");
               flushers.forEach(PruneGivesWayTest::startAndAwaitBlocked);
               flushers.clear();
             }
-            return super.ingest(family);
+            return super.iterate(family);
           }
         };
     try (MvccStore store =
@@ -60,18 +67,21 @@ final class PruneGivesWayTest {
       store.flush();
       putAll(manager);
       store.flush();
-      ingested.clear();
       TestManager.put(manager, Key.of("key-0"), "later");
-      Thread flusher = Thread.ofPlatform().unstarted(store::flush);
+      events.clear();
+      Thread flusher = Thread.ofPlatform().name("flush").unstarted(store::flush);
       flushers.add(flusher);
 
       PruneResult pruned = store.prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
       flusher.join();
 
       assertThat(pruned.complete()).isTrue();
-      assertThat(pruned.versions()).as("one of what the flush brought").isEqualTo(KEYS + 1);
-      Thread pruner = Thread.currentThread();
-      assertThat(ingested.subList(0, 3)).containsExactly(pruner, flusher, pruner);
+      assertThat(pruned.versions()).isEqualTo(KEYS);
+      String removal = "ingest by " + Thread.currentThread().getName();
+      assertThat(events).startsWith("step", "ingest by flush", "step", removal);
+      assertThat(store.prune(PruneRequest.scheduled(Duration.ofMinutes(1))).versions())
+          .as("what the flush has superseded")
+          .isOne();
     }
   }
 
