@@ -43,7 +43,7 @@ record PruneStep(
    * Every ingestion adds a file to level 0 that spans the keys it touches, and RocksDB compacts by
    * the number of these files. So the removals of many steps wait in the heap, and are ingested
    * together. A flush in between does no harm: it only adds newer versions, and the safe point has
-   * been raised by then, so nobody can begin to read a version that waits for its removal.
+   * been raised by then, so no new reader gets a version that waits for its removal.
    */
 
   /** Keys that are evaluated before a flush may go first. */
