@@ -64,14 +64,14 @@ public final class CarrierScaler {
     int few = Math.max(MIN_FEW, processors);
     int many = Math.max(MIN_MANY, MANY_PER_PROCESSOR * processors);
     System.setProperty(PARALLELISM, Integer.toString(many));
-    if (CarrierCounters.areAvailable()) {
+    if (CarrierIoCounters.areAvailable()) {
       Thread.ofPlatform().name("varve-carriers").daemon().start(() -> run(few, many));
     }
   }
 
   private static void run(int few, int many) {
     var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
-    var scaler = new CarrierScaler(scheduler, few, many, CarrierCounters::diskReadBytes);
+    var scaler = new CarrierScaler(scheduler, few, many, CarrierIoCounters::diskReadBytes);
     try {
       while (true) {
         LockSupport.parkNanos(TICK.toNanos());

@@ -85,13 +85,13 @@ final class CarrierScalerTest {
     var read =
         new FutureTask<>(
             () -> {
-              long before = CarrierCounters.sum("rchar");
+              long before = CarrierIoCounters.sum("rchar");
               var _ = Files.readAllBytes(file);
-              return CarrierCounters.sum("rchar") != before;
+              return CarrierIoCounters.sum("rchar") != before;
             });
     Thread.startVirtualThread(read);
 
-    assertThat(CarrierCounters.areAvailable()).isTrue();
+    assertThat(CarrierIoCounters.areAvailable()).isTrue();
     assertThat(read.get()).isTrue();
   }
 

@@ -278,7 +278,13 @@ public final class GarbageCollector {
 
   private PruneRun run(Retention rule, PruneRequest request, Runnable yieldPoint) {
     return new PruneRun(
-        rule, cutoff.of(rule), flushed, request.dryRun(), request.budget(), yieldPoint);
+        rule,
+        cutoff.of(rule),
+        flushed,
+        request.dryRun(),
+        request.budget(),
+        yieldPoint,
+        System::nanoTime);
   }
 
   private long flushed() {

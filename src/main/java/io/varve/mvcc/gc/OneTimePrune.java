@@ -50,7 +50,9 @@ final class OneTimePrune {
       return true;
     }
     Retention rule = request.scan().retention();
-    PruneRun run = new PruneRun(rule, request.cutoff(), request::upTo, false, budget, yieldPoint);
+    PruneRun run =
+        new PruneRun(
+            rule, request.cutoff(), request::upTo, false, budget, yieldPoint, System::nanoTime);
     VersionPruner.ScanEnd end =
         pruner.pruneByScan(
             request.scan(),

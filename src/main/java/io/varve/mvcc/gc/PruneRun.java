@@ -21,18 +21,8 @@ final class PruneRun {
    * @param dry whether to only count
    * @param budget how long it may take, not counting the time that it yields to flushes
    * @param yieldPoint called between two steps to let other work go first
+   * @param nanoTime the clock that measures the budget
    */
-  PruneRun(
-      Retention retention,
-      long cutoff,
-      LongSupplier flushed,
-      boolean dry,
-      Duration budget,
-      Runnable yieldPoint) {
-    this(retention, cutoff, flushed, dry, budget, yieldPoint, System::nanoTime);
-  }
-
-  /** A run whose budget is measured by {@code nanoTime}. */
   PruneRun(
       Retention retention,
       long cutoff,

@@ -106,7 +106,7 @@ record PruneStep(
    */
   Result run(Collection<Key> keys, Rule rule, BooleanSupplier mayContinue) {
     List<Key> sorted = keys.stream().sorted().toList();
-    Removals removals = new Removals();
+    PendingRemovals removals = new PendingRemovals();
     Set<Key> deferred = new TreeSet<>();
     int done = 0;
     do {
@@ -124,7 +124,8 @@ record PruneStep(
     return new Result(done, removals.count(), removals.range().bytes(), deferred, rest);
   }
 
-  private void evaluate(List<Chain> chains, Rule rule, Removals removals, Set<Key> deferred) {
+  private void evaluate(
+      List<Chain> chains, Rule rule, PendingRemovals removals, Set<Key> deferred) {
     RetentionFilter filter = raiseSafePoint(chains, rule);
     for (Chain chain : chains) {
       RetentionFilter.Verdict verdict = chain.evaluate(filter);
@@ -155,7 +156,7 @@ record PruneStep(
         rule.keepVersions(), rule.cutoff(), safePoint.raise(raised, rule.flushed(), held));
   }
 
-  private void remove(Removals removals, long position) {
+  private void remove(PendingRemovals removals, long position) {
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
       files.put(VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(safePoint.current()));
       files.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(position));

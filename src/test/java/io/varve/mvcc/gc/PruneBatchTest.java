@@ -170,7 +170,7 @@ final class PruneBatchTest {
   }
 
   private boolean prune(VersionPruner pruner, long cutoff, Runnable yieldPoint) {
-    PruneRun run = new PruneRun(RULE, cutoff, () -> cutoff, false, ENOUGH, yieldPoint);
+    PruneRun run = new PruneRun(RULE, cutoff, () -> cutoff, false, ENOUGH, yieldPoint, () -> 0);
     return pruner.pruneByLog(run, counts, _ -> {});
   }
 

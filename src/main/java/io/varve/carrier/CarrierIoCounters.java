@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** Sums Linux's I/O counters over the carriers, so that flush and compaction do not count. */
-final class CarrierCounters {
+final class CarrierIoCounters {
   private static final String CARRIER_PREFIX = "ForkJoinPool-";
 
-  private CarrierCounters() {}
+  private CarrierIoCounters() {}
 
   static boolean areAvailable() {
     return Files.isReadable(Path.of("/proc/thread-self/io"));

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The versions that prune will remove with one ingestion. Used by one thread. */
-final class Removals {
+final class PendingRemovals {
   /** Heap that a row takes beside its bytes, or an expiry beside its key. */
   private static final int OVERHEAD_BYTES = 48;
 
