@@ -23,8 +23,11 @@ public final class StoreFormat {
   /** The version that adds the log record and the row of mirrored ranges. */
   private static final int MIRROR_RECORDS = 5;
 
+  /** The version that adds retention by prefix, and the authors of commits. */
+  private static final int HISTORY = 6;
+
   /** The newest version that this program reads. */
-  public static final int NEWEST = MIRROR_RECORDS;
+  public static final int NEWEST = HISTORY;
 
   private final StoreMeta meta;
   private final @Nullable LogReplication cluster;
@@ -51,6 +54,11 @@ public final class StoreFormat {
     return allows(MIRROR_RECORDS);
   }
 
+  /** Whether every store that applies the log can read retention rules and authors. */
+  public boolean allowsHistoryRecords() {
+    return allows(HISTORY);
+  }
+
   private boolean allows(int needed) {
     return version >= needed || cluster == null || cluster.allRead(needed);
   }
@@ -72,9 +80,18 @@ public final class StoreFormat {
     }
   }
 
-  private void raiseTo(int needed) {
-    meta.writeFormat(needed);
-    version = needed;
+  /** Raises the version, on stable storage, for retention by prefix or for authors. */
+  public void raiseForHistory() {
+    if (version < HISTORY) {
+      raiseTo(HISTORY);
+    }
+  }
+
+  private synchronized void raiseTo(int needed) {
+    if (version < needed) {
+      meta.writeFormat(needed);
+      version = needed;
+    }
   }
 
   /** Whether this program reads stores of this version. */
