@@ -11,6 +11,7 @@ import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableLimits;
 import io.varve.memtable.MemTables;
 import io.varve.memtable.PreparedWrites;
+import io.varve.model.Attribution;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Invariant;
@@ -155,15 +156,17 @@ public final class CommitPipeline {
    *
    * @param id the id of the transaction, or null if clients cannot ask for it
    * @param label what the client calls it, or null
+   * @param attribution who makes it and why, or null
    */
   public @Nullable CommitTicket commit(
       @Nullable String id,
       @Nullable String label,
+      @Nullable Attribution attribution,
       PreparedWrites writes,
       CommitCallbacks attempt,
       Duration timeout)
       throws InterruptedException {
-    long bytes = logBytes(writes);
+    long bytes = logBytes(writes) + Attribution.estimateBytes(attribution);
     if (bytes > log.maxRecordBytes()) {
       throw LimitErrors.tooLarge(
           ErrorCode.TRANSACTION_TOO_LARGE,
@@ -177,7 +180,8 @@ public final class CommitPipeline {
       if (!attempt.mayBeOrdered()) {
         return null;
       }
-      return order(id, label, attempt.complete(writes, revisions.lastAssigned() + 1), attempt);
+      return order(
+          id, label, attribution, attempt.complete(writes, revisions.lastAssigned() + 1), attempt);
     } finally {
       lock.unlock();
     }
@@ -257,9 +261,13 @@ public final class CommitPipeline {
   }
 
   private CommitTicket order(
-      @Nullable String id, @Nullable String label, PreparedWrites writes, CommitCallbacks attempt) {
+      @Nullable String id,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      PreparedWrites writes,
+      CommitCallbacks attempt) {
     try {
-      Commit commit = revisions.next(id, label, writes);
+      Commit commit = revisions.next(id, label, attribution, writes);
       if (writes.memTable() != null && memTables.mayInsert()) {
         memTables.insert(writes.memTable(), commit);
       } else {

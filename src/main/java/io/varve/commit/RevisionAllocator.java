@@ -3,6 +3,7 @@ package io.varve.commit;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.memtable.PreparedWrites;
+import io.varve.model.Attribution;
 import io.varve.model.Invariant;
 import io.varve.model.Revision;
 import java.time.InstantSource;
@@ -71,7 +72,11 @@ public final class RevisionAllocator {
   }
 
   /** Creates the next commit in order; {@link #committed} must follow. */
-  Commit next(@Nullable String transactionId, @Nullable String label, PreparedWrites prepared) {
+  Commit next(
+      @Nullable String transactionId,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      PreparedWrites prepared) {
     advance();
     return new Commit(
         lastAssigned,
@@ -81,7 +86,8 @@ public final class RevisionAllocator {
         label,
         prepared.idempotencyRecords(),
         prepared.deletedRanges(),
-        prepared.writes());
+        prepared.writes(),
+        attribution);
   }
 
   /** Creates the next record in order, for a change of something other than keys. */

@@ -2,6 +2,7 @@ package io.varve.feed;
 
 import io.varve.log.Commit;
 import io.varve.log.Write;
+import io.varve.model.Attribution;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -51,6 +52,11 @@ public final class FeedEvent {
   /** The label given by the client, or null. */
   public @Nullable String label() {
     return commit.label();
+  }
+
+  /** Who made it and why, or null. */
+  public @Nullable Attribution attribution() {
+    return commit.attribution();
   }
 
   /** The stores that the commit has passed through, oldest first; empty if it was made here. */

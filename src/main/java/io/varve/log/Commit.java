@@ -1,5 +1,6 @@
 package io.varve.log;
 
+import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param idempotencyRecords the idempotency records that are stored for clients that ask again
  * @param deletedRanges ranges whose keys it deleted, except those in {@code writes}
  * @param writes the keys it changed, each once; none where it only brings idempotency records
+ * @param attribution who made it and why, or null
  */
 public record Commit(
     long revision,
@@ -26,11 +28,34 @@ public record Commit(
     @Nullable String label,
     List<IdempotencyRecord> idempotencyRecords,
     List<KeyRange> deletedRanges,
-    List<Write> writes)
+    List<Write> writes,
+    @Nullable Attribution attribution)
     implements LogRecord {
   private static final int OVERHEAD_BYTES = 100;
 
-  /** A commit without idempotency records and deleted ranges. */
+  /** A commit without an attribution. */
+  public Commit(
+      long revision,
+      long previous,
+      long timeMs,
+      @Nullable String transactionId,
+      @Nullable String label,
+      List<IdempotencyRecord> idempotencyRecords,
+      List<KeyRange> deletedRanges,
+      List<Write> writes) {
+    this(
+        revision,
+        previous,
+        timeMs,
+        transactionId,
+        label,
+        idempotencyRecords,
+        deletedRanges,
+        writes,
+        null);
+  }
+
+  /** A commit without idempotency records, deleted ranges and an attribution. */
   public Commit(
       long revision,
       long previous,
@@ -43,7 +68,7 @@ public record Commit(
 
   /** Estimated heap bytes of the commit, with all that it refers to. */
   public long heapBytes() {
-    long bytes = OVERHEAD_BYTES;
+    long bytes = OVERHEAD_BYTES + Attribution.estimateBytes(attribution);
     for (Write write : writes) {
       bytes += Entry.heapBytes(write.key(), write.value());
     }

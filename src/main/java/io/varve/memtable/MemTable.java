@@ -3,6 +3,7 @@ package io.varve.memtable;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
+import io.varve.model.Attribution;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
@@ -76,7 +77,7 @@ public final class MemTable {
     }
     unstamped = NONE;
     lastRevision = commit.revision();
-    addIdempotencyRecords(commit);
+    countRecordBytes(commit);
     records.append(commit);
   }
 
@@ -94,7 +95,7 @@ public final class MemTable {
     lastRevision = logged.revision();
     addDeletedRanges(logged);
     add(logged.writes(), logged.revision());
-    addIdempotencyRecords(logged);
+    countRecordBytes(logged);
     records.append(logged);
   }
 
@@ -117,8 +118,9 @@ public final class MemTable {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
-  private void addIdempotencyRecords(LogRecord logged) {
-    long added = 0;
+  private void countRecordBytes(LogRecord logged) {
+    long added =
+        logged instanceof Commit commit ? Attribution.estimateBytes(commit.attribution()) : 0;
     for (IdempotencyRecord record : logged.idempotencyRecords()) {
       added += record.estimateBytes();
     }

@@ -16,6 +16,7 @@ import io.varve.mvcc.gc.RetentionCutoff;
 import io.varve.mvcc.gc.RetentionFilter;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
@@ -115,6 +116,7 @@ final class Flusher {
     long started = System.nanoTime();
     StorageBatch rows = new StorageBatch();
     new TimeIndex(storage).addFlushed(rows, immutable.oldestFirst());
+    var _ = new AuthorTable(storage).addFlushed(rows, immutable.oldestFirst());
     List<LogRecord> changes = stateChanges(immutable);
     changes.forEach(change -> StoreMeta.putState(rows, change));
     List<Expiry> expiring = expiries.addFlushed(rows, immutable);

@@ -506,6 +506,11 @@ public final class MvccStore implements AutoCloseable {
     return format.allowsMirrorRecords();
   }
 
+  /** Whether every store that applies the log can read retention rules and authors. */
+  public boolean allowsHistoryRecords() {
+    return format.allowsHistoryRecords();
+  }
+
   /**
    * Replaces the mirrored ranges; durable when this returns. Requires {@link #allowsMirrorRecords}.
    *

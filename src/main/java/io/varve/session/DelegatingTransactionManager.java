@@ -1,5 +1,6 @@
 package io.varve.session;
 
+import io.varve.model.Attribution;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -63,7 +64,10 @@ public final class DelegatingTransactionManager implements MvccTransactionManage
 
   @Override
   public AdaptiveBatchWriter bulkWriter(
-      long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener) {
-    return current.get().bulkWriter(expected, label, listener);
+      long expected,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      Consumer<AdaptiveBatchChunk> listener) {
+    return current.get().bulkWriter(expected, label, attribution, listener);
   }
 }

@@ -1,6 +1,7 @@
 package io.varve.txn;
 
 import io.varve.log.WriteSet;
+import io.varve.model.Attribution;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.OwnedRange;
 import io.varve.mvcc.read.Snapshot;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param idempotencyRecords stored if and only if the writes are committed
  * @param transactionId the id of the transaction, or null if clients cannot ask for it
+ * @param attribution who commits and why, or null
  * @param buffer the reads and writes to check for conflicts; null if the writes depend on no read
  * @param snapshot the state that was read; null exactly if {@code buffer} is
  * @param owner the {@linkplain OwnedRange#owner owner of a range} that commits, or null
@@ -26,6 +28,7 @@ record CommitRequest(
     List<IdempotencyRecord> idempotencyRecords,
     @Nullable String transactionId,
     @Nullable String label,
+    @Nullable Attribution attribution,
     @Nullable TransactionBuffer buffer,
     @Nullable Snapshot snapshot,
     @Nullable String owner,
@@ -46,6 +49,7 @@ record CommitRequest(
         records,
         options.id(),
         options.label(),
+        null,
         buffer,
         snapshot,
         null,
@@ -61,7 +65,7 @@ record CommitRequest(
       @Nullable String transactionId,
       @Nullable String label) {
     return new CommitRequest(
-        writes, records, transactionId, label, null, null, null, null, PhaseTimes.NONE, null);
+        writes, records, transactionId, label, null, null, null, null, null, PhaseTimes.NONE, null);
   }
 
   /**
@@ -73,8 +77,25 @@ record CommitRequest(
         idempotencyRecords,
         transactionId,
         label,
+        attribution,
         reads,
         state,
+        owner,
+        precondition,
+        phases,
+        reservation);
+  }
+
+  /** Returns this commit with another attribution. */
+  CommitRequest attributedTo(@Nullable Attribution changed) {
+    return new CommitRequest(
+        writes,
+        idempotencyRecords,
+        transactionId,
+        label,
+        changed,
+        buffer,
+        snapshot,
         owner,
         precondition,
         phases,
@@ -88,6 +109,7 @@ record CommitRequest(
         idempotencyRecords,
         transactionId,
         label,
+        attribution,
         buffer,
         snapshot,
         name,

@@ -6,6 +6,7 @@ import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.log.WriteSet;
 import io.varve.memtable.PreparedWrites;
+import io.varve.model.Attribution;
 import io.varve.model.Durability;
 import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
@@ -224,10 +225,20 @@ final class Committer implements AutoCloseable {
     }
 
     void order(PreparedWrites prepared) throws InterruptedException {
+      // An older member of the cluster could not read the record, so the attribution is left out.
+      Attribution attribution =
+          request.attribution() != null && store.allowsHistoryRecords()
+              ? request.attribution()
+              : null;
       do {
         ticket =
             commits.commit(
-                request.transactionId(), request.label(), prepared, this, settings.commitTimeout());
+                request.transactionId(),
+                request.label(),
+                attribution,
+                prepared,
+                this,
+                settings.commitTimeout());
       } while (ticket == null && awaitBlocker());
       if (ticket != null) {
         Reservation reservation = request.reservation();

@@ -1,5 +1,6 @@
 package io.varve.txn;
 
+import io.varve.model.Attribution;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -75,5 +76,8 @@ public interface MvccTransactionManager {
    *     its way; all earlier chunks are committed by then
    */
   AdaptiveBatchWriter bulkWriter(
-      long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener);
+      long expected,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      Consumer<AdaptiveBatchChunk> listener);
 }

@@ -1,6 +1,7 @@
 package io.varve.txn;
 
 import io.varve.admission.WriteAdmission;
+import io.varve.model.Attribution;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -328,11 +329,17 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
 
   @Override
   public AdaptiveBatchWriter bulkWriter(
-      long expected, @Nullable String label, Consumer<AdaptiveBatchChunk> listener) {
+      long expected,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      Consumer<AdaptiveBatchChunk> listener) {
     return AdaptiveBatchWriter.create(
         store,
         writes ->
-            committer.commit(CommitRequest.blind(writes, List.of(), null, label)).requireOrdered(),
+            committer
+                .commit(
+                    CommitRequest.blind(writes, List.of(), null, label).attributedTo(attribution))
+                .requireOrdered(),
         settings.batch(),
         expected,
         settings.limits(),

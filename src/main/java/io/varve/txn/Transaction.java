@@ -2,6 +2,7 @@ package io.varve.txn;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyRecord;
@@ -65,6 +66,9 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** Reports an unknown outcome while its thread is in a write of the log; or null. */
   private @Nullable Runnable standIn;
 
+  /** Who commits and why, or null. */
+  private @Nullable Attribution attribution;
+
   /** The result of {@link #effectiveWrites()} since the last write, or null. */
   private @Nullable WriteSet effective;
 
@@ -79,6 +83,7 @@ public final class Transaction implements WriteView, AutoCloseable {
       LongSupplier nanoTime,
       Consumer<Transaction> onEnd) {
     this.options = options;
+    this.attribution = options.attribution();
     this.limits = limits;
     this.buffer = new TransactionBuffer(limits, options.isolation() == Isolation.SERIALIZABLE);
     this.snapshot = snapshot.reportingExpiries(buffer::dependOn);
@@ -333,7 +338,8 @@ public final class Transaction implements WriteView, AutoCloseable {
       return committer
           .commit(
               CommitRequest.ofTransaction(
-                  writes, records, options, buffer, snapshot, phases, reservation),
+                      writes, records, options, buffer, snapshot, phases, reservation)
+                  .attributedTo(attribution),
               standIn)
           .await();
     }
@@ -407,6 +413,11 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** Lets its commit write and sync the log on its own thread, unless {@code reporter} is null. */
   void useStandIn(@Nullable Runnable reporter) {
     standIn = reporter;
+  }
+
+  /** Replaces the attribution of the options, for a caller that knows it only at the commit. */
+  public void attributeTo(@Nullable Attribution changed) {
+    attribution = changed;
   }
 
   /** See {@link TransactionBuffer#footprint}. */

@@ -79,7 +79,7 @@ final class WriteAdmissionTest {
   }
 
   private void bulk(Consumer<AdaptiveBatchWriter> lines) {
-    AdaptiveBatchWriter writer = manager.bulkWriter(0, null, _ -> {});
+    AdaptiveBatchWriter writer = manager.bulkWriter(0, null, null, _ -> {});
     lines.accept(writer);
     writer.finish();
   }

@@ -113,7 +113,7 @@ final class CommitPipelineTest {
         };
     var writes = pipeline().prepare(WriteSet.of(List.of(put("a", "1"))), List.of());
 
-    assertThat(pipeline().commit(null, null, writes, refusing, TIMEOUT)).isNull();
+    assertThat(pipeline().commit(null, null, null, writes, refusing, TIMEOUT)).isNull();
 
     assertThat(settled).as("it was never ordered").isEmpty();
     assertThat(pipeline().lastOrdered()).isZero();

@@ -61,7 +61,7 @@ final class RevisionAllocatorTest {
   void next_withoutTheLock() {
     source.startAt(0, 0, 0);
 
-    assertThatIllegalStateException().isThrownBy(() -> source.next(null, null, NOTHING));
+    assertThatIllegalStateException().isThrownBy(() -> source.next(null, null, null, NOTHING));
   }
 
   @Test
@@ -132,7 +132,7 @@ final class RevisionAllocatorTest {
   private Commit next() {
     commitLock.lock();
     try {
-      Commit commit = source.next(null, null, NOTHING);
+      Commit commit = source.next(null, null, null, NOTHING);
       source.committed(commit);
       return commit;
     } finally {

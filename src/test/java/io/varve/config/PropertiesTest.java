@@ -320,7 +320,8 @@ final class PropertiesTest {
                 AdaptiveBatchSettings.DEFAULTS));
     assertThat(
             beans.transactionOptions(bind(TransactionProperties.class, "varve.transaction", set)))
-        .isEqualTo(new TransactionOptions(Isolation.SNAPSHOT, Duration.ofMillis(10), null, null));
+        .isEqualTo(
+            new TransactionOptions(Isolation.SNAPSHOT, Duration.ofMillis(10), null, null, null));
     assertThat(
             bind(TransactionProperties.class, "varve.transaction", set)
                 .toRegistrySettings(Duration.ofMinutes(14)))

@@ -70,7 +70,7 @@ final class StartFailureIT {
     assertFails(
         directory,
         output,
-        "The store has format version 99; this program knows version 5.",
+        "The store has format version 99; this program knows version 6.",
         "Start that version of Varve");
   }
 

@@ -37,7 +37,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 @Timeout(120)
 final class StoreFormatIT {
   private static final String OLD_STORE =
-      "The store has format version 2; this program knows version 5. Open it once with Varve 0.2.0";
+      "The store has format version 2; this program knows version 6. Open it once with Varve 0.2.0";
 
   @TempDir private Path data;
 
@@ -45,7 +45,7 @@ final class StoreFormatIT {
   @CsvSource({
     "1, Open it once with Varve 0.2.0",
     "2, Open it once with Varve 0.2.0",
-    "6, Run the version of Varve that wrote it"
+    "7, Run the version of Varve that wrote it"
   })
   void store_ofAnotherFormat(int format, String remedy, CapturedOutput output) throws Exception {
     ForeignStores.write(data.resolve("db"), format);
@@ -53,7 +53,7 @@ final class StoreFormatIT {
 
     assertRefused(
         output,
-        "The store has format version " + format + "; this program knows version 5. " + remedy);
+        "The store has format version " + format + "; this program knows version 6. " + remedy);
   }
 
   @Test
@@ -82,16 +82,16 @@ final class StoreFormatIT {
   void store_withARestoreThatIsDone(CapturedOutput output) throws Exception {
     String id = checkpoint();
     Files.writeString(data.resolve("db/RESTORED"), id + "\n");
-    ForeignStores.write(data.resolve("db"), 6);
+    ForeignStores.write(data.resolve("db"), 7);
 
-    assertRefused(output, "The store has format version 6", "--varve.restore=" + id);
+    assertRefused(output, "The store has format version 7", "--varve.restore=" + id);
   }
 
   /** This is the way back after an upgrade. */
   @Test
   void store_isReplacedByARestore() {
     String id = checkpoint();
-    ForeignStores.write(data.resolve("db"), 6);
+    ForeignStores.write(data.resolve("db"), 7);
 
     try (var context = start("--varve.restore=" + id)) {
       assertThat(api(context).get("/v1/kv/k").body()).isEqualTo("first");
@@ -139,7 +139,7 @@ final class StoreFormatIT {
     try (var context = start()) {
       StoreManager sessions = context.getBean(StoreManager.class);
       var session = sessions.current();
-      for (int format : List.of(1, 2, 6)) {
+      for (int format : List.of(1, 2, 7)) {
         String id = context.getBean(CheckpointService.class).create(CheckpointOrigin.MANUAL).id();
         ForeignCheckpoints.convert(data.resolve("checkpoints").resolve(id), format);
         api(context).put("/v1/kv/k", "after " + id);

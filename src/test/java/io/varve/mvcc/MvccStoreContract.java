@@ -384,7 +384,7 @@ abstract class MvccStoreContract extends CrashFixture {
     StoreException failure =
         StoreFailure.expect(
             ErrorCode.UNKNOWN_FORMAT, () -> open(settings(Durability.SYNC_ON_COMMIT)));
-    assertThat(failure.context()).containsEntry("found", 9).containsEntry("known", 5);
+    assertThat(failure.context()).containsEntry("found", 9).containsEntry("known", 6);
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, storage()::stats);
   }
 
@@ -1304,11 +1304,13 @@ abstract class MvccStoreContract extends CrashFixture {
             Instant.ofEpochMilli(1_000),
             null,
             null,
+            null,
             List.of(),
             List.of(
                 new KeyWrite(Key.of("a"), false),
                 new KeyWrite(Key.of("b"), true),
                 new KeyWrite(Key.of("c"), false)),
+            false,
             false);
     assertThat(store().commit(rev(first), KeyRanges.ALL, 3)).as("unflushed").isEqualTo(expected);
     store().flush();
@@ -1347,7 +1349,9 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(part.more()).as("what is hidden does not count").isFalse();
     assertThat(part.label()).isEqualTo("label");
     assertThat(store().commit(rev(1), KeyRanges.NONE, 2))
-        .isEqualTo(new CommitRecord(rev(1), part.time(), null, null, List.of(), List.of(), false));
+        .isEqualTo(
+            new CommitRecord(
+                rev(1), part.time(), null, null, null, List.of(), List.of(), false, false));
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.model.Attribution;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreException;
@@ -31,10 +32,15 @@ public final class StoreCommits {
     return visible(order(store, writes));
   }
 
+  /** Commits with an author or a message, and waits until readers see it; its revision. */
+  public static long commit(MvccStore store, @Nullable Attribution attribution, WriteSet changes) {
+    return visible(order(store, null, null, attribution, List.of(), changes));
+  }
+
   /** Deletes a range and writes some keys, and waits until readers see it; its revision. */
   public static long deleteRange(MvccStore store, KeyRange range, Write... writes) {
     WriteSet changes = new WriteSet(List.of(range), List.of(writes), Set.of());
-    return visible(order(store, null, null, List.of(), changes));
+    return visible(order(store, null, null, null, List.of(), changes));
   }
 
   /** Commits an outcome without writes, and waits until readers see it; its revision. */
@@ -53,13 +59,14 @@ public final class StoreCommits {
       @Nullable String label,
       List<IdempotencyRecord> records,
       Write... writes) {
-    return order(store, id, label, records, WriteSet.of(List.of(writes)));
+    return order(store, id, label, null, records, WriteSet.of(List.of(writes)));
   }
 
   private static CommitTicket order(
       MvccStore store,
       @Nullable String id,
       @Nullable String label,
+      @Nullable Attribution attribution,
       List<IdempotencyRecord> records,
       WriteSet changes) {
     CommitTicket ticket;
@@ -70,6 +77,7 @@ public final class StoreCommits {
               .commit(
                   id,
                   label,
+                  attribution,
                   store.commits().prepare(changes, records),
                   CommitCallbacks.BLIND,
                   TIMEOUT);

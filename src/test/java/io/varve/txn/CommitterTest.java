@@ -355,7 +355,7 @@ final class CommitterTest {
     FutureTask<CommitResult> other = commit("other", "v");
     hold.awaitEntered();
 
-    AdaptiveBatchWriter blind = manager.transactions.bulkWriter(0, null, _ -> {});
+    AdaptiveBatchWriter blind = manager.transactions.bulkWriter(0, null, null, _ -> {});
     FutureTask<AdaptiveBatchReport> first =
         run(
             () -> {
@@ -363,7 +363,7 @@ final class CommitterTest {
               return blind.finish();
             });
     manager.awaitOrdered(2);
-    AdaptiveBatchWriter again = manager.transactions.bulkWriter(0, null, _ -> {});
+    AdaptiveBatchWriter again = manager.transactions.bulkWriter(0, null, null, _ -> {});
     FutureTask<AdaptiveBatchReport> second =
         run(
             () -> {
@@ -424,6 +424,7 @@ final class CommitterTest {
               WriteSet.of(List.of(new Write(Key.of("k"), Value.of("first")))), List.of());
       CommitTicket ticket =
           commits.commit(
+              null,
               null,
               null,
               first,
@@ -914,7 +915,7 @@ final class CommitterTest {
   @EnumSource
   void large_inABulkLoad(Durability durability) throws Exception {
     start(durability);
-    AdaptiveBatchWriter load = manager.transactions.bulkWriter(0, null, _ -> {});
+    AdaptiveBatchWriter load = manager.transactions.bulkWriter(0, null, null, _ -> {});
     for (int i = 0; i < 20; i++) {
       load.put(Key.of("k" + i), Value.of(LARGE));
     }
@@ -944,7 +945,7 @@ final class CommitterTest {
     assertRefused(
         ErrorCode.SHUTTING_DOWN,
         () -> {
-          AdaptiveBatchWriter blind = manager.transactions.bulkWriter(0, null, _ -> {});
+          AdaptiveBatchWriter blind = manager.transactions.bulkWriter(0, null, null, _ -> {});
           blind.put(Key.of("late"), Value.of("v"));
           blind.finish();
         });

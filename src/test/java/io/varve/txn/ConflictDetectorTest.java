@@ -60,7 +60,7 @@ final class ConflictDetectorTest {
         Transaction first =
             fixture.manager.begin(
                 new TransactionOptions(
-                    Isolation.SNAPSHOT, Duration.ofSeconds(9), "id-1", "label-1"))) {
+                    Isolation.SNAPSHOT, Duration.ofSeconds(9), "id-1", "label-1", null))) {
       first.put(A, ONE);
       first.commit();
       late.put(A, ONE);

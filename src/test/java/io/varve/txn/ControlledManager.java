@@ -229,7 +229,7 @@ public final class ControlledManager implements AutoCloseable {
   private void passCommitLock() {
     PreparedWrites none = store.commits().prepare(WriteSet.NONE, List.of());
     try {
-      assertThat(store.commits().commit(null, null, none, () -> false, Duration.ofMinutes(1)))
+      assertThat(store.commits().commit(null, null, null, none, () -> false, Duration.ofMinutes(1)))
           .isNull();
     } catch (InterruptedException e) {
       throw new AssertionError(e);

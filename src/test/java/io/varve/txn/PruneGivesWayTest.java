@@ -91,7 +91,7 @@ final class PruneGivesWayTest {
   }
 
   private static void putAll(StoreTransactionManager manager) {
-    AdaptiveBatchWriter writer = manager.bulkWriter(KEYS, null, _ -> {});
+    AdaptiveBatchWriter writer = manager.bulkWriter(KEYS, null, null, _ -> {});
     for (int i = 0; i < KEYS; i++) {
       writer.put(Key.of("key-" + i), Value.of("value"));
     }

@@ -65,7 +65,8 @@ final class RangeOwnersTest {
                 return 0;
               });
       var request =
-          new CommitRequest(WRITES, List.of(), null, null, null, null, null, null, phases, null);
+          new CommitRequest(
+              WRITES, List.of(), null, null, null, null, null, null, null, phases, null);
 
       StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> committer.commit(request));
       assertThat(fixture.get("r/k")).isNull();

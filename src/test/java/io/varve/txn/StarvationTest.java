@@ -141,7 +141,7 @@ final class StarvationTest {
     Value value = isLarge ? LARGE : SMALL;
     Runnable load =
         () -> {
-          AdaptiveBatchWriter writer = manager.bulkWriter(1, null, _ -> {});
+          AdaptiveBatchWriter writer = manager.bulkWriter(1, null, null, _ -> {});
           writer.put(newKey(), value);
           var _ = writer.finish();
         };

@@ -532,7 +532,7 @@ final class StoreTransactionManagerTest {
     try (Transaction open = fixture.begin()) {
       open.get(Key.of("k1"));
       open.put(A, Value.of("1"));
-      AdaptiveBatchWriter writer = fixture.manager.bulkWriter(0, "load", _ -> {});
+      AdaptiveBatchWriter writer = fixture.manager.bulkWriter(0, "load", null, _ -> {});
       for (int i = 0; i < 50; i++) {
         writer.put(Key.of("k" + i), Value.of("v" + i));
       }

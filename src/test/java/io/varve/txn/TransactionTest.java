@@ -660,12 +660,13 @@ final class TransactionTest {
   @Test
   void options_areKept() {
     TransactionOptions options =
-        new TransactionOptions(Isolation.SNAPSHOT, Duration.ofSeconds(3), "id", null)
+        new TransactionOptions(Isolation.SNAPSHOT, Duration.ofSeconds(3), "id", null, null)
             .labelled("label");
     try (Transaction transaction = manager.begin(options)) {
       assertThat(transaction.options())
           .isEqualTo(
-              new TransactionOptions(Isolation.SNAPSHOT, Duration.ofSeconds(3), "id", "label"));
+              new TransactionOptions(
+                  Isolation.SNAPSHOT, Duration.ofSeconds(3), "id", "label", null));
     }
   }
 }

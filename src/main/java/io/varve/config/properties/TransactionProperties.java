@@ -92,6 +92,6 @@ public record TransactionProperties(
 
   /** Returns the options of a transaction whose request sets none. */
   public TransactionOptions toOptions() {
-    return new TransactionOptions(defaultIsolation, timeout, null, null);
+    return new TransactionOptions(defaultIsolation, timeout, null, null, null);
   }
 }

@@ -3,6 +3,7 @@ package io.varve.log.codec;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
+import io.varve.model.Attribution;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * kind 05, a commit that deletes ranges: as 01, and before the number of operations:
  *        | number of ranges, varint; 1 or more |
  *        | each range: start length (varint), start, end length (varint), end; length 0 for no bound |
+ * kinds 0B and 0C, a commit with an attribution: as 01 and 05, and before the transaction id:
+ *        | author length (varint), UTF-8 | message length (varint), UTF-8 |; at most one length is 0
  * kinds 02 to 04, 06 and 07: see {@link MetadataRecordCodec}
  * </pre>
  *
@@ -36,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class LogRecordCodec {
   private static final int KIND_COMMIT = 1;
   private static final int KIND_RANGE_COMMIT = 5;
+  private static final int KIND_ATTRIBUTED_COMMIT = 0x0B;
+  private static final int KIND_ATTRIBUTED_RANGE_COMMIT = 0x0C;
   private static final int LAST_KIND = 7;
   private static final int HEAD_BYTES = 1 + Long.BYTES;
   private static final byte[] EMPTY = {};
@@ -61,8 +66,12 @@ public final class LogRecordCodec {
   }
 
   private static int kind(LogRecord logged) {
-    if (logged instanceof Commit) {
-      return logged.deletedRanges().isEmpty() ? KIND_COMMIT : KIND_RANGE_COMMIT;
+    if (logged instanceof Commit commit) {
+      boolean hasRanges = !commit.deletedRanges().isEmpty();
+      if (commit.attribution() == null) {
+        return hasRanges ? KIND_RANGE_COMMIT : KIND_COMMIT;
+      }
+      return hasRanges ? KIND_ATTRIBUTED_RANGE_COMMIT : KIND_ATTRIBUTED_COMMIT;
     }
     return MetadataRecordCodec.kind(logged);
   }
@@ -70,6 +79,10 @@ public final class LogRecordCodec {
   private static int commitSize(Commit commit) {
     List<Write> writes = commit.writes();
     int size = sized(utf8(commit.transactionId()).length) + sized(utf8(commit.label()).length);
+    Attribution attribution = commit.attribution();
+    if (attribution != null) {
+      size += sized(utf8(attribution.author()).length) + sized(utf8(attribution.message()).length);
+    }
     size +=
         sized(IdempotencyRecordCodec.size(commit.idempotencyRecords()))
             + Varints.size(writes.size());
@@ -87,6 +100,11 @@ public final class LogRecordCodec {
   }
 
   private static void writeCommit(ByteBuffer target, Commit commit) {
+    Attribution attribution = commit.attribution();
+    if (attribution != null) {
+      putSized(target, utf8(attribution.author()));
+      putSized(target, utf8(attribution.message()));
+    }
     putSized(target, utf8(commit.transactionId()));
     putSized(target, utf8(commit.label()));
     Varints.put(target, IdempotencyRecordCodec.size(commit.idempotencyRecords()));
@@ -126,8 +144,12 @@ public final class LogRecordCodec {
   /** What every record begins with. */
   public record Head(int kind, long revision, long previous, long timeMs) {
     public boolean isCommit() {
-      return kind == KIND_COMMIT || kind == KIND_RANGE_COMMIT;
+      return kind == KIND_COMMIT || kind == KIND_RANGE_COMMIT || isAttributed(kind);
     }
+  }
+
+  private static boolean isAttributed(int kind) {
+    return kind == KIND_ATTRIBUTED_COMMIT || kind == KIND_ATTRIBUTED_RANGE_COMMIT;
   }
 
   /**
@@ -136,7 +158,7 @@ public final class LogRecordCodec {
    */
   static Head head(long revision, ByteBuffer record) {
     int kind = record.get();
-    if (kind < KIND_COMMIT || kind > LAST_KIND) {
+    if ((kind < KIND_COMMIT || kind > LAST_KIND) && !isAttributed(kind)) {
       throw corrupted(revision, "has unknown kind " + kind, null);
     }
     long timeMs = record.getLong();
@@ -149,14 +171,35 @@ public final class LogRecordCodec {
   }
 
   private static Commit readCommit(Head head, ByteBuffer record) {
+    Attribution attribution = isAttributed(head.kind) ? attribution(head.revision, record) : null;
     String id = text(Varints.getBytes(record));
     String label = text(Varints.getBytes(record));
     List<IdempotencyRecord> idempotencyRecords = IdempotencyRecordCodec.read(sizedSlice(record));
     List<KeyRange> ranges =
-        head.kind == KIND_RANGE_COMMIT ? ranges(head.revision, record) : List.of();
+        head.kind == KIND_RANGE_COMMIT || head.kind == KIND_ATTRIBUTED_RANGE_COMMIT
+            ? ranges(head.revision, record)
+            : List.of();
     List<Write> writes = operations(record);
     return new Commit(
-        head.revision, head.previous, head.timeMs, id, label, idempotencyRecords, ranges, writes);
+        head.revision,
+        head.previous,
+        head.timeMs,
+        id,
+        label,
+        idempotencyRecords,
+        ranges,
+        writes,
+        attribution);
+  }
+
+  private static Attribution attribution(long revision, ByteBuffer record) {
+    Attribution read =
+        Attribution.of(text(Varints.getBytes(record)), text(Varints.getBytes(record)));
+    if (read == null) {
+      throw corrupted(
+          revision, "has neither the author nor the message that its kind announces", null);
+    }
+    return read;
   }
 
   private static List<KeyRange> ranges(long revision, ByteBuffer record) {

@@ -51,7 +51,8 @@ public final class Varints {
     return (int) length;
   }
 
-  static byte[] getBytes(ByteBuffer source) {
+  /** Reads a length and that many bytes. Throws as {@link #get} does. */
+  public static byte[] getBytes(ByteBuffer source) {
     byte[] bytes = new byte[getLength(source)];
     source.get(bytes);
     return bytes;

@@ -1,5 +1,6 @@
 package io.varve.model.history;
 
+import io.varve.model.Attribution;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -12,18 +13,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transactionId the id of its transaction, or null if clients cannot query it
  * @param label the label given by the client, or null
+ * @param attribution who made it and why, or null
  * @param deletedRanges ranges whose keys it deleted, except those in {@code writes}
  * @param writes the keys it wrote, each once, in no order
  * @param more whether it wrote more keys than listed
+ * @param isTrimmed whether the log no longer has it, so that only time and attribution are known
  */
 public record CommitRecord(
     Revision revision,
     Instant time,
     @Nullable String transactionId,
     @Nullable String label,
+    @Nullable Attribution attribution,
     List<KeyRange> deletedRanges,
     List<KeyWrite> writes,
-    boolean more) {
+    boolean more,
+    boolean isTrimmed) {
+  /** Returns a commit that the log no longer has. */
+  public static CommitRecord trimmed(Revision revision, Instant time, Attribution attribution) {
+    return new CommitRecord(
+        revision, time, null, null, attribution, List.of(), List.of(), false, true);
+  }
+
   /**
    * A key that was written.
    *

@@ -1,5 +1,6 @@
 package io.varve.model.history;
 
+import io.varve.model.Attribution;
 import io.varve.model.Revision;
 import io.varve.model.Value;
 import java.time.Instant;
@@ -12,5 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param time when that commit was made; may be rounded down to the second if the revision is below
  *     the pruned-to revision
  * @param value the value, or null if the commit deleted the key
+ * @param attribution who made that commit and why, or null
  */
-public record HistoryEntry(Revision revision, Instant time, @Nullable Value value) {}
+public record HistoryEntry(
+    Revision revision, Instant time, @Nullable Value value, @Nullable Attribution attribution) {}

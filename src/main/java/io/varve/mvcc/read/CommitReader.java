@@ -7,6 +7,8 @@ import io.varve.log.LogBounds;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
+import io.varve.model.Attribution;
+import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
@@ -102,6 +104,34 @@ public final class CommitReader {
     }
   }
 
+  /**
+   * Returns what is left of a commit without the log: its time and its attribution. Returns null if
+   * it has no attribution, and unless {@code shown} has all keys, or {@code key} is among them and
+   * has a version of this commit. Throws REVISION_IN_FUTURE and REVISION_LOST.
+   */
+  public @Nullable CommitRecord trimmed(Revision revision, KeyRanges shown, @Nullable Key key) {
+    snapshots.requireReached(revision);
+    try {
+      boolean isShown =
+          shown.cover(KeyRange.ALL)
+              || (key != null && shown.contains(key) && hasVersion(key, revision));
+      VersionReader reader = snapshots.reader();
+      Attribution attribution = isShown ? reader.attributionOf(revision.value()) : null;
+      return attribution == null
+          ? null
+          : CommitRecord.trimmed(revision, reader.times().timeOf(revision.value()), attribution);
+    } catch (StoreException e) {
+      throw snapshots.damage().note(e);
+    }
+  }
+
+  private boolean hasVersion(Key key, Revision revision) {
+    try (Snapshot newest = snapshots.newest()) {
+      return newest.historyBefore(revision.value() + 1, key, 1, 1).stream()
+          .anyMatch(version -> version.revision().equals(revision));
+    }
+  }
+
   private CommitRecord describe(Revision revision, KeyRanges shown, int maxWrites) {
     // In this order: a commit leaves the memtables only after it is in the log.
     Commit commit = memTables.commit(revision.value());
@@ -125,9 +155,11 @@ public final class CommitReader {
         Instant.ofEpochMilli(commit.timeMs()),
         isHidden ? null : commit.transactionId(),
         isHidden ? null : commit.label(),
+        isHidden ? null : commit.attribution(),
         deletedRanges,
         writes.stream().limit(maxWrites).toList(),
-        writes.size() > maxWrites);
+        writes.size() > maxWrites,
+        false);
   }
 
   private Commit logged(Revision revision) {

@@ -1,16 +1,19 @@
 package io.varve.mvcc.read;
 
+import io.varve.log.Commit;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableView;
 import io.varve.memtable.MemTables;
 import io.varve.memtable.VersionNode;
+import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.HistoryEntry;
+import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
@@ -111,7 +114,11 @@ record VersionReader(
     for (MemTable memTable : view.unflushed()) {
       VersionNode node = VersionNode.at(memTable.newest(key), versions.below - 1);
       while (node != null && !versions.isFull()) {
-        versions.add(node.revision(), times.timeOf(node.revision()), node.value());
+        versions.add(
+            node.revision(),
+            times.timeOf(node.revision()),
+            attributionOf(node.revision()),
+            node.value());
         node = node.older();
       }
     }
@@ -121,9 +128,20 @@ record VersionReader(
     return versions.found;
   }
 
+  /** Returns the attribution of a commit, flushed or not, or null if none is kept. */
+  @Nullable Attribution attributionOf(long revision) {
+    return switch (memTables.find(revision)) {
+      case null -> new AuthorTable(storage).find(revision);
+      case Commit commit -> commit.attribution();
+      default -> null;
+    };
+  }
+
   private void addFlushed(Key key, History versions) {
     byte[] prefix = VersionedKeyCodec.lowerBound(key);
-    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS);
+    // The authors first: prune removes an author only after the versions of its commit.
+    try (AuthorTable.Search authors = new AuthorTable(storage).search();
+        StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS);
         TimeIndex.Search commitTimes = times.searchFlushed()) {
       rows.seek(VersionedKeyCodec.encode(key, versions.below - 1));
       while (!versions.isFull() && rows.valid()) {
@@ -135,6 +153,7 @@ record VersionReader(
         versions.add(
             revision,
             Instant.ofEpochMilli(commitTimes.timeOf(revision)),
+            authors.find(revision),
             VersionValueCodec.decode(rows.value()));
         rows.next();
       }
@@ -168,7 +187,8 @@ record VersionReader(
     }
 
     /** Adds a version, and before it the tombstone of a deleted range that ended it. */
-    void add(long revision, Instant time, @Nullable Value version) {
+    void add(
+        long revision, Instant time, @Nullable Attribution attribution, @Nullable Value version) {
       Value value =
           version != null && version.isRenewal() ? renewals().find(key, version) : version;
       if (value == null && version != null) {
@@ -177,10 +197,12 @@ record VersionReader(
       long deleted =
           hasDeletedRanges && value != null ? view.firstRangeDelete(key, revision, below) : 0;
       if (deleted != 0) {
-        found.add(new HistoryEntry(new Revision(deleted), times.timeOf(deleted), null));
+        found.add(
+            new HistoryEntry(
+                new Revision(deleted), times.timeOf(deleted), null, attributionOf(deleted)));
       }
       if (!isFull()) {
-        found.add(new HistoryEntry(new Revision(revision), time, value));
+        found.add(new HistoryEntry(new Revision(revision), time, value, attribution));
         bytes += value == null ? 0 : value.length();
       }
       below = revision;

@@ -65,6 +65,9 @@ public final class StoreFormat {
 
   /** Raises the version, on stable storage, if {@code commit} needs it. Holds the commit lock. */
   public void raiseFor(Commit commit) {
+    if (commit.attribution() != null) {
+      raiseForHistory();
+    }
     for (int i = 0; version < RENEWALS && i < commit.writes().size(); i++) {
       Write write = commit.writes().get(i);
       if (write.value() != null && write.value().isRenewal()) {

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The rows of idempotency records belong to {@link IdempotencyTable}, those of holds to {@link
- * HoldCodec}, those of commit times to {@link TimeIndex}, and those of lost revisions to {@link
- * LostRevisionTable}.
+ * HoldCodec}, those of commit times to {@link TimeIndex}, those of authors to {@link AuthorTable},
+ * and those of lost revisions to {@link LostRevisionTable}.
  *
  * <p>Every write is synced. Thread-safe: it keeps no state of its own.
  */

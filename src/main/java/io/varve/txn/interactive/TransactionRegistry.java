@@ -1,5 +1,6 @@
 package io.varve.txn.interactive;
 
+import io.varve.model.Attribution;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Durability;
 import io.varve.model.IdempotencyId;
@@ -232,18 +233,21 @@ public final class TransactionRegistry {
    * TRANSACTION_CONFLICT}, which ends the transaction, and what {@link #call} and {@link
    * Transaction#commit} throw.
    *
+   * @param attribution who commits and why, or null
    * @param guard checks all keys that the commit would write; if it throws, the transaction stays
    *     open
    * @param more makes further idempotency records to keep with the commit, from its future response
    */
   public CommittedTransaction commit(
       TransactionRef ref,
+      @Nullable Attribution attribution,
       Consumer<KeyRange> guard,
       Function<CommittedTransaction, List<IdempotencyRecord>> more) {
     return runExclusively(
         ref,
         called -> {
           called.transaction().forEachWritten(guard);
+          called.transaction().attributeTo(attribution);
           return commit(called, more);
         },
         () -> committed(statusOfEnded(ref)));

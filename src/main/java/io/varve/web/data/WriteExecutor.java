@@ -130,6 +130,7 @@ public final class WriteExecutor {
       ResponseFactory<T> responseFactory,
       boolean isLarge)
       throws IOException {
+    TransactionOptions attributed = options.attributedTo(request.attribution());
     Function<WriteView, T> withRevisionHeader =
         view -> {
           headers.set(response, view.readRevision());
@@ -141,11 +142,11 @@ public final class WriteExecutor {
         (session, recorded) ->
             isLarge
                 ? pools.write(
-                    () -> session.transactions().execute(options, withRevisionHeader, recorded))
+                    () -> session.transactions().execute(attributed, withRevisionHeader, recorded))
                 : session
                     .transactions()
                     .execute(
-                        options,
+                        attributed,
                         withRevisionHeader,
                         recorded,
                         () -> problems.sendUnknownOutcome(request, response)),

@@ -1,6 +1,7 @@
 package io.varve.web.idempotency;
 
 import io.varve.web.http.ExpiryConverter;
+import io.varve.web.http.MessageHeader;
 import io.varve.web.request.ApiRequest;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -14,9 +15,9 @@ import java.util.Objects;
 
 /**
  * A fingerprint that tells apart two requests under one idempotency key. It is the SHA-256 of the
- * method, the target, the conditional headers, {@code Varve-Expires} if it is given, and the
- * SHA-256 of the body. For a request whose {@code Content-Type} is stored, it is the SHA-256 of the
- * type and of that.
+ * method, the target, the conditional headers, {@code Varve-Expires} and {@code Varve-Message} if
+ * they are given, and the SHA-256 of the body. For a request whose {@code Content-Type} is stored,
+ * it is the SHA-256 of the type and of that.
  *
  * @param bytes the fingerprint, {@link #BYTES} long
  * @param untyped the fingerprint without the type, which earlier versions stored with responses
@@ -58,6 +59,10 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     String expires = request.getHeader(ExpiryConverter.HEADER);
     if (expires != null) { // without it the fingerprint is that of earlier versions
       add(digest, expires);
+    }
+    String message = MessageHeader.of(request);
+    if (message != null) {
+      add(digest, MessageHeader.NAME + ": " + message);
     }
     MessageDigest body =
         Objects.requireNonNullElseGet(request.bodyDigest(), RequestFingerprint::sha256);

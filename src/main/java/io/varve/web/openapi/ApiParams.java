@@ -6,6 +6,7 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.varve.model.ErrorCode;
+import io.varve.web.http.MessageHeader;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -181,6 +182,18 @@ public final class ApiParams {
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Key {}
+
+  /** An operation whose commits record a message. */
+  @Parameter(
+      name = MessageHeader.NAME,
+      in = ParameterIn.HEADER,
+      description =
+          "The reason for the write, which history and watches show as `message`: one line of at"
+              + " most 256 bytes of UTF-8. Percent-encode `%` and all bytes beyond ASCII.",
+      example = "Raise the limit for the sale")
+  @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Message {}
 
   /** An operation whose body is a value, byte for byte. */
   @RequestBody(

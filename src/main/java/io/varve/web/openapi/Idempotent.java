@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
 
 /**
  * Documents a write that supports {@code Idempotency-Key}, so it commits once however often it is
- * sent. The server runs it again when it conflicts.
+ * sent. The server runs it again when it conflicts. Its commit records a {@code Varve-Message}.
  */
 @Parameter(
     name = "Idempotency-Key",
@@ -22,6 +22,7 @@ import java.lang.annotation.Target;
             + " `Idempotency-Replayed: true`.",
     schema = @Schema(type = "string", minLength = 1, maxLength = 128, pattern = "^[\\x21-\\x7E]+$"),
     example = "order-4711")
+@ApiParams.Message
 @ApiResponseHeaders("Idempotency-Replayed")
 @ApiErrors({
   ErrorCode.TRANSACTION_CONFLICT,

@@ -1,8 +1,10 @@
 package io.varve.web.request;
 
+import io.varve.model.Attribution;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.web.http.DelegatingServletInputStream;
+import io.varve.web.http.MessageHeader;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.limits.ByteBudget;
@@ -99,6 +101,14 @@ public final class ApiRequest extends HttpServletRequestWrapper {
   /** Returns the authenticated caller. Throws {@code INTERNAL_ERROR} if there is none. */
   public Caller caller() {
     return require(caller, "identify the caller");
+  }
+
+  /**
+   * Returns what a commit of this request records: its principal and its message; null if it has
+   * neither. Throws {@code MALFORMED_REQUEST} for a bad message.
+   */
+  public @Nullable Attribution attribution() {
+    return Attribution.of(caller().principal().id(), MessageHeader.of(this));
   }
 
   /** Returns null before the authentication, after a failed one, and on a public path. */

@@ -7,6 +7,7 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.Attribution;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
@@ -128,6 +129,7 @@ final class TransactionsController {
       throws IOException {
     Caller caller = request.caller();
     TransactionRef transaction = caller.transaction(id);
+    Attribution attribution = request.attribution();
     WriteExecutor.Execution<CommittedTransaction> execution =
         (session, records) -> {
           CommittedTransaction done =
@@ -135,6 +137,7 @@ final class TransactionsController {
                   .registry()
                   .commit(
                       transaction,
+                      attribution,
                       keys -> caller.require(Action.WRITE, keys),
                       pending -> records.apply(executed(pending)));
           return executed(done);

@@ -1,6 +1,7 @@
 package io.varve.web.watch;
 
 import io.varve.feed.FeedEvent;
+import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -211,6 +212,8 @@ final class WatchEncoder {
         Instant.ofEpochMilli(event.timeMs()),
         event.transactionId(),
         event.label(),
+        Attribution.authorOf(event.attribution()),
+        Attribution.messageOf(event.attribution()),
         origins.isEmpty() ? null : origins,
         deleted.isEmpty() ? null : deleted.stream().map(BoundsJson::of).toList(),
         part.changes(),

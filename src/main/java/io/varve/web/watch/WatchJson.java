@@ -43,6 +43,14 @@ sealed interface WatchJson {
               example = "billing")
           @Nullable String label,
       @Schema(
+              description = "The principal that made the commit; omitted if it had none.",
+              example = "token:deploy")
+          @Nullable String author,
+      @Schema(
+              description = "The `Varve-Message` of the commit; omitted if it had none.",
+              example = "Raise the limit for the sale")
+          @Nullable String message,
+      @Schema(
               description =
                   "The ids of the stores that the commit was mirrored from, its origin first;"
                       + " omitted for a commit of this store.",

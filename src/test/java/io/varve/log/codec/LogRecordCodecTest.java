@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
+import io.varve.model.Attribution;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
@@ -24,6 +25,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link LogRecordCodec}. The bytes are on disk: never change an expected value. */
@@ -101,6 +103,40 @@ final class LogRecordCodecTest {
     assertThat(decode(REVISION, HexFormat.of().parseHex(RECORD_WITH_IDEMPOTENCY_RECORDS)))
         .usingRecursiveComparison()
         .isEqualTo(WITH_IDEMPOTENCY_RECORDS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"al, ü, 02616c02c3bc", "al, , 02616c00", ", ü, 0002c3bc"})
+  void encode_withAttribution(String author, String message, String bytes) {
+    Attribution attribution = new Attribution(author, message);
+    int head = 20;
+
+    assertEncodes(
+        attributed(COMMIT, attribution),
+        "0b" + RECORD.substring(2, head) + bytes + RECORD.substring(head));
+    assertEncodes(
+        attributed(WITH_RANGES, attribution),
+        "0c" + RECORD_WITH_RANGES.substring(2, head) + bytes + RECORD_WITH_RANGES.substring(head));
+  }
+
+  private static void assertEncodes(Commit commit, String record) {
+    assertThat(HexFormat.of().formatHex(encode(commit))).isEqualTo(record);
+    assertThat(decode(REVISION, HexFormat.of().parseHex(record)))
+        .usingRecursiveComparison()
+        .isEqualTo(commit);
+  }
+
+  private static Commit attributed(Commit commit, Attribution attribution) {
+    return new Commit(
+        commit.revision(),
+        commit.previous(),
+        commit.timeMs(),
+        commit.transactionId(),
+        commit.label(),
+        commit.idempotencyRecords(),
+        commit.deletedRanges(),
+        commit.writes(),
+        attribution);
   }
 
   private static final Commit WITH_RANGES =
@@ -215,7 +251,8 @@ final class LogRecordCodecTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "08000000000000000501000000" + "00", // unknown kind
+        "7f000000000000000501000000" + "00", // unknown kind
+        "0b000000000000000501" + "0000" + "000000" + "00", // neither author nor message
         "0100000000000000050100000000" + "00", // bytes past the end
         "010000000000000005000000000" + "0", // distance 0: it would follow itself
         "01000000000000000583020000" + "0000", // it would follow revision -1

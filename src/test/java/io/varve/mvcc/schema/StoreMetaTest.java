@@ -53,11 +53,11 @@ final class StoreMetaTest {
   @Test
   void openOrCreate_unknownFormat() {
     meta.openOrCreate(ID);
-    write(text("format"), hex("00000006"));
+    write(text("format"), hex("00000007"));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
-        .containsEntry("found", 6)
-        .containsEntry("known", 5);
+        .containsEntry("found", 7)
+        .containsEntry("known", 6);
   }
 
   @ParameterizedTest

@@ -271,7 +271,7 @@ final class AdaptiveBatchWriterTest {
         ControlledManager.in(directory).with(Durability.SYNC_ON_COMMIT).with(settings).start()) {
       ControlledLogs.Hold hold = manager.log.holdNextWrite();
       List<AdaptiveBatchChunk> heard = new ArrayList<>();
-      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, null, heard::add);
+      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, null, null, heard::add);
       writer.put(Key.of("a"), Value.of("1"));
       writer.put(Key.of("b"), Value.of("1"));
       FutureTask<Revision> waiting = new FutureTask<>(() -> heard.getFirst().revision().get());
@@ -291,7 +291,7 @@ final class AdaptiveBatchWriterTest {
   void bulkWriter_unfinishedDropsTheChunkInTheMaking() {
     var settings = settingsWith(PAIRS);
     try (ControlledManager manager = ControlledManager.in(directory).with(settings).start()) {
-      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, null, _ -> {});
+      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, null, null, _ -> {});
       writer.put(Key.of("a"), Value.of("1"));
       writer.put(Key.of("b"), Value.of("1"));
       writer.put(Key.of("c"), Value.of("1"));
@@ -320,7 +320,7 @@ final class AdaptiveBatchWriterTest {
   void bulkWriter_aChunkIsOneCommit() {
     var settings = settingsWith(PAIRS);
     try (ControlledManager manager = ControlledManager.in(directory).with(settings).start()) {
-      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, "load", _ -> {});
+      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, "load", null, _ -> {});
       writer.put(Key.of("a"), Value.of("1"));
       writer.put(Key.of("b"), Value.of("1"));
       writer.put(Key.of("a"), Value.of("2"));
@@ -346,7 +346,7 @@ final class AdaptiveBatchWriterTest {
     var settings = settingsWith(PAIRS);
     try (ControlledManager manager =
         ControlledManager.in(directory).with(Durability.SYNC_ON_COMMIT).with(settings).start()) {
-      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, null, _ -> {});
+      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, null, null, _ -> {});
       writer.put(Key.of("a"), Value.of("1"));
       writer.put(Key.of("b"), Value.of("1"));
       writer.put(Key.of("c"), Value.of("1"));
@@ -372,14 +372,14 @@ final class AdaptiveBatchWriterTest {
             .with(Durability.SYNC_ON_COMMIT)
             .with(settingsWith(PAIRS))
             .start()) {
-      AdaptiveBatchWriter nothing = manager.transactions.bulkWriter(0, null, _ -> {});
+      AdaptiveBatchWriter nothing = manager.transactions.bulkWriter(0, null, null, _ -> {});
       nothing.delete(Key.of("a"));
       nothing.delete(Key.of("b"));
       nothing.delete(Key.of("c"));
       assertThat(nothing.finish().revision()).isEqualTo(new Revision(0));
       assertThat(manager.store.visible()).isEqualTo(new Revision(0));
 
-      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, null, _ -> {});
+      AdaptiveBatchWriter writer = manager.transactions.bulkWriter(0, null, null, _ -> {});
       writer.put(Key.of("a"), Value.of("1"));
       writer.put(Key.of("b"), Value.of("1"));
       writer.delete(Key.of("b"));

@@ -127,7 +127,7 @@ final class TransactionRegistryTest {
   }
 
   private CommittedTransaction commit(String id) {
-    return registry.commit(of(id), _ -> {}, _ -> List.of());
+    return registry.commit(of(id), null, _ -> {}, _ -> List.of());
   }
 
   private static Revision rev(long revision) {
@@ -523,6 +523,7 @@ final class TransactionRegistryTest {
     CommittedTransaction done =
         registry.commit(
             of(id),
+            null,
             _ -> {},
             ahead -> {
               seen.add(ahead);
@@ -548,6 +549,7 @@ final class TransactionRegistryTest {
         () ->
             registry.commit(
                 of(id),
+                null,
                 _ -> {},
                 _ -> {
                   throw StoreErrors.malformed("body", "too long");
@@ -724,7 +726,7 @@ final class TransactionRegistryTest {
             return "";
           });
       storage.failAt(2, true); // the first reserves revisions
-      assertThatThrownBy(() -> first.commit(of(id), _ -> {}, _ -> List.of()))
+      assertThatThrownBy(() -> first.commit(of(id), null, _ -> {}, _ -> List.of()))
           .isInstanceOfSatisfying(StoreException.class, TransactionRegistryTest::assertUnknown);
       assertThatThrownBy(() -> first.status(of(id)))
           .isInstanceOfSatisfying(StoreException.class, TransactionRegistryTest::assertUnknown);
@@ -972,7 +974,7 @@ final class TransactionRegistryTest {
           return "";
         });
     assertHidden(mine.id());
-    CommittedTransaction done = registry.commit(mine, _ -> {}, _ -> List.of());
+    CommittedTransaction done = registry.commit(mine, null, _ -> {}, _ -> List.of());
     assertHidden(mine.id());
     pass(MINUTE.multipliedBy(2));
     assertHidden(mine.id());
@@ -990,7 +992,8 @@ final class TransactionRegistryTest {
       StoreFailure.expect(ErrorCode.TRANSACTION_NOT_FOUND, () -> registry.rollback(guessed));
       StoreFailure.expect(ErrorCode.TRANSACTION_NOT_FOUND, () -> registry.call(guessed, _ -> ""));
       StoreFailure.expect(
-          ErrorCode.TRANSACTION_NOT_FOUND, () -> registry.commit(guessed, _ -> {}, _ -> List.of()));
+          ErrorCode.TRANSACTION_NOT_FOUND,
+          () -> registry.commit(guessed, null, _ -> {}, _ -> List.of()));
     }
   }
 
@@ -1007,6 +1010,7 @@ final class TransactionRegistryTest {
         () ->
             registry.commit(
                 of(id),
+                null,
                 keys -> {
                   if (keys.contains(Key.of("b"))) {
                     throw AccessErrors.forbidden("write", keys);

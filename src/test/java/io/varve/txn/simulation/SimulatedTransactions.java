@@ -606,7 +606,7 @@ final class SimulatedTransactions {
     int entries = 1 + random.nextInt(40);
     sim.note(entries + " entries");
     List<AdaptiveBatchChunk> told = new ArrayList<>();
-    AdaptiveBatchWriter writer = manager().bulkWriter(random.nextInt(80), "load", told::add);
+    AdaptiveBatchWriter writer = manager().bulkWriter(random.nextInt(80), "load", null, told::add);
     List<Write> chunk = new ArrayList<>();
     for (int i = 0; i < entries; i++) {
       Key key = sim.someKey();

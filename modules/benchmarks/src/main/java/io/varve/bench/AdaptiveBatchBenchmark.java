@@ -154,7 +154,7 @@ final class AdaptiveBatchBenchmark implements Callable<Integer> {
     try (StoreTransactionManager manager = open(directory, durability, settings)) {
       Instant time = Instant.now().truncatedTo(ChronoUnit.MILLIS);
       long started = System.nanoTime();
-      AdaptiveBatchWriter writer = manager.bulkWriter(entries, null, _ -> {});
+      AdaptiveBatchWriter writer = manager.bulkWriter(entries, null, null, _ -> {});
       for (int i = 0; i < entries; i++) {
         writer.put(keys.get(i), values.get(i));
       }

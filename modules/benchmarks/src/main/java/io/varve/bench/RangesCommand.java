@@ -122,7 +122,7 @@ final class RangesCommand implements Callable<Integer> {
   }
 
   private void fill(StoreTransactionManager manager, MvccStore store, String prefix) {
-    AdaptiveBatchWriter writer = manager.bulkWriter(keys, "fill", _ -> {});
+    AdaptiveBatchWriter writer = manager.bulkWriter(keys, "fill", null, _ -> {});
     byte[] value = new byte[64];
     for (int i = 0; i < keys; i++) {
       writer.put(Key.of(String.format(Locale.ROOT, "%s%09d", prefix, i)), Value.copyOf(value));

@@ -88,7 +88,7 @@ public final class BenchmarkStore implements AutoCloseable {
 
   /** Writes {@code count} keys from {@code first} on, each with the value of its number. */
   public void load(int first, int count, IntFunction<Value> values) {
-    AdaptiveBatchWriter writer = manager.bulkWriter(count, null, _ -> {});
+    AdaptiveBatchWriter writer = manager.bulkWriter(count, null, null, _ -> {});
     for (int i = first; i < first + count; i++) {
       writer.put(key(i), values.apply(i));
     }

@@ -7,6 +7,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.Attribution;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -22,6 +23,7 @@ import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiParams;
 import io.varve.web.problem.ProblemJson;
 import io.varve.web.problem.ProblemWriter;
 import io.varve.web.request.ApiRequest;
@@ -88,6 +90,7 @@ final class BulkController {
               + " source was cut off. It also determines the size of the first chunk.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "1000000")
+  @ApiParams.Message
   @RequestBody(
       description = "One put or delete per line.",
       required = true,
@@ -124,14 +127,19 @@ final class BulkController {
     QueryParameters query = request.query();
     request.caller().requireSome(Action.WRITE);
     String label = FieldValidation.label(query.text("label"));
+    Attribution attribution = request.attribution();
     long expected = query.number("expected", 0);
     stores.transactions().requireWritable();
     request.budget().add(BulkLoad.OPEN_BYTES);
-    load(request, response, label, expected);
+    load(request, response, label, attribution, expected);
   }
 
   private void load(
-      ApiRequest request, HttpServletResponse response, @Nullable String label, long expected)
+      ApiRequest request,
+      HttpServletResponse response,
+      @Nullable String label,
+      @Nullable Attribution attribution,
+      long expected)
       throws IOException {
     var lines =
         new LineReader(
@@ -149,7 +157,7 @@ final class BulkController {
               clock,
               reader,
               progress,
-              stores.transactions().bulkWriter(expected, label, progress::add));
+              stores.transactions().bulkWriter(expected, label, attribution, progress::add));
       result = run(load, lines, expected);
     }
     StoreException failure = progress.failure();

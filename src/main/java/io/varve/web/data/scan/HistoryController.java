@@ -6,6 +6,7 @@ import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -13,10 +14,12 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.model.history.CommitRecord;
 import io.varve.model.history.CommitRecord.KeyWrite;
 import io.varve.model.history.HistoryEntry;
+import io.varve.mvcc.MvccStore;
 import io.varve.security.access.Action;
 import io.varve.session.StoreManager;
 import io.varve.web.auth.Requires;
@@ -165,7 +168,15 @@ final class HistoryController {
                   "The time of the commit; below `prunedToRevision` it may be rounded down to the"
                       + " second.",
               example = "2026-01-01T00:00:00Z")
-          Instant time) {
+          Instant time,
+      @Schema(
+              description = "The principal that made the commit; omitted if it had none.",
+              example = "token:deploy")
+          @Nullable String author,
+      @Schema(
+              description = "The `Varve-Message` of the commit; omitted if it had none.",
+              example = "Raise the limit for the sale")
+          @Nullable String message) {
     static Version of(HistoryEntry entry) {
       Value value = entry.value();
       return new Version(
@@ -174,13 +185,19 @@ final class HistoryController {
           value == null ? null : value.contentType(),
           value == null ? null : ExpiryConverter.expiresAt(value),
           value == null,
-          entry.time());
+          entry.time(),
+          Attribution.authorOf(entry.attribution()),
+          Attribution.messageOf(entry.attribution()));
     }
   }
 
   @Operation(
       summary = "Read the operations of a commit",
-      description = "Returns the keys that the commit wrote, without their values.")
+      description =
+          "Returns the keys that the commit wrote, without their values. Once the commit log no"
+              + " longer has the commit, only its time, author and message are left. They are shown"
+              + " to a caller that may read all keys, or that names a `key` of the commit;"
+              + " otherwise the response is 410.")
   @Parameter(
       name = "revision",
       in = ParameterIn.PATH,
@@ -188,7 +205,14 @@ final class HistoryController {
       description = "The revision of the commit.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "913")
+  @Parameter(
+      name = "key",
+      description =
+          "A key that the caller may read, and of which this commit wrote a retained version.",
+      example = "users/42")
+  @ApiParams.KeyEncoding
   @ApiErrors({
+    ErrorCode.KEY_TOO_LARGE,
     ErrorCode.NOT_FOUND,
     ErrorCode.REVISION_IN_FUTURE,
     ErrorCode.REVISION_PRUNED,
@@ -203,11 +227,16 @@ final class HistoryController {
     Revision requested = QueryParameters.revision("revision", revision);
     Caller caller = request.caller();
     caller.requireSome(Action.READ);
+    Key key = request.query().key("key");
+    if (key != null) {
+      caller.require(Action.READ, key);
+      stores.transactions().limits().check(key);
+    }
     KeyRanges readable = caller.principal().of(Action.READ);
     ByteBudget.Share share = request.budget();
     Supplier<CommitRecord> read =
         () -> {
-          CommitRecord found = stores.store().commit(requested, readable, limits.pageEntries());
+          CommitRecord found = commit(requested, readable, key);
           share.add(found.deletedRanges().stream().mapToLong(KeyRange::heapBytes).sum());
           share.add(
               found.writes().stream().mapToLong(one -> Entry.heapBytes(one.key(), null)).sum());
@@ -215,16 +244,23 @@ final class HistoryController {
         };
     CommitRecord commit = bulkheads.read(() -> pools.work(read::get));
     headers.set(response, requested);
-    return new RevisionResponse(
-        requested.value(),
-        commit.time(),
-        commit.transactionId(),
-        commit.label(),
-        Stream.concat(
-                commit.deletedRanges().stream().map(WriteJson::of),
-                commit.writes().stream().map(WriteJson::of))
-            .toList(),
-        commit.more() ? true : null);
+    return RevisionResponse.of(commit);
+  }
+
+  private CommitRecord commit(Revision revision, KeyRanges readable, @Nullable Key key) {
+    MvccStore store = stores.store();
+    try {
+      return store.commit(revision, readable, limits.pageEntries());
+    } catch (StoreException e) {
+      CommitRecord left =
+          e.code() == ErrorCode.REVISION_PRUNED
+              ? store.commitReader().trimmed(revision, readable, key)
+              : null;
+      if (left == null) {
+        throw e;
+      }
+      return left;
+    }
   }
 
   @Schema(description = "The operations of a commit.")
@@ -241,10 +277,18 @@ final class HistoryController {
               example = "billing")
           @Nullable String label,
       @Schema(
+              description = "The principal that made the commit; omitted if it had none.",
+              example = "token:deploy")
+          @Nullable String author,
+      @Schema(
+              description = "The `Varve-Message` of the commit; omitted if it had none.",
+              example = "Raise the limit for the sale")
+          @Nullable String message,
+      @Schema(
               description =
                   "The operations: one for each key that was written and each range that was"
-                      + " deleted.")
-          List<WriteJson> operations,
+                      + " deleted. Omitted if the commit log no longer has the commit.")
+          @Nullable List<WriteJson> operations,
       @Schema(
               description =
                   "True if the commit has more operations than a response may contain; otherwise"
@@ -252,9 +296,26 @@ final class HistoryController {
               example = "true")
           @Nullable Boolean more)
       implements OffloadableResponse {
+    static RevisionResponse of(CommitRecord commit) {
+      List<WriteJson> operations =
+          Stream.concat(
+                  commit.deletedRanges().stream().map(WriteJson::of),
+                  commit.writes().stream().map(WriteJson::of))
+              .toList();
+      return new RevisionResponse(
+          commit.revision().value(),
+          commit.time(),
+          commit.transactionId(),
+          commit.label(),
+          Attribution.authorOf(commit.attribution()),
+          Attribution.messageOf(commit.attribution()),
+          commit.isTrimmed() ? null : operations,
+          commit.more() ? true : null);
+    }
+
     @Override
     public int itemCount() {
-      return operations.size();
+      return operations == null ? 0 : operations.size();
     }
   }
 

@@ -176,7 +176,7 @@ public final class VarveContender implements Contender {
 
   @Override
   public void load(int from, int to) {
-    AdaptiveBatchWriter writer = manager.bulkWriter(to - from, null, _ -> {});
+    AdaptiveBatchWriter writer = manager.bulkWriter(to - from, null, null, _ -> {});
     for (int i = from; i < to; i++) {
       writer.put(Key.wrap(Dataset.key(i)), Value.wrap(Dataset.counter(i), null));
     }
@@ -222,7 +222,7 @@ public final class VarveContender implements Contender {
 
   @Override
   public void bulk(int entries, IntFunction<byte[]> keys) {
-    AdaptiveBatchWriter writer = manager.bulkWriter(entries, null, _ -> {});
+    AdaptiveBatchWriter writer = manager.bulkWriter(entries, null, null, _ -> {});
     for (int i = 0; i < entries; i++) {
       writer.put(Key.wrap(keys.apply(i)), Value.wrap(Dataset.bulkValue(i), null));
     }

@@ -81,7 +81,7 @@ final class Trial implements AutoCloseable {
 
   /** Loads the keys of these numbers in rising order, and waits for their maintenance. */
   void load(int from, int to) throws InterruptedException {
-    AdaptiveBatchWriter writer = varve.manager().bulkWriter(to - from, null, _ -> {});
+    AdaptiveBatchWriter writer = varve.manager().bulkWriter(to - from, null, null, _ -> {});
     for (int i = from; i < to; i++) {
       writer.put(key(i), Value.wrap(Dataset.halfRandom(i, valueBytes), null));
     }

@@ -142,7 +142,7 @@ final class EmbeddedStore implements SoakStore {
 
   @Override
   public long bulk(List<Change> changes) {
-    AdaptiveBatchWriter writer = transactions.bulkWriter(changes.size(), "soak", _ -> {});
+    AdaptiveBatchWriter writer = transactions.bulkWriter(changes.size(), "soak", null, _ -> {});
     for (Change change : changes) {
       switch (change) {
         case Change.Put put -> writer.put(Key.of(put.key()), Value.of(put.value()));

@@ -77,7 +77,7 @@ final class EmbeddedTransaction implements SoakTransaction {
     isOver = true;
     try {
       return OptionalLong.of(
-          registry.commit(transaction, _ -> {}, _ -> List.of()).revision().value());
+          registry.commit(transaction, null, _ -> {}, _ -> List.of()).revision().value());
     } catch (StoreException e) {
       if (e.code() == ErrorCode.TRANSACTION_CONFLICT) {
         return OptionalLong.empty();

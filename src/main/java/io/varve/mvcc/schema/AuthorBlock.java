@@ -1,0 +1,137 @@
+package io.varve.mvcc.schema;
+
+import io.varve.log.codec.Varints;
+import io.varve.model.Attribution;
+import io.varve.model.Revision;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The attributions of consecutive commits that have one: a row of {@link AuthorTable}. Not
+ * thread-safe.
+ *
+ * <pre>
+ * each commit, oldest first:
+ *        | 2 x (revision - revision of the one before, or of 0) + 1 if it has a message, varint |
+ *        | author, a text | message, a text; only if it has one |
+ * a text:
+ *        | its number in the row, from 1, varint; 0 for none |
+ *        | where a number first occurs: length (varint), UTF-8 |
+ * </pre>
+ *
+ * <p>So a commit takes two bytes if its author has occurred before, and three with a known message.
+ */
+final class AuthorBlock {
+  /** Both bound what a lookup decodes. */
+  private static final int MAX_COMMITS = 512;
+
+  private static final int MAX_BYTES = 4096;
+
+  private static final int MAX_VARINT_BYTES = 10;
+  private static final int INITIAL_BYTES = 256;
+
+  /** The attribution of one commit. */
+  record Attributed(long revision, Attribution attribution) {}
+
+  private final Map<String, Integer> numbers = new HashMap<>();
+  private ByteBuffer row = ByteBuffer.allocate(INITIAL_BYTES);
+  private long lastRevision;
+  private int commits;
+
+  /** Adds a commit that follows all others. */
+  void add(long revision, Attribution attribution) {
+    String message = attribution.message();
+    putVarint(2 * (revision - lastRevision) + (message == null ? 0 : 1));
+    putText(attribution.author());
+    if (message != null) {
+      putText(message);
+    }
+    lastRevision = revision;
+    commits++;
+  }
+
+  private void putText(@Nullable String text) {
+    if (text == null) {
+      putVarint(0);
+      return;
+    }
+    Integer known = numbers.get(text);
+    if (known != null) {
+      putVarint(known);
+      return;
+    }
+    numbers.put(text, numbers.size() + 1);
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    putVarint(numbers.size());
+    putVarint(utf8.length);
+    reserve(utf8.length).put(utf8);
+  }
+
+  private void putVarint(long value) {
+    Varints.put(reserve(MAX_VARINT_BYTES), value);
+  }
+
+  private ByteBuffer reserve(int bytes) {
+    if (row.remaining() < bytes) {
+      row = ByteBuffer.allocate(2 * row.capacity() + bytes).put(row.flip());
+    }
+    return row;
+  }
+
+  boolean isEmpty() {
+    return commits == 0;
+  }
+
+  boolean isFull() {
+    return commits >= MAX_COMMITS || row.position() >= MAX_BYTES;
+  }
+
+  long lastRevision() {
+    return lastRevision;
+  }
+
+  byte[] encode() {
+    return Arrays.copyOf(row.array(), row.position());
+  }
+
+  /** Returns the commits of a row, oldest first. Throws {@code STORAGE_CORRUPTED}. */
+  static List<Attributed> decode(byte[] encoded) {
+    List<Attributed> commits = new ArrayList<>();
+    List<String> texts = new ArrayList<>();
+    ByteBuffer fields = ByteBuffer.wrap(encoded);
+    long revision = 0;
+    try {
+      do {
+        long head = Varints.get(fields);
+        if (head < 2 || head / 2 > Revision.MAX_VALUE - revision) {
+          throw StoreMeta.damaged("author", null);
+        }
+        revision += head / 2;
+        String author = text(fields, texts);
+        String message = head % 2 == 0 ? null : text(fields, texts);
+        commits.add(new Attributed(revision, new Attribution(author, message)));
+      } while (fields.hasRemaining());
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw StoreMeta.damaged("author", e);
+    }
+    return commits;
+  }
+
+  private static @Nullable String text(ByteBuffer fields, List<String> texts) {
+    long number = Varints.get(fields);
+    if (number < 0 || number > texts.size() + 1L) {
+      throw StoreMeta.damaged("author", null);
+    }
+    if (number > texts.size()) {
+      texts.add(new String(Varints.getBytes(fields), StandardCharsets.UTF_8));
+    }
+    return number == 0 ? null : texts.get((int) number - 1);
+  }
+}

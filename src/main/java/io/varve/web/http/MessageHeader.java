@@ -1,0 +1,64 @@
+package io.varve.web.http;
+
+import io.varve.model.Attribution;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import jakarta.servlet.http.HttpServletRequest;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The header that gives the reason for a write: one line of UTF-8. It is percent-encoded, since
+ * proxies and HTTP clients pass only ASCII unchanged.
+ */
+public final class MessageHeader {
+  public static final String NAME = "Varve-Message";
+
+  private MessageHeader() {}
+
+  /**
+   * Returns the message of a request, or null if it has none or an empty one. Throws {@code
+   * MALFORMED_REQUEST} for one that is malformed or too long.
+   */
+  public static @Nullable String of(HttpServletRequest request) {
+    String sent = request.getHeader(NAME);
+    if (sent == null || sent.isEmpty()) {
+      return null;
+    }
+    byte[] utf8 = PercentEncoding.decode(sent);
+    if (utf8 == null) {
+      throw notEncoded();
+    }
+    if (utf8.length > Attribution.MAX_MESSAGE_BYTES) {
+      throw StoreErrors.malformed(
+          NAME,
+          "The message has %s bytes; the limit is %s. Shorten it."
+              .formatted(utf8.length, Attribution.MAX_MESSAGE_BYTES));
+    }
+    String message = text(utf8);
+    for (int i = 0; i < message.length(); i++) {
+      if (Character.isISOControl(message.charAt(i))) {
+        throw StoreErrors.malformed(
+            NAME, "The message has a control character. Send one line of text, without tabs.");
+      }
+    }
+    return message;
+  }
+
+  private static String text(byte[] utf8) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
+    } catch (CharacterCodingException _) {
+      throw notEncoded();
+    }
+  }
+
+  private static StoreException notEncoded() {
+    return StoreErrors.malformed(
+        NAME,
+        "The message is not percent-encoded UTF-8. Write % as %25, and each byte beyond ASCII"
+            + " likewise, such as %C3%A9.");
+  }
+}
