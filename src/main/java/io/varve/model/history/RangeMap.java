@@ -1,0 +1,89 @@
+package io.varve.model.history;
+
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives every key a value, by ranges of keys. Immutable.
+ *
+ * @param parts sorted ranges that cover all keys; neighbors have different values
+ */
+public record RangeMap<V>(List<Part<V>> parts) {
+  /** A range whose keys have one value. */
+  public record Part<V>(KeyRange range, V value) {}
+
+  /** Returns the map in which all keys have {@code value}. */
+  public static <V> RangeMap<V> of(V value) {
+    return new RangeMap<>(List.of(new Part<>(KeyRange.ALL, value)));
+  }
+
+  /** Returns the index of the part that has {@code key}. */
+  public int indexOf(Key key) {
+    int low = 0;
+    int high = parts.size() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (parts.get(middle).range.first().compareTo(key) <= 0) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
+  public V get(Key key) {
+    return parts.get(indexOf(key)).value;
+  }
+
+  /** Returns the values of the keys in {@code range}; for an empty one, that of its start. */
+  public Stream<V> valuesIn(KeyRange range) {
+    return range.isEmpty()
+        ? Stream.of(get(range.first()))
+        : parts.stream().filter(part -> part.range.overlaps(range)).map(Part::value);
+  }
+
+  /** Returns the keys whose value is {@code wanted}. */
+  public KeyRanges keysWhere(Predicate<V> wanted) {
+    return KeyRanges.of(
+        parts.stream().filter(part -> wanted.test(part.value)).map(Part::range).toList());
+  }
+
+  /** Returns this map with {@code change} applied to the values of the keys in {@code range}. */
+  public RangeMap<V> update(KeyRange range, UnaryOperator<V> change) {
+    // A part that ends at the lowest key would have no key.
+    KeyRange keys = Key.LOWEST.equals(range.start()) ? new KeyRange(null, range.end()) : range;
+    List<Part<V>> changed = new ArrayList<>();
+    for (Part<V> part : parts) {
+      if (!part.range.overlaps(keys) || Key.LOWEST.equals(keys.end())) {
+        append(changed, part.range.end(), part.value);
+        continue;
+      }
+      KeyRange inside = part.range.intersection(keys);
+      if (!Objects.equals(inside.start(), part.range.start())) {
+        append(changed, inside.start(), part.value);
+      }
+      append(changed, inside.end(), change.apply(part.value));
+      if (!Objects.equals(inside.end(), part.range.end())) {
+        append(changed, part.range.end(), part.value);
+      }
+    }
+    return new RangeMap<>(List.copyOf(changed));
+  }
+
+  private static <V> void append(List<Part<V>> parts, @Nullable Key end, V value) {
+    Key start = parts.isEmpty() ? null : parts.getLast().range.end();
+    if (!parts.isEmpty() && parts.getLast().value.equals(value)) {
+      start = parts.removeLast().range.start();
+    }
+    parts.add(new Part<>(new KeyRange(start, end), value));
+  }
+}

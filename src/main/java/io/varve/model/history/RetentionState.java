@@ -1,0 +1,65 @@
+package io.varve.model.history;
+
+import io.varve.model.KeyRange;
+import io.varve.model.Retention;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logged state of retention. Only the leader of a cluster logs more than the policy. Immutable.
+ *
+ * @param cutoffs one for each part of {@link RetentionPolicy#byKey}, or none
+ * @param safePoints the highest cutoffs ever logged: from these on, all stores can read the same
+ * @param order the last prune that was requested with a rule of its own, or null
+ */
+public record RetentionState(
+    RetentionPolicy policy,
+    List<Cutoff> cutoffs,
+    SafePoints safePoints,
+    @Nullable PruneOrder order) {
+  public static final RetentionState INITIAL =
+      new RetentionState(RetentionPolicy.DEFAULTS, List.of(), SafePoints.NONE, null);
+
+  /** The default keep-age of release 0.2.0, which logged it as if it were set. */
+  private static final Duration FORMER_DEFAULT_AGE = Duration.ofMinutes(5);
+
+  /** Throws {@link IllegalArgumentException} if the cutoffs are not those of the policy. */
+  public RetentionState {
+    cutoffs = List.copyOf(cutoffs);
+    if (!cutoffs.isEmpty() && cutoffs.size() != policy.byKey().parts().size()) {
+      throw new IllegalArgumentException("There must be one cutoff for each range of the policy.");
+    }
+  }
+
+  /** Returns the policy that a retention in the format of release 0.2.0 stands for. */
+  public static RetentionPolicy policyOf(Retention logged) {
+    return logged.keepAge().equals(FORMER_DEFAULT_AGE)
+        ? new RetentionPolicy(logged.keepVersions(), null, null, null)
+        : RetentionPolicy.of(logged);
+  }
+
+  /** Returns this state under another policy, by which nothing may go yet. */
+  public RetentionState with(RetentionPolicy changed) {
+    return new RetentionState(changed, List.of(), safePoints, order);
+  }
+
+  /** Returns this state with other cutoffs, and the safe points that they require. */
+  public RetentionState with(List<Cutoff> changed) {
+    List<RangeMap.Part<RetentionPolicy.Applied>> parts = policy.byKey().parts();
+    SafePoints raised = safePoints;
+    for (int i = 0; i < changed.size(); i++) {
+      raised = raised.raise(parts.get(i).range(), changed.get(i).highest());
+    }
+    return new RetentionState(policy, changed, raised, order);
+  }
+
+  /** Returns this state with another order, and the safe points that it requires. */
+  public RetentionState with(PruneOrder changed) {
+    SafePoints raised = safePoints;
+    for (KeyRange range : changed.keys().ranges()) {
+      raised = raised.raise(range, changed.cutoff());
+    }
+    return new RetentionState(policy, cutoffs, raised, changed);
+  }
+}

@@ -1,0 +1,47 @@
+package io.varve.model.history;
+
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+
+/**
+ * For each key, the oldest revision from which every read of it is exact. Immutable.
+ *
+ * @param byKey the revisions; 0 where nothing was pruned
+ */
+public record SafePoints(RangeMap<Long> byKey) {
+  public static final SafePoints NONE = new SafePoints(RangeMap.of(0L));
+
+  /** Returns these safe points with those of {@code range} at {@code revision} or above. */
+  public SafePoints raise(KeyRange range, long revision) {
+    return new SafePoints(byKey.update(range, now -> Math.max(now, revision)));
+  }
+
+  /** Returns the higher of the two safe points for each key. */
+  public SafePoints raise(SafePoints others) {
+    SafePoints raised = this;
+    for (RangeMap.Part<Long> part : others.byKey.parts()) {
+      raised = raised.raise(part.range(), part.value());
+    }
+    return raised;
+  }
+
+  /** Returns these safe points with none above {@code revision}. */
+  public SafePoints atMost(long revision) {
+    return new SafePoints(byKey.update(KeyRange.ALL, now -> Math.min(now, revision)));
+  }
+
+  /** Returns the oldest revision at which all of {@code range} can be read. */
+  public long highest(KeyRange range) {
+    return byKey.valuesIn(range).reduce(0L, Math::max);
+  }
+
+  /** Returns the oldest revision at which a key of {@code range} can be read. */
+  public long lowest(KeyRange range) {
+    return byKey.valuesIn(range).reduce(Long.MAX_VALUE, Math::min);
+  }
+
+  /** Returns the keys that can be read at {@code revision}: all at 0, the empty store. */
+  public KeyRanges exactAt(long revision) {
+    return byKey.keysWhere(safePoint -> revision == 0 || safePoint <= revision);
+  }
+}
