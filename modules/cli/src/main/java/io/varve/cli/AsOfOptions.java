@@ -16,7 +16,7 @@ final class AsOfOptions {
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      description = "Read the store as of a time, such as 2026-01-31T12:00:00Z.")
+      description = "Read the store as of a time: " + TimeArgument.FORMS + '.')
   private @Nullable Instant time;
 
   boolean isNow() {

@@ -15,6 +15,9 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -113,6 +116,8 @@ public final class Cli {
       root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
       root.setCaseInsensitiveEnumValuesAllowed(true);
       root.registerConverter(VarveKey.class, Cli::key);
+      Clock clock = Clock.system(ZoneId.systemDefault()); // the user's time and zone
+      root.registerConverter(Instant.class, text -> TimeArgument.parse(text, clock));
       root.setParameterExceptionHandler((e, _) -> misused(e));
       root.setExecutionExceptionHandler((e, _, _) -> failed(e, shell.err()));
       root.setExecutionStrategy(Cli::execute);

@@ -1,0 +1,63 @@
+package io.varve.cli;
+
+import java.time.Clock;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.TemporalAccessor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses the value of every option of type {@link Instant}. */
+final class TimeArgument {
+
+  /** The accepted forms, for the help of an option. */
+  static final String FORMS = "10m (ago; also s, h, d), 2026-12-01 or 2026-12-01T12:00:00Z";
+
+  private static final Pattern AGE =
+      Pattern.compile("(?=.)(?:(\\d{1,5})d)?(?:(\\d{1,6})h)?(?:(\\d{1,8})m)?(?:(\\d{1,9})s)?");
+
+  private TimeArgument() {}
+
+  /**
+   * Parses an age such as {@code 10m} or {@code 1h30m}, a date, or a date with a time. A date
+   * stands for the start of its day. Without an offset, the zone of {@code clock} applies.
+   */
+  static Instant parse(String text, Clock clock) {
+    Matcher age = AGE.matcher(text);
+    if (age.matches()) {
+      return clock
+          .instant()
+          .minus(
+              Duration.ofDays(number(age, 1))
+                  .plusHours(number(age, 2))
+                  .plusMinutes(number(age, 3))
+                  .plusSeconds(number(age, 4)));
+    }
+    try {
+      return calendarTime(text.replace(' ', 'T'), clock);
+    } catch (DateTimeException _) {
+      throw new TypeConversionException("'" + text + "' is not a time. Write " + FORMS + '.');
+    }
+  }
+
+  private static long number(Matcher age, int group) {
+    return age.group(group) == null ? 0 : Long.parseLong(age.group(group));
+  }
+
+  private static Instant calendarTime(String text, Clock clock) {
+    if (!text.contains("T")) {
+      return LocalDate.parse(text).atStartOfDay(clock.getZone()).toInstant();
+    }
+    TemporalAccessor time =
+        DateTimeFormatter.ISO_DATE_TIME.parseBest(text, OffsetDateTime::from, LocalDateTime::from);
+    return time instanceof OffsetDateTime exact
+        ? exact.toInstant()
+        : LocalDateTime.from(time).atZone(clock.getZone()).toInstant();
+  }
+}

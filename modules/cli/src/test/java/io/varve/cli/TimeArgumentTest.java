@@ -1,0 +1,41 @@
+package io.varve.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.TypeConversionException;
+
+final class TimeArgumentTest {
+
+  private static final Clock BERLIN =
+      Clock.fixed(Instant.parse("2026-12-10T12:00:00Z"), ZoneId.of("Europe/Berlin"));
+
+  @ParameterizedTest
+  @CsvSource({
+    "0s, 2026-12-10T12:00:00Z",
+    "10m, 2026-12-10T11:50:00Z",
+    "1d2h3m4s, 2026-12-09T09:56:56Z",
+    "2026-12-01, 2026-11-30T23:00:00Z",
+    "2026-07-01T08:30, 2026-07-01T06:30:00Z",
+    "2026-07-01 08:30:15, 2026-07-01T06:30:15Z",
+    "2026-12-01T08:30:00.123Z, 2026-12-01T08:30:00.123Z",
+    "2026-12-01T08:30:00-05:00, 2026-12-01T13:30:00Z"
+  })
+  void time_isAnAgeOrADateInTheLocalZoneOrAnInstant(String text, Instant expected) {
+    assertThat(TimeArgument.parse(text, BERLIN)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "10", "-10m", "10x", "1m1h", "2026-02-30", "99999999999999999999d"})
+  void otherText_isRefusedWithTheAcceptedForms(String text) {
+    assertThatThrownBy(() -> TimeArgument.parse(text, BERLIN))
+        .isInstanceOf(TypeConversionException.class)
+        .hasMessageContaining(TimeArgument.FORMS);
+  }
+}
