@@ -57,7 +57,7 @@ async function loadMore() {
 async function readLabels(read) {
   for (const {revision} of read) {
     const commit = await call('GET', `/v1/revisions/${revision}`).catch(() => null);
-    if (!commit) {
+    if (!commit?.operations) {
       return;
     }
     labels.set(revision, commit.label ?? commit.transactionId);
@@ -107,6 +107,8 @@ function row(version) {
       ${pick('newer', newer, () => newer = revision)}
       <td><a href=${link('keys', {key: toParameter(key), revision})}>${revision}</a></td>
       <td>${version.time ? localTime(version.time) : nothing}</td>
+      <td>${version.author ?? nothing}</td>
+      <td>${version.message ?? nothing}</td>
       <td>${labels.get(revision) ?? nothing}</td>
       <td class="cut">${version.deleted ? html`<em>deleted</em>` : toLine(version.value.slice(0, 100))}</td>
       <td>${version.deleted || version === versions[0] ? nothing
@@ -124,7 +126,7 @@ export function template() {
     </form>
     ${versions.length ? html`
       <div class="scroll" role="region" tabindex="0" aria-label="Versions"><table>
-        <thead><tr><th>Older</th><th>Newer</th><th>Revision</th><th>Time</th><th>Label</th><th>Value</th><th><span class="hidden">Restore</span></th></tr></thead>
+        <thead><tr><th>Older</th><th>Newer</th><th>Revision</th><th>Time</th><th>Author</th><th>Message</th><th>Label</th><th>Value</th><th><span class="hidden">Restore</span></th></tr></thead>
         <tbody>${versions.map(row)}</tbody>
       </table></div>
       ${hasMore ? html`<button @click=${() => attempt(loadMore)}>Older versions</button>` : nothing}

@@ -184,6 +184,13 @@ final class MirrorIT {
         await()
             .atMost(ServerProcess.PATIENCE)
             .until(() -> entries(three.api(), "c/").equals(Map.of("y", "2")));
+        one.api().put("/v1/kv/a/y", "3", "Varve-Message", "why");
+        await()
+            .atMost(ServerProcess.PATIENCE)
+            .until(() -> entries(three.api(), "c/").equals(Map.of("y", "3")));
+        assertThat(
+                three.api().get("/v1/history?key=c/y").json().at("/versions/0/message").asString())
+            .isEqualTo("why");
       }
     }
   }

@@ -10,6 +10,7 @@ import io.varve.client.WatchEvent;
 import io.varve.client.WatchStream;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.model.Attribution;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -322,7 +323,7 @@ public final class Mirror implements AutoCloseable {
             new RangeCopy(
                 store.transactions(),
                 settings.into(),
-                writes -> commit(part, WriteSet.of(writes), null));
+                writes -> commit(part, WriteSet.of(writes), null, null));
       }
       return copy;
     }
@@ -343,7 +344,11 @@ public final class Mirror implements AutoCloseable {
       List<Write> writes = copyOf(end.storeId()).end();
       copy = null;
       StoreId from = new StoreId(end.storeId());
-      commit(new MirrorPosition(from, end.revision(), 0, true, through), WriteSet.of(writes), null);
+      commit(
+          new MirrorPosition(from, end.revision(), 0, true, through),
+          WriteSet.of(writes),
+          null,
+          null);
       resyncsDone = asked;
       hasJustCopied = true;
       markCurrent(0);
@@ -371,7 +376,8 @@ public final class Mirror implements AutoCloseable {
               new StoreId(commit.storeId()), commit.revision(), timeMs, true, origins),
           new WriteSet(
               commit.deletedRanges().stream().map(Mirror.this::toLocal).toList(), writes, Set.of()),
-          commit.label());
+          commit.label(),
+          Attribution.of(commit.author(), commit.message()));
       commits.incrementAndGet();
       changes.addAndGet(writes.size());
       markCurrent(Math.max(0, clock.millis() - timeMs));
@@ -387,15 +393,22 @@ public final class Mirror implements AutoCloseable {
         notedMs = now;
         StoreId from = new StoreId(progress.storeId());
         commit(
-            new MirrorPosition(from, progress.revision(), 0, true, through), WriteSet.NONE, null);
+            new MirrorPosition(from, progress.revision(), 0, true, through),
+            WriteSet.NONE,
+            null,
+            null);
       }
     }
 
-    private void commit(MirrorPosition next, WriteSet changes, @Nullable String label) {
+    private void commit(
+        MirrorPosition next,
+        WriteSet changes,
+        @Nullable String label,
+        @Nullable Attribution attribution) {
       if (pending.size() >= MAX_PENDING) {
         var _ = pending.remove().get();
       }
-      pending.add(mirrors.commit(settings.name(), at, next, changes, label));
+      pending.add(mirrors.commit(settings.name(), at, next, changes, label, attribution));
       at = next;
     }
   }

@@ -2,6 +2,7 @@ package io.varve.txn;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.model.Attribution;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
@@ -210,13 +211,15 @@ public final class MirroredRangeManager {
    * that could not be read here; no other limit applies to data from a source.
    *
    * @param changes the changes in its range; empty to move only the position
+   * @param attribution the author and message of the commit in the source, or null
    */
   public Supplier<Revision> commit(
       String mirror,
       @Nullable MirrorPosition before,
       MirrorPosition after,
       WriteSet changes,
-      @Nullable String label) {
+      @Nullable String label,
+      @Nullable Attribution attribution) {
     changes.writes().forEach(write -> limits.check(write.key()));
     List<IdempotencyRecord> records = new ArrayList<>(2);
     records.add(after.toRecord(mirror));
@@ -225,6 +228,7 @@ public final class MirroredRangeManager {
     }
     CommitRequest request =
         CommitRequest.blind(changes, records, null, label)
+            .attributedTo(attribution)
             .byOwner(OwnedRange.mirrorOwner(mirror), () -> requireAt(mirror, before));
     return committer.commit(request).requireOrdered();
   }

@@ -485,6 +485,63 @@ final class CommandsIT {
     client.delete("diff/1");
   }
 
+  @Test
+  void logAndBlame_showAuthorsAndMessages() throws IOException {
+    Path file =
+        Files.writeString(temp.resolve("who.csv"), "key,value\nwho/a,1\nwho/b,1\nwho/c,1\n");
+    Path txn =
+        Files.writeString(
+            temp.resolve("who.json"),
+            "{\"success\":[{\"put\":{\"key\":\"who/b\",\"value\":\"2\"}}]}");
+    assertThat(shell.run("import", file.toString(), "--no-end-mark", "-m", "import").code())
+        .isZero();
+    long imported = client.get("who/a").orElseThrow().revision();
+    assertThat(shell.run("put", "who/a", "2", "-m", "für 100% + more").code()).isZero();
+    assertThat(shell.run("txn", txn.toString(), "--message", "txn").code()).isZero();
+    assertThat(shell.run("del", "who/c", "-m", "gone").code()).isZero();
+    client.put("who/b", "3");
+
+    List<String> log =
+        List.of(
+            "who/b token:all -",
+            "who/c token:all gone",
+            "who/b token:all txn",
+            "who/a token:all für 100% + more",
+            "3 keys token:all import");
+    assertThat(withoutRevisionAndTime("log", "who/")).isEqualTo(log);
+    assertThat(withoutRevisionAndTime("log", "who/", "--limit", "3")).isEqualTo(log.subList(0, 3));
+    assertThat(withoutRevisionAndTime("blame", "who/"))
+        .containsExactly("who/a token:all für 100% + more", "who/b token:all -");
+    assertThat(withoutRevisionAndTime("blame", "who/", "--revision", Long.toString(imported)))
+        .containsExactly(
+            "who/a token:all import", "who/b token:all import", "who/c token:all import");
+    assertThat(withoutRevisionAndTime("history", "who/c"))
+        .containsExactly("(deleted) token:all gone", "1 token:all import");
+    assertThat(shell.run("log", "who/", "--output", "ndjson").out())
+        .endsWith(
+            "\"author\":\"token:all\",\"message\":\"import\",\"keys\":[\"who/a\",\"who/b\",\"who/c\"]}\n");
+    client.deleteRange(Scan.prefix("who/"));
+  }
+
+  private List<String> withoutRevisionAndTime(String... arguments) {
+    Ended ended = shell.run(arguments);
+    assertThat(ended.code()).as(ended.err()).isZero();
+    return ended
+        .out()
+        .lines()
+        .map(line -> line.replaceFirst("\\d+\t[-\\dT:.]+Z\t", "").replace('\t', ' '))
+        .toList();
+  }
+
+  @Test
+  void messageThatIsTooLong_isAUsageError() {
+    Ended ended = shell.run("put", "who/long", "1", "-m", "x".repeat(257));
+
+    assertThat(ended.code()).isEqualTo(2);
+    assertThat(ended.err()).contains("The message has 257 bytes; the limit is 256.");
+    assertThat(client.get("who/long")).isEmpty();
+  }
+
   /** A zero byte takes six bytes in a JSON string, and a quote two. */
   @ParameterizedTest
   @ValueSource(bytes = {0, '"'})

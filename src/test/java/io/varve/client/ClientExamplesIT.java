@@ -87,6 +87,13 @@ final class ClientExamplesIT {
   }
 
   @Test
+  void messages() {
+    varve.withMessage("Open the sale").put("flags/sale", "on");
+    String why = varve.history("flags/sale").versions().get(0).message();
+    assertThat(why).isEqualTo("Open the sale");
+  }
+
+  @Test
   void queue() {
     varve.put("client-jobs/1", "paint");
     varve.put("client-jobs/2", "dry");
@@ -179,7 +186,7 @@ final class ClientExamplesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"docs/use/java-client.md, 14", "README.md, 1"})
+  @CsvSource({"docs/use/java-client.md, 15", "README.md, 1"})
   void document_showsTheseExamples(Path document, int examples) throws IOException {
     Path tests = Path.of("modules/client/src/test/java/io/varve/client");
     Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");

@@ -7,6 +7,7 @@ import io.varve.FreePorts;
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
 import io.varve.evm.rpc.TestRpc;
+import io.varve.session.StoreManager;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import java.nio.file.Path;
@@ -76,6 +77,7 @@ final class LinearizableReadsIT {
     assertThat(statuses.remove("/v1;a/kv/x")).as("a semicolon is refused").isEqualTo(400);
     assertThat(statuses).allSatisfy((_, status) -> assertThat(status).isIn(200, 201, 404, 412));
     followersRead_andShareTheirPageTokens();
+    message_isForwarded_andReadOnAnotherNode();
 
     try (RaftFaults _ = RaftFaults.isolate("n0")) {
       RaftFaults.campaign(member(1));
@@ -90,6 +92,17 @@ final class LinearizableReadsIT {
       assertThat(api(0).get("/v1/kv/x?consistency=local").body()).isEqualTo("old");
       assertThat(api(2).get("/v1/kv/x").body()).isEqualTo("new");
     }
+  }
+
+  /** The leader records messages once it has learned the versions of the other nodes. */
+  private void message_isForwarded_andReadOnAnotherNode() {
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(() -> nodes.getFirst().getBean(StoreManager.class).store().allowsHistoryRecords());
+    assertThat(api(1).put("/v1/kv/why", "1", "Varve-Message", "caf%C3%A9 100%25").status())
+        .isEqualTo(201);
+    assertThat(api(2).get("/v1/history?key=why").json().at("/versions/0/message").asString())
+        .isEqualTo("café 100%");
   }
 
   /** A request that says it was forwarded is not forwarded again, so the follower has responded. */

@@ -9,6 +9,7 @@ import io.varve.cluster.replica.ReplicaTestAccess;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.model.Attribution;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.MirrorPosition;
@@ -18,6 +19,7 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.session.StoreManager;
@@ -119,6 +121,44 @@ final class ReplicationTest {
       cluster.nodes().forEach(node -> awaitValue(node, "b", "after"));
       assertThat(cluster.nodes()).allMatch(node -> large.equals(get(node, "a")));
     }
+  }
+
+  @Test
+  void firstAuthor_waitsUntilAllMembersAreKnownToReadIt_andReachesEveryNode() {
+    try (TestCluster cluster = TestCluster.start(directory, 3)) {
+      TestCluster.Node leader = cluster.leader();
+      TestCluster.Node absent =
+          cluster.nodes().stream().filter(n -> !n.equals(leader)).toList().getFirst();
+      Attribution attribution = new Attribution("token:ada", "why");
+      absent.kill();
+      await().atMost(TestCluster.TIMEOUT).until(() -> !leader.readsEverywhere(StoreFormat.NEWEST));
+      putAs(leader, attribution, "early");
+
+      absent.start();
+      await().atMost(TestCluster.TIMEOUT).until(() -> leader.readsEverywhere(StoreFormat.NEWEST));
+      putAs(leader, attribution, "late");
+
+      for (TestCluster.Node node : cluster.nodes()) {
+        awaitValue(node, "a", "late");
+        node.sessions().store().flush();
+        assertThat(node.sessions().transactions().history(Key.of("a"), 9))
+            .extracting(HistoryEntry::attribution)
+            .containsExactly(attribution, null);
+      }
+    }
+  }
+
+  private static void putAs(TestCluster.Node leader, Attribution attribution, String value) {
+    var _ =
+        leader
+            .sessions()
+            .transactions()
+            .execute(
+                TransactionOptions.DEFAULTS.attributedTo(attribution),
+                view -> {
+                  view.put(Key.of("a"), Value.of(value));
+                  return true;
+                });
   }
 
   private static long bytesOfTouch(TestCluster.Node leader) {
@@ -345,7 +385,7 @@ final class ReplicationTest {
       MirrorPosition at = new MirrorPosition(StoreId.of(7), 1, 0, true, List.of());
       StoreFailure.expect(
           ErrorCode.TRANSACTION_TOO_LARGE,
-          () -> mirrors.commit("copy", null, at, WriteSet.of(large), null));
+          () -> mirrors.commit("copy", null, at, WriteSet.of(large), null, null));
       put(only, "a", "1");
       assertThat(only.member().status().term()).isEqualTo(term);
     }

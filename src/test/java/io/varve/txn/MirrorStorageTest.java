@@ -100,7 +100,7 @@ final class MirrorStorageTest {
     }
 
     void advance(MirroredRange range) {
-      var _ = mirrors.commit(range.mirror(), null, AT, WriteSet.NONE, null).get();
+      var _ = mirrors.commit(range.mirror(), null, AT, WriteSet.NONE, null, null).get();
     }
 
     @Nullable String metaRow(String name) {

@@ -68,7 +68,7 @@ final class MirroredRangeManagerTest {
 
   private Revision apply(@Nullable MirrorPosition before, MirrorPosition after, String key) {
     List<Write> writes = List.of(new Write(Key.of(key), Value.of("v")));
-    return mirrors.commit("bank", before, after, WriteSet.of(writes), null).get();
+    return mirrors.commit("bank", before, after, WriteSet.of(writes), null, null).get();
   }
 
   @Test
@@ -139,7 +139,7 @@ final class MirroredRangeManagerTest {
     Value due = Value.of("v").expiringAt(1);
     List<Write> writes =
         IntStream.range(0, 101_000).mapToObj(i -> new Write(Key.of("bank/" + i), due)).toList();
-    var _ = mirrors.commit("bank", null, at(1, true), WriteSet.of(writes), null).get();
+    var _ = mirrors.commit("bank", null, at(1, true), WriteSet.of(writes), null, null).get();
     var _ = fixture.store.flush();
     var _ =
         fixture.manager.execute(
@@ -209,7 +209,7 @@ final class MirroredRangeManagerTest {
     Value large = Value.of("v".repeat(TransactionFixture.SETTINGS.limits().maxValueBytes() + 1));
 
     List<Write> writes = List.of(new Write(Key.of(longest), large));
-    var _ = mirrors.commit("bank", null, at(1, true), WriteSet.of(writes), null).get();
+    var _ = mirrors.commit("bank", null, at(1, true), WriteSet.of(writes), null, null).get();
     StoreFailure.expect(
         ErrorCode.KEY_TOO_LARGE, () -> apply(at(1, true), at(2, true), longest + "k"));
     assertThat(mirrors.position("bank")).isEqualTo(at(1, true));

@@ -6,7 +6,6 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.varve.model.ErrorCode;
-import io.varve.web.http.MessageHeader;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -185,7 +184,7 @@ public final class ApiParams {
 
   /** An operation whose commits record a message. */
   @Parameter(
-      name = MessageHeader.NAME,
+      name = "Varve-Message",
       in = ParameterIn.HEADER,
       description =
           "The reason for the write, which history and watches show as `message`: one line of at"

@@ -1,6 +1,7 @@
 package io.varve.txn.simulation;
 
 import io.varve.log.Write;
+import io.varve.model.Attribution;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Entry;
 import io.varve.model.IdempotencyId;
@@ -43,13 +44,14 @@ final class ModelStore {
       long timeMs,
       Map<Key, Optional<Value>> writes,
       List<IdempotencyRecord> idempotencyRecords,
-      List<KeyRange> deletedRanges) {
+      List<KeyRange> deletedRanges,
+      @Nullable Attribution attribution) {
     ModelCommit(
         long revision,
         long timeMs,
         Map<Key, Optional<Value>> writes,
         List<IdempotencyRecord> records) {
-      this(revision, timeMs, writes, records, List.of());
+      this(revision, timeMs, writes, records, List.of(), null);
     }
 
     /** How many keys it wrote one by one. */
@@ -82,7 +84,7 @@ final class ModelStore {
               placed.put(
                   key.startsWith(APPENDED) && value.isPresent() ? RevisionKey.at(key, known) : key,
                   value));
-      return new ModelCommit(known, timeMs, placed, idempotencyRecords, deletedRanges);
+      return new ModelCommit(known, timeMs, placed, idempotencyRecords, deletedRanges, attribution);
     }
 
     /** A record that changes something other than keys, and is no commit. */
@@ -97,6 +99,7 @@ final class ModelStore {
     /** Heap bytes that the store estimates for it. */
     long memTableBytes() {
       long bytes = idempotencyRecords.stream().mapToLong(IdempotencyRecord::estimateBytes).sum();
+      bytes += Attribution.estimateBytes(attribution);
       for (var write : writes.entrySet()) {
         int value = write.getValue().map(Value::length).orElse(0);
         bytes += write.getKey().length() + value + 200L;
@@ -262,6 +265,11 @@ final class ModelStore {
 
   Optional<Value> valueAt(Key key, long revision) {
     return versions.getOrDefault(key, new TreeMap<>()).getOrDefault(revision, Optional.empty());
+  }
+
+  @Nullable Attribution attributionOf(long revision) {
+    ModelCommit commit = commits.get(revision);
+    return commit == null ? null : commit.attribution();
   }
 
   long timeOf(long revision) {

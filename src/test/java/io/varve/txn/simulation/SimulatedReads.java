@@ -276,6 +276,9 @@ final class SimulatedReads {
       assertThat(entry.value())
           .as("%s at %d", key, revision)
           .isEqualTo(model.valueAt(key, revision).orElse(null));
+      assertThat(entry.attribution())
+          .as("author of revision %d", revision)
+          .isEqualTo(model.attributionOf(revision));
       long timeMs = model.timeOf(revision);
       Instant exact = Instant.ofEpochMilli(timeMs);
       if (model.isMillisecondKept(revision)) {

@@ -332,6 +332,7 @@ final class SimulatedTransactions {
     boolean tooOld = isTooOld(twin);
     boolean conflicts = twin.conflicts(model);
     List<Write> changes = twin.changes(model);
+    transaction.real().attributeTo(sim.nextAttribution());
     sim.willCommit(changes, List.of(), twin.deletedRanges(model));
     Simulation.Outcome<CommitResult> outcome = sim.attempt(transaction.real()::commit);
     if (isExpired(transaction, outcome.code())) {
@@ -452,6 +453,7 @@ final class SimulatedTransactions {
 
   /** Deletes exactly those keys whose newest version says so, the first one first. */
   void expireKeys() {
+    sim.attribution = null;
     for (int done = 0; done != TestManager.NOTHING_DUE; ) {
       Optional<Entry> first = firstOverdue();
       boolean stalled = isStalled();
@@ -508,7 +510,9 @@ final class SimulatedTransactions {
               () ->
                   manager()
                       .execute(
-                          TransactionOptions.DEFAULTS.with(isolation),
+                          TransactionOptions.DEFAULTS
+                              .with(isolation)
+                              .attributedTo(sim.nextAttribution()),
                           view -> work(view, twin, onlyReads, givesUp),
                           ahead -> checkAhead(ahead, twin, records, recordsFail),
                           standIn));
@@ -606,7 +610,8 @@ final class SimulatedTransactions {
     int entries = 1 + random.nextInt(40);
     sim.note(entries + " entries");
     List<AdaptiveBatchChunk> told = new ArrayList<>();
-    AdaptiveBatchWriter writer = manager().bulkWriter(random.nextInt(80), "load", null, told::add);
+    AdaptiveBatchWriter writer =
+        manager().bulkWriter(random.nextInt(80), "load", sim.nextAttribution(), told::add);
     List<Write> chunk = new ArrayList<>();
     for (int i = 0; i < entries; i++) {
       Key key = sim.someKey();

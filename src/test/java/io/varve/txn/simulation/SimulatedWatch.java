@@ -125,6 +125,7 @@ final class SimulatedWatch {
         }
       }
       if (!writes.isEmpty()) { // there may have been no key in a deleted range
+        assertThat(event.attribution()).isEqualTo(sim.model.attributionOf(event.revision()));
         assertThat(told.put(event.revision(), writes)).as("told once").isNull();
       }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
 import io.varve.memtable.MemTableLimits;
+import io.varve.model.Attribution;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyRecord;
@@ -81,6 +82,9 @@ final class Simulation {
 
   /** The commit under way, which a crash may or may not keep; revision 0 if not known. */
   ModelStore.@Nullable ModelCommit pending;
+
+  /** The author and the message of the commits that are announced. */
+  @Nullable Attribution attribution;
 
   /** The revision that the next commit must get; 0 after a crash, when it only must be new. */
   long nextRevision = 1;
@@ -186,7 +190,17 @@ final class Simulation {
             nextTimeMs(),
             ModelStore.byKey(writes),
             List.copyOf(records),
-            deletedRanges);
+            deletedRanges,
+            attribution);
+  }
+
+  /** Chooses the author and the message of the commits that are announced from now on. */
+  @Nullable Attribution nextAttribution() {
+    attribution =
+        Attribution.of(
+            random.nextBoolean() ? null : "token:" + random.nextInt(3),
+            random.nextInt(3) > 0 ? null : "für " + random.nextInt(20));
+    return attribution;
   }
 
   void didNotCommit() {

@@ -91,11 +91,7 @@ final class AccessRequests {
       case 6, 7, 8, 9 -> transaction();
       case 10, 11 -> batch();
       case 12, 13 -> bulk();
-      case 14 ->
-          get(
-              "/v1/revisions/" + (1 + random.nextInt(5)),
-              JSON,
-              List.of(new Need(Action.READ, null)));
+      case 14 -> revision();
       case 15 -> watch();
       case 16 -> {
         Part range = range();
@@ -149,6 +145,15 @@ final class AccessRequests {
       case 1 -> new Draft("DELETE", path, "", "", List.of(write));
       default -> get(path, JSON, List.of(new Need(Action.READ, single(key))));
     };
+  }
+
+  private Draft revision() {
+    String path = "/v1/revisions/" + (1 + random.nextInt(5));
+    Need some = new Need(Action.READ, null);
+    String key = key();
+    return random.nextBoolean()
+        ? get(path, JSON, List.of(some))
+        : get(path + "?key=" + key, JSON, List.of(some, new Need(Action.READ, single(key))));
   }
 
   private Draft history() {

@@ -230,11 +230,11 @@ final class CrossSiteFilterIT {
               "OPTIONS",
               "/v1/kv/cors",
               "Host: localhost; Origin: https://app.example; Access-Control-Request-Method: PUT;"
-                  + " Access-Control-Request-Headers: authorization,if-match");
+                  + " Access-Control-Request-Headers: authorization,if-match,varve-message");
       assertThat(response.status()).isEqualTo(200);
       assertThat(response.header("Access-Control-Allow-Methods")).contains("PUT", "DELETE");
       assertThat(response.header("Access-Control-Allow-Headers"))
-          .contains("authorization", "if-match");
+          .contains("authorization", "if-match", "varve-message");
       assertThat(response.header("Access-Control-Max-Age")).isEqualTo("600");
     }
 

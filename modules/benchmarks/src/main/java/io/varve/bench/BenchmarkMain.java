@@ -22,6 +22,7 @@ import picocli.CommandLine;
 @CommandLine.Command(
     name = "benchmarks.jar",
     subcommands = {
+      AuthorsCommand.class,
       ClusterFaultsCommand.class,
       CompareCommand.class,
       DeletesCommand.class,

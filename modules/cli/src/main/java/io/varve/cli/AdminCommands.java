@@ -143,6 +143,7 @@ final class AdminCommands {
           "Runs a transaction in the JSON of POST /v1/txn. Exits with 3 if a condition fails.")
   static ExitCode txn(
       @Mixin CommandContext context,
+      @Mixin MessageOption message,
       @Parameters(arity = "0..1", paramLabel = "FILE", description = "Default: standard input.")
           @Nullable Path file,
       @Option(
@@ -153,7 +154,7 @@ final class AdminCommands {
       throws IOException {
     byte[] json = file == null ? context.shell().in().readAllBytes() : Files.readAllBytes(file);
     String transaction = JsonMapper.shared().readTree(json).toString();
-    JsonNode done = parse(context.client().runJson(transaction, key));
+    JsonNode done = parse(message.client(context).runJson(transaction, key));
     context.printer().one(new CommandOutput(done, done.toPrettyString()));
     return done.path("succeeded").asBoolean() ? ExitCode.OK : ExitCode.CONFLICT;
   }

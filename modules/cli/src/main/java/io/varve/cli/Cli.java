@@ -53,6 +53,7 @@ public final class Cli {
       List.of(
           KeyCommands.class,
           RangeCommands.class,
+          AuthorCommands.class,
           TransferCommands.class,
           AdminCommands.class,
           Cli.class);

@@ -10,6 +10,7 @@ import io.varve.client.ConditionalTransactionResult;
 import io.varve.client.KeyHistory;
 import io.varve.client.OperationResult.RangeDeleted;
 import io.varve.client.Scan;
+import io.varve.client.VarveClient;
 import io.varve.client.VarveComparison;
 import io.varve.client.VarveCondition;
 import io.varve.client.VarveEntry;
@@ -61,6 +62,7 @@ final class KeyCommands {
   @Command(name = "put", description = "Writes a key. Without VALUE, reads standard input.")
   static void put(
       @Mixin CommandContext context,
+      @Mixin MessageOption message,
       @Parameters(paramLabel = "KEY") VarveKey key,
       @Parameters(arity = "0..1", paramLabel = "VALUE") @Nullable String text,
       @Option(names = "--file", paramLabel = "FILE", description = "Read the value from this file.")
@@ -95,14 +97,16 @@ final class KeyCommands {
     }
     long revision =
         conditions.isEmpty()
-            ? context.client().put(key, value).revision()
-            : run(context, conditions, List.of(new VarveOperation.Put(key, value))).revision();
+            ? message.client(context).put(key, value).revision()
+            : run(message.client(context), conditions, List.of(new VarveOperation.Put(key, value)))
+                .revision();
     context.printer().one(CommandOutput.of(CommandOutput.object().put("revision", revision)));
   }
 
   @Command(name = "del", description = "Deletes a key, or all keys with a prefix.")
   static ExitCode del(
       @Mixin CommandContext context,
+      @Mixin MessageOption message,
       @Parameters(arity = "0..1", paramLabel = "KEY") @Nullable VarveKey key,
       @Option(
               names = "--prefix",
@@ -123,7 +127,7 @@ final class KeyCommands {
         key == null
             ? new VarveOperation.DeleteRange(Scan.prefix(Objects.requireNonNull(prefix)))
             : new VarveOperation.Delete(key);
-    ConditionalTransactionResult done = run(context, conditions, List.of(delete));
+    ConditionalTransactionResult done = run(message.client(context), conditions, List.of(delete));
     RangeDeleted deleted =
         key == null
             ? done.results().deletedRange(0)
@@ -164,9 +168,9 @@ final class KeyCommands {
 
   /** Runs a transaction whose conditions must hold. */
   private static ConditionalTransactionResult run(
-      CommandContext context, List<VarveCondition> conditions, List<VarveOperation> operations) {
+      VarveClient client, List<VarveCondition> conditions, List<VarveOperation> operations) {
     ConditionalTransactionResult done =
-        context.client().run(new ConditionalTransaction(conditions, operations, List.of(), null));
+        client.run(new ConditionalTransaction(conditions, operations, List.of(), null));
     if (!done.succeeded()) {
       throw new CommandException(
           ExitCode.CONFLICT,

@@ -135,6 +135,7 @@ final class TransferCommands {
       })
   static ExitCode importEntries(
       @Mixin CommandContext context,
+      @Mixin MessageOption message,
       @Parameters(
               arity = "0..1",
               paramLabel = "FILE",
@@ -169,7 +170,7 @@ final class TransferCommands {
     long entries;
     if (isAddress) {
       try (EtcdGateway etcd = new EtcdGateway(URI.create(source), skipped)) {
-        entries = load(context, new CountingEntryIterator(etcd.read()), position);
+        entries = load(context, message, new CountingEntryIterator(etcd.read()), position);
       }
     } else {
       if (regular != null && before == 0) { // a file that can be read twice is refused as a whole
@@ -182,6 +183,7 @@ final class TransferCommands {
         entries =
             load(
                 context,
+                message,
                 new CountingEntryIterator(format.read(in, skipped, !noEndMark).stream()),
                 position);
       }
@@ -224,8 +226,11 @@ final class TransferCommands {
 
   /** Loads the rest of a source, in batches: at the end of each, the server reports what it has. */
   private static long load(
-      CommandContext context, CountingEntryIterator source, ImportResumeFile position) {
-    VarveClient client = context.client();
+      CommandContext context,
+      MessageOption message,
+      CountingEntryIterator source,
+      ImportResumeFile position) {
+    VarveClient client = message.client(context);
     long before = position.entries();
     source.skip(before);
     try (ProgressMeter progress = new ProgressMeter(context.shell())) {

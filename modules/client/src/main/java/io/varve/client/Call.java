@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to the server. Immutable.
@@ -87,6 +88,14 @@ record Call(
     Set<String> more = new HashSet<>(expected);
     more.addAll(List.of(codes));
     return new Call(method, target, headers, body, kind, more);
+  }
+
+  /** Returns this call with the message for its commits; unchanged if it commits nothing. */
+  Call withMessage(@Nullable String message) {
+    boolean commits = kind == Kind.KEYED || target.equals("/v1/txn") || target.equals("/v1/bulk");
+    return commits && message != null
+        ? header("Varve-Message", RequestPaths.percentEncoded(message))
+        : this;
   }
 
   /** Whether the body is sent, even if it is empty. */

@@ -46,6 +46,9 @@ final class HttpTransport {
   private final ClientRuntime runtime;
   private final NodeSelector nodes;
 
+  /** The message that commits record, or null. */
+  private final @Nullable String message;
+
   HttpTransport(HttpClient http, ClientSettings settings, ClientRuntime runtime) {
     this.http = http;
     this.shutdown = new HttpShutdown(http);
@@ -53,6 +56,18 @@ final class HttpTransport {
     this.settings = settings;
     this.runtime = runtime;
     this.nodes = new NodeSelector(settings.baseUris(), runtime);
+    this.message = null;
+  }
+
+  /** Creates a transport that shares all with {@code base}, but whose commits have this message. */
+  HttpTransport(HttpTransport base, @Nullable String message) {
+    this.http = base.http;
+    this.shutdown = base.shutdown;
+    this.sender = base.sender;
+    this.settings = base.settings;
+    this.runtime = base.runtime;
+    this.nodes = base.nodes;
+    this.message = message;
   }
 
   /**
@@ -82,7 +97,8 @@ final class HttpTransport {
     }
   }
 
-  private Response send(Call call, Duration timeout) {
+  private Response send(Call bare, Duration timeout) {
+    Call call = bare.withMessage(message);
     return repeat(
         call,
         node -> {
@@ -150,7 +166,8 @@ final class HttpTransport {
    * for the body.
    */
   CompletableFuture<HttpResponse<byte[]>> begin(
-      Call call, BodyPublisher body, BodyHandler<byte[]> handler) {
+      Call bare, BodyPublisher body, BodyHandler<byte[]> handler) {
+    Call call = bare.withMessage(message);
     String node = nodes.choose(call);
     HttpRequest request = builder(call, node).expectContinue(true).POST(body).build();
     CompletableFuture<HttpResponse<byte[]>> pending = start(call, request, handler);

@@ -44,7 +44,11 @@ final class RequestPaths {
     if (id.isEmpty() || id.equals(".") || id.equals("..")) {
       throw new IllegalArgumentException("\"" + id + "\" is not an id in " + collection + '.');
     }
-    return collection + '/' + URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20");
+    return collection + '/' + percentEncoded(id);
+  }
+
+  static String percentEncoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   static String base64(VarveKey key) {

@@ -173,7 +173,9 @@ final class ResponseJson {
     return new VarveVersion(
         number(version, REVISION),
         isTrue(version, "deleted") ? null : value(version),
-        Instant.parse(text(version, "time")));
+        Instant.parse(text(version, "time")),
+        textOrNull(version, "author"),
+        textOrNull(version, "message"));
   }
 
   static ConditionalTransactionResult oneShot(JsonNode response, String storeId) {
@@ -303,6 +305,8 @@ final class ResponseJson {
         Instant.parse(text(commit, "time")),
         textOrNull(commit, "transactionId"),
         textOrNull(commit, "label"),
+        textOrNull(commit, "author"),
+        textOrNull(commit, "message"),
         list(commit.path("origins"), JsonNode::asString),
         deletedRanges,
         changes,

@@ -44,8 +44,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   private final HttpTransport transport;
   private final HttpEntryReader newest;
 
-  private VarveClient(HttpClient http, ClientSettings settings, ClientRuntime runtime) {
-    this.transport = new HttpTransport(http, settings, runtime);
+  private VarveClient(HttpTransport transport) {
+    this.transport = transport;
     this.newest = new HttpEntryReader(transport::send, BASE, null);
   }
 
@@ -63,6 +63,17 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public static Builder builder(URI first, URI... others) {
     return new Builder(Stream.concat(Stream.of(first), Stream.of(others)).toList());
+  }
+
+  /**
+   * Returns a view of this client whose writes, transactions and bulk loads record {@code message}
+   * with their commits. It is cheap and need not be closed; closing either one closes both.
+   *
+   * @param message one line of at most 256 bytes in UTF-8, or null for none. The server refuses a
+   *     write with any other as malformed
+   */
+  public VarveClient withMessage(@Nullable String message) {
+    return new VarveClient(new HttpTransport(transport, message));
   }
 
   @Override
@@ -120,11 +131,21 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** The newest versions of a key, at most {@code limit}; null for the server's default. */
   public KeyHistory history(VarveKey key, @Nullable Integer limit) {
+    return history(key, limit, null);
+  }
+
+  /**
+   * The newest versions of a key below the revision {@code before}, at most {@code limit}; null for
+   * no bound, and for the server's default. To continue a history, pass the revision of its last
+   * version.
+   */
+  public KeyHistory history(VarveKey key, @Nullable Integer limit, @Nullable Long before) {
     RequestPaths.Query query =
         new RequestPaths.Query()
             .add("encoding", "base64url")
             .addKey("key", key)
-            .add("limit", limit);
+            .add("limit", limit)
+            .add("before", before);
     return transport.send(Call.read(BASE + "/history" + query)).read(ResponseJson::history);
   }
 
@@ -471,7 +492,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
       ClientSettings settings =
           new ClientSettings(
               baseUris, requestTimeout, idleTimeout, token, retry, headers, instrumentation);
-      return new VarveClient(http.build(), settings, runtime);
+      return new VarveClient(new HttpTransport(http.build(), settings, runtime));
     }
 
     private static Duration positive(String name, Duration timeout) {

@@ -29,6 +29,8 @@ public sealed interface WatchEvent {
    * @param time when it was committed
    * @param transactionId the id of the transaction; null for a write without one
    * @param label the name that the transaction was given, or null
+   * @param author the principal that committed it, such as {@code token:deploy}, or null
+   * @param message its {@linkplain VarveClient#withMessage message}, or null
    * @param origins the stores that it was mirrored from, the first one first; empty if it was made
    *     in this one
    * @param deletedRanges the ranges whose keys it deleted, except for those in {@code changes}
@@ -41,6 +43,8 @@ public sealed interface WatchEvent {
       Instant time,
       @Nullable String transactionId,
       @Nullable String label,
+      @Nullable String author,
+      @Nullable String message,
       List<String> origins,
       List<DeletedRange> deletedRanges,
       List<Change> changes,

@@ -224,17 +224,20 @@ final class ReadTest {
     server.json(
         200,
         "{'key':'k','versions':[{'revision':8,'deleted':true,'time':'2026-01-01T00:00:00Z'},"
-            + "{'revision':7,'value':'v','deleted':false,'time':'2025-01-01T00:00:00Z'}],"
+            + "{'revision':7,'value':'v','deleted':false,'time':'2025-01-01T00:00:00Z',"
+            + "'author':'token:a','message':'why'}],"
             + "'more':true,'added':'later'}");
     KeyHistory history = client.history(VarveKey.of("k"), 2);
     assertThat(history.more()).isTrue();
     assertThat(history.versions())
         .containsExactly(
-            new VarveVersion(8, null, Instant.parse("2026-01-01T00:00:00Z")),
+            new VarveVersion(8, null, Instant.parse("2026-01-01T00:00:00Z"), null, null),
             new VarveVersion(
                 7,
                 VarveValue.text("v").as(VarveValue.OCTET_STREAM),
-                Instant.parse("2025-01-01T00:00:00Z")));
+                Instant.parse("2025-01-01T00:00:00Z"),
+                "token:a",
+                "why"));
     assertThat(history.versions().getFirst().deleted()).isTrue();
     assertThat(history.versions().getFirst().value()).isEmpty();
     assertThat(server.asked()).containsExactly("GET /v1/history?encoding=base64url&key=aw&limit=2");

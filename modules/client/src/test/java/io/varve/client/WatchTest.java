@@ -62,7 +62,8 @@ final class WatchTest {
             .map(key -> new Change(VarveKey.of(key), false, value("v"), null))
             .toList();
     Instant time = Instant.parse("2026-12-18T12:00:00.123Z");
-    return new Commit(STORE, revision, time, null, null, List.of(), List.of(), changes, List.of());
+    return new Commit(
+        STORE, revision, time, null, null, null, null, List.of(), List.of(), changes, List.of());
   }
 
   private static VarveValue value(String text) {

@@ -172,8 +172,15 @@ final class ConsoleIT {
   @Test
   void history_tellsVersionsApartAndBringsOneBack() throws IOException {
     api.put("/v1/kv/plan", "first\nsame\n", "Content-Type", "text/plain");
-    api.put("/v1/kv/plan", "second\nsame\n", "Content-Type", "text/plain");
+    api.put(
+        "/v1/kv/plan",
+        "second\nsame\n",
+        "Content-Type",
+        "text/plain",
+        "Varve-Message",
+        "<b>why</b>");
     open("#history?key=plan");
+    browser.awaitText("<b>why</b>");
     browser.awaitText("second\nsame");
     assertThat(browser.find(".diff del").getText()).isEqualTo("first");
     assertThat(browser.find(".diff ins").getText()).isEqualTo("second");

@@ -8,6 +8,7 @@ import io.varve.client.WatchEvent;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,8 +77,57 @@ public record CommandOutput(JsonNode json, String text) {
     withValue(json, version.written())
         .put(DELETED, version.deleted())
         .put("time", version.time().toString());
+    String text = version.revision() + "\t" + version.time() + '\t' + shown(version.written());
+    boolean isAttributed = version.author() != null || version.message() != null;
     return new CommandOutput(
-        json, version.revision() + "\t" + version.time() + '\t' + shown(version.written()));
+        attributed(json, version.author(), version.message()),
+        isAttributed ? text + attribution(version) : text);
+  }
+
+  /** The commit that wrote {@code version} and versions of all these keys. */
+  public static CommandOutput logged(VarveVersion version, List<VarveKey> keys) {
+    ObjectNode json =
+        object().put(REVISION, version.revision()).put("time", version.time().toString());
+    ArrayNode written = attributed(json, version.author(), version.message()).putArray("keys");
+    keys.stream()
+        .map(VarveKey::bytes)
+        .sorted(Arrays::compareUnsigned)
+        .map(KeyEscaping::toJson)
+        .forEach(written::add);
+    String what =
+        keys.size() == 1 ? KeyEscaping.writeLine(keys.getFirst().bytes()) : keys.size() + " keys";
+    return new CommandOutput(
+        json, version.revision() + "\t" + version.time() + '\t' + what + attribution(version));
+  }
+
+  /** An entry with a version of the commit that wrote it; null if that is no longer known. */
+  public static CommandOutput blamed(VarveEntry entry, @Nullable VarveVersion version) {
+    ObjectNode json = keyed(entry.key()).put(REVISION, entry.revision());
+    String text = KeyEscaping.writeLine(entry.key().bytes()) + '\t' + entry.revision();
+    if (version == null) {
+      return new CommandOutput(json, text);
+    }
+    json.put("time", version.time().toString());
+    return new CommandOutput(
+        attributed(json, version.author(), version.message()),
+        text + '\t' + version.time() + attribution(version));
+  }
+
+  private static ObjectNode attributed(
+      ObjectNode json, @Nullable String author, @Nullable String message) {
+    if (author != null) {
+      json.put("author", author);
+    }
+    return message == null ? json : json.put("message", message);
+  }
+
+  /** The columns of author and message, with a dash for one that is missing. */
+  private static String attribution(VarveVersion version) {
+    return '\t' + column(version.author()) + '\t' + column(version.message());
+  }
+
+  private static String column(@Nullable String text) {
+    return text == null ? "-" : KeyEscaping.show(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** The values of a key at two revisions; null where the key did not exist. */
@@ -103,6 +153,7 @@ public record CommandOutput(JsonNode json, String text) {
     if (commit.label() != null) {
       json.put("label", commit.label());
     }
+    var _ = attributed(json, commit.author(), commit.message());
     String start = commit.revision() + "\t";
     List<String> lines = new ArrayList<>();
     for (WatchEvent.DeletedRange range : commit.deletedRanges()) {

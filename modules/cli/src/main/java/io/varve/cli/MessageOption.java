@@ -1,0 +1,19 @@
+package io.varve.cli;
+
+import io.varve.client.VarveClient;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The option of the commands that write. */
+final class MessageOption {
+  @Option(
+      names = {"-m", "--message"},
+      paramLabel = "TEXT",
+      description = "The reason for the write, which the history shows; at most 256 bytes.")
+  private @Nullable String message;
+
+  /** Returns the client of {@code context}, whose commits record the message. */
+  VarveClient client(CommandContext context) {
+    return context.client().withMessage(message);
+  }
+}
