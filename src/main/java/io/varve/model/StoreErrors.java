@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the errors of reads, of administrative calls, and of the store's files. The others are in
- * {@link LimitErrors}, {@link TransactionErrors}, {@link AccessErrors} and {@link MirrorErrors}: no
- * other class composes the message of a {@link StoreException}.
+ * {@link LimitErrors}, {@link TransactionErrors}, {@link AccessErrors}, {@link HistoryErrors} and
+ * {@link MirrorErrors}: no other class composes the message of a {@link StoreException}.
  */
 public final class StoreErrors {
   /** The context key of a remedy that is more specific than the one for the error code. */

@@ -8,6 +8,7 @@ import io.varve.log.WriteSet;
 import io.varve.memtable.PreparedWrites;
 import io.varve.model.Attribution;
 import io.varve.model.Durability;
+import io.varve.model.KeyRange;
 import io.varve.model.OwnedRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -89,6 +90,21 @@ final class Committer implements AutoCloseable {
 
   ReadTimeClock readClock() {
     return readClock;
+  }
+
+  /** Opens the state at {@code point}. */
+  Snapshot snapshot(ReadPoint point) {
+    return switch (point) {
+      case ReadPoint.Latest _ -> readClock.snapshotNow(store::snapshot);
+      case ReadPoint.Stored _ -> store.snapshot();
+      case ReadPoint.AtRevision at -> store.snapshotAt(at.revision()).asOf(at.readTimeMs());
+      case ReadPoint.AtTime at -> store.snapshotAt(at.time()).asOf(at.time().toEpochMilli());
+    };
+  }
+
+  /** Throws the refusal of a mirror or a chain that owns a part of {@code range}. */
+  void requireUnowned(KeyRange range) {
+    owners.requireUnowned(range);
   }
 
   HotKeys hotKeys() {

@@ -2,6 +2,7 @@ package io.varve.txn;
 
 import io.varve.admission.WriteAdmission;
 import io.varve.log.WriteSet;
+import io.varve.model.KeyRange;
 import io.varve.model.MirroredRange;
 import io.varve.model.OwnedRange;
 import io.varve.mvcc.MvccStore;
@@ -54,6 +55,15 @@ final class RangeOwners {
       }
     }
     return ranges;
+  }
+
+  /** Throws the refusal of the first owned range that overlaps {@code range}. */
+  void requireUnowned(KeyRange range) {
+    for (OwnedRange owned : current()) {
+      if (KeyRange.prefix(owned.prefix()).overlaps(range)) {
+        throw owned.refusal().get();
+      }
+    }
   }
 
   private List<OwnedRange> current() {

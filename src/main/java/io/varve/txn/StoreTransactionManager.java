@@ -2,6 +2,7 @@ package io.varve.txn;
 
 import io.varve.admission.WriteAdmission;
 import io.varve.model.Attribution;
+import io.varve.model.HistoryErrors;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -14,6 +15,7 @@ import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
@@ -102,7 +104,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       throw StoreErrors.malformed(
           "revision", "Only a READ_ONLY transaction can read the past. Ask for READ_ONLY.");
     }
-    Transaction transaction = begin(held, options, () -> snapshot(point), open::remove);
+    Transaction transaction = begin(held, options, () -> committer.snapshot(point), open::remove);
     open.add(transaction);
     return transaction;
   }
@@ -131,22 +133,13 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
     }
   }
 
-  private Snapshot snapshot(ReadPoint point) {
-    return switch (point) {
-      case ReadPoint.Latest _ -> committer.readClock().snapshotNow(store::snapshot);
-      case ReadPoint.Stored _ -> store.snapshot();
-      case ReadPoint.AtRevision at -> store.snapshotAt(at.revision()).asOf(at.readTimeMs());
-      case ReadPoint.AtTime at -> store.snapshotAt(at.time()).asOf(at.time().toEpochMilli());
-    };
-  }
-
   /**
    * Returns the state at {@code revision} without the expired keys that no later commit can have
    * renewed. Throws as a read at that revision does.
    */
   public ReadPoint.AtRevision withoutExpired(Revision revision) {
     try (Snapshot then = store.snapshotAt(revision);
-        Snapshot now = snapshot(ReadPoint.LATEST)) {
+        Snapshot now = committer.snapshot(ReadPoint.LATEST)) {
       long timeMs = now.revision().equals(revision) ? Long.MAX_VALUE : then.commitTimeMs();
       return new ReadPoint.AtRevision(revision, Math.min(timeMs, now.readTimeMs()));
     }
@@ -294,8 +287,23 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
 
   @Override
   public <T extends @Nullable Object> T read(ReadPoint point, Function<ReadView, T> work) {
-    try (Snapshot snapshot = snapshot(point)) {
+    try (Snapshot snapshot = committer.snapshot(point)) {
       return work.apply(new SnapshotReadView(snapshot, settings.limits()));
+    }
+  }
+
+  /**
+   * Runs {@code work} on the differences between two states. Throws as {@link #read} does, for
+   * both, and MALFORMED_REQUEST if {@code from} is the later one.
+   */
+  public <T> T diff(ReadPoint from, ReadPoint to, Function<SnapshotDiff, T> work) {
+    try (Snapshot earlier = committer.snapshot(from);
+        Snapshot later = committer.snapshot(to)) {
+      if (earlier.revision().value() > later.revision().value()) {
+        throw HistoryErrors.invertedPeriod(
+            "revision " + earlier.revision(), "revision " + later.revision());
+      }
+      return work.apply(new SnapshotDiff(earlier, later));
     }
   }
 
@@ -322,7 +330,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       Revision since,
       ScanOptions options,
       BiFunction<Revision, ChangePage, T> work) {
-    try (Snapshot snapshot = snapshot(point)) {
+    try (Snapshot snapshot = committer.snapshot(point)) {
       return work.apply(snapshot.revision(), snapshot.changes(range, since, options));
     }
   }

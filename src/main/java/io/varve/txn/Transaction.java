@@ -5,6 +5,7 @@ import io.varve.log.WriteSet;
 import io.varve.model.Attribution;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
+import io.varve.model.HistoryErrors;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
@@ -17,8 +18,10 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
+import io.varve.model.history.RevertSummary;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.event.PhaseTimes;
@@ -33,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -282,6 +286,32 @@ public final class Transaction implements WriteView, AutoCloseable {
     }
     effective = null;
     buffer.deleteRange(range);
+  }
+
+  @Override
+  public RevertSummary revert(RevertRequest request, LongConsumer meter) {
+    KeyRange range = request.range();
+    limits.check(range);
+    requireWritable();
+    if (buffer.touches(range)) {
+      throw new IllegalStateException("Cannot revert a range that this transaction has written.");
+    }
+    committer.requireUnowned(range);
+    if (request.ifUnchangedSince() != null) {
+      RevertPlan.requireUnchanged(snapshot, range, request.ifUnchangedSince());
+    }
+    RevertPlan plan = new RevertPlan(limits, snapshot.readTimeMs());
+    RevertSummary summary;
+    try (Snapshot target = committer.snapshot(request.target())) {
+      summary = plan.undo(new SnapshotDiff(target, snapshot), range, meter);
+    } catch (StoreException e) {
+      throw HistoryErrors.ofRevertTarget(e);
+    }
+    buffer.read(range);
+    if (!request.isDryRun()) {
+      plan.writeTo(this);
+    }
+    return summary;
   }
 
   /**

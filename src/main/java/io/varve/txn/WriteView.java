@@ -6,6 +6,8 @@ import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.model.history.RevertSummary;
+import java.util.function.LongConsumer;
 
 /** A {@link ReadView} that also takes writes, which become visible together at the commit. */
 public interface WriteView extends ReadView {
@@ -51,4 +53,17 @@ public interface WriteView extends ReadView {
    * {@link #append} is in the range.
    */
   void deleteRange(KeyRange range);
+
+  /**
+   * Writes the keys of a range as they were in an earlier state, with their content types and
+   * expiries. A key whose expiry has passed counts as absent. The whole range counts as read, so a
+   * {@code SERIALIZABLE} transaction conflicts with any write in it. This transaction must not have
+   * written to the range.
+   *
+   * <p>Throws as {@link #put} does, as a read of the earlier state does, {@code
+   * PRECONDITION_FAILED}, and the refusal of a mirror or a chain that owns a part of the range.
+   *
+   * @param meter receives the heap bytes of each write, and may throw
+   */
+  RevertSummary revert(RevertRequest request, LongConsumer meter);
 }

@@ -42,6 +42,10 @@ final class LinearizableReadsIT {
           Map.entry("missing key", api -> api.get("/v1/kv/y")),
           Map.entry("scan", api -> api.get("/v1/entries?prefix=x")),
           Map.entry("count", api -> api.get("/v1/count?prefix=x")),
+          Map.entry("diff", api -> api.get("/v1/diff?prefix=x&from=0")),
+          Map.entry("timeline", api -> api.get("/v1/timeline?prefix=x")),
+          Map.entry(
+              "empty revert", api -> api.post("/v1/revert", "{\"prefix\":\"y\",\"revision\":0}")),
           Map.entry("history", api -> api.get("/v1/history?key=x")),
           Map.entry("reading txn", api -> api.txn("{\"success\":[{\"get\":{\"key\":\"x\"}}]}")),
           Map.entry("failed compare", api -> api.txn(FAILED_COMPARE)),
@@ -78,6 +82,7 @@ final class LinearizableReadsIT {
     assertThat(statuses).allSatisfy((_, status) -> assertThat(status).isIn(200, 201, 404, 412));
     followersRead_andShareTheirPageTokens();
     message_isForwarded_andReadOnAnotherNode();
+    followersCompare_andForwardARevert();
 
     try (RaftFaults _ = RaftFaults.isolate("n0")) {
       RaftFaults.campaign(member(1));
@@ -117,6 +122,28 @@ final class LinearizableReadsIT {
               String next = "/v1/entries?pageToken=" + page.json().get("nextPageToken").asString();
               assertThat(api(2).get(next, "Varve-Forwarded-By", "n9").body()).contains("x2");
             });
+  }
+
+  private void followersCompare_andForwardARevert() {
+    long good = api(0).put("/v1/kv/config/a", "good").revision();
+    api(0).put("/v1/kv/config/a", "bad");
+    api(0).put("/v1/kv/config/b", "bad");
+    String[] notForwarded = {"Varve-Forwarded-By", "n9"};
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(
+            () -> {
+              Response page = api(1).get("/v1/diff?limit=1&from=" + good, notForwarded);
+              assertThat(page.body()).contains("config/a");
+              String next = "/v1/diff?pageToken=" + page.json().get("nextPageToken").asString();
+              assertThat(api(2).get(next, notForwarded).body()).contains("config/b");
+              assertThat(api(2).get("/v1/timeline?prefix=config/", notForwarded).body())
+                  .startsWith("{\"commits\":3,");
+            });
+
+    String revert = "{\"prefix\":\"config/\",\"revision\":" + good + "}";
+    assertThat(api(1).post("/v1/revert", revert).status()).isEqualTo(200);
+    assertThat(api(2).get("/v1/diff?from=" + good).json().get("differences")).isEmpty();
   }
 
   /**

@@ -58,6 +58,12 @@ final class FuzzBodies {
               + "{\"put\":{\"key\":{\"base64\":\"/w==\"},\"value\":{\"base64\":\"AAE=\"}}}"
               + NL);
 
+  static final List<String> REVERT =
+      List.of(
+          "{\"prefix\":\"f/\",\"revision\":2}",
+          "{\"start\":\"f/a\",\"end\":{\"base64\":\"/w==\"},\"revision\":0,\"ifUnchangedSince\":3}",
+          "{\"whole\":true,\"at\":\"2020-01-01T00:00:00Z\",\"dryRun\":true}");
+
   static final List<String> PRUNE =
       List.of(
           "",

@@ -96,7 +96,7 @@ public final class FuzzRequests {
   }
 
   private Draft draft() {
-    return switch (random.nextInt(25)) {
+    return switch (random.nextInt(29)) {
       case 0, 1, 2, 3 -> ofKey("/v1/");
       case 4, 5, 6 -> get("/v1/entries" + query());
       case 7 -> get("/v1/history" + query());
@@ -111,6 +111,9 @@ public final class FuzzRequests {
       case 16, 17, 18, 19, 20 -> inTransaction(TRANSACTION + transaction());
       case 21, 22 -> get(any(FuzzWords.OTHER_PATHS));
       case 23 -> get("/v1/watch" + query(FuzzWords.WATCH_PARAMETERS));
+      case 24, 25 ->
+          get(any(FuzzWords.HISTORY_CALLS) + query(FuzzWords.HISTORY_PARAMETERS).replace('?', '&'));
+      case 26, 27 -> json("/v1/revert", FuzzBodies.REVERT);
       default -> admin();
     };
   }

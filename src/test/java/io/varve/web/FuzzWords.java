@@ -110,6 +110,22 @@ final class FuzzWords {
           "",
           "Limit");
 
+  static final List<String> HISTORY_CALLS =
+      List.of("/v1/diff?", "/v1/diff?from=0&limit=2", "/v1/diff?from=2", "/v1/timeline?");
+
+  static final List<String> HISTORY_PARAMETERS =
+      List.of(
+          "prefix",
+          "start",
+          "end",
+          "encoding",
+          "from",
+          "to",
+          "values",
+          "limit",
+          "pageToken",
+          "buckets");
+
   static final List<String> WATCH_PARAMETERS =
       List.of(
           "key",

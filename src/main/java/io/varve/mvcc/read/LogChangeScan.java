@@ -1,7 +1,6 @@
 package io.varve.mvcc.read;
 
 import io.varve.log.CommitLog;
-import io.varve.log.LogBounds;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
@@ -12,83 +11,164 @@ import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreException;
 import io.varve.model.history.ChangePage;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds in the log which keys have changed since a revision. The cost depends on what was written
- * since, and not on the size of the range. Thread-safe.
+ * Finds the keys of a range that have changed since a revision, in the log or by a scan.
+ * Thread-safe.
+ *
+ * <p>Reading the log costs as much as was written since, anywhere in the store. A scan costs as
+ * much as the range has keys. Neither cost is known in advance, so the two take turns, and the
+ * first to finish gives the result.
  */
 record LogChangeScan(CommitLog log, VersionReader reader) {
-  /** Approximate bytes of records above which a scan is as good. */
-  private static final long MAX_BYTES = 8 << 20;
+  /** Approximate bytes of records that are read before the scan begins. */
+  private static final long FIRST_TURN_BYTES = 8 << 20;
+
+  /** Approximate bytes of records that are read for each step of the scan. */
+  private static final long TURN_BYTES = 1 << 20;
 
   /** Approximate bytes that a record takes in addition to its keys and values. */
   private static final int RECORD_BYTES = 100;
 
   /**
-   * The first keys of {@code range} that were put or deleted above {@code since}, as they are at
-   * {@code snapshot}. Returns null if the log cannot tell: it does not go back so far, a range was
-   * deleted, or too much was written.
+   * Returns the first keys of {@code range} that were put or deleted above {@code since}, as they
+   * are at {@code snapshot}.
    */
-  @Nullable ChangePage page(KeyRange range, long since, ScanOptions options, long snapshot) {
-    NavigableMap<Key, Long> written;
-    try {
-      written = written(range, since, snapshot);
-    } catch (StoreException e) {
-      if (e.code() == ErrorCode.REVISION_PRUNED) {
-        return null; // trimmed a moment ago
+  ChangePage page(
+      VersionScan scan, KeyRange range, long since, ScanOptions options, long snapshot) {
+    var scanned = new VersionScan.Changes(options, reader.renewals(), since);
+    try (WrittenKeys written = new WrittenKeys(range, since, options, snapshot)) {
+      KeyRange rest = range;
+      for (long bytes = FIRST_TURN_BYTES;
+          rest != null && !rest.isEmpty() && !scanned.isFull();
+          bytes = TURN_BYTES) {
+        if (written.readLog(bytes)) {
+          return written.page();
+        }
+        rest = scan.step(rest, options, snapshot, scanned);
       }
-      throw e;
     }
-    if (written == null) {
-      return null;
-    }
-    VersionScan.Changes changes = new VersionScan.Changes(options, reader.renewals(), since);
-    for (Map.Entry<Key, Long> one :
-        (options.reverse() ? written.descendingMap() : written).entrySet()) {
-      Key key = one.getKey();
-      if (changes.isFull()) {
-        return changes.page(VersionScan.rest(range, key, options.reverse()));
-      }
-      Entry entry = reader.stored(key, snapshot);
-      changes.add(key, one.getValue(), entry == null ? null : entry.value());
-    }
-    return changes.page(null);
+    return scanned.page(range);
   }
 
-  /** Returns the keys with the revision of their last write, or null if the log cannot tell. */
-  private @Nullable NavigableMap<Key, Long> written(KeyRange range, long since, long snapshot) {
-    if (since == 0) {
-      return null; // every key has changed, so a scan passes over none
+  /** Collects the first keys that records have written: from the memtables, then from the log. */
+  private final class WrittenKeys implements AutoCloseable {
+    private final KeyRange range;
+    private final long since;
+    private final ScanOptions options;
+    private final long snapshot;
+
+    /** The keys of one page and one more, each with the revision of its last write. */
+    private final NavigableMap<Key, Long> keys;
+
+    /** False once the records cannot tell: they are trimmed, or one has deleted a range. */
+    private boolean isUsable;
+
+    /** The records above this revision were read from the memtables. */
+    private long logUpTo;
+
+    private long logPosition;
+    private long bytesRead;
+    private @Nullable LogCursor cursor;
+
+    WrittenKeys(KeyRange range, long since, ScanOptions options, long snapshot) {
+      this.range = range;
+      this.since = since;
+      this.options = options;
+      this.snapshot = snapshot;
+      this.keys =
+          new TreeMap<>(
+              options.reverse() ? Comparator.<Key>reverseOrder() : Comparator.<Key>naturalOrder());
+      this.logPosition = since;
+      this.logUpTo = snapshot;
+      this.isUsable = since > 0; // otherwise every key has changed, and a scan passes over none
+      reader.memTables().forEachAfter(since, this::addRecent);
     }
-    LogBounds bounds = log.bounds();
-    if (since < bounds.base() || bounds.last() < snapshot) {
-      return null; // trimmed, or a commit that is ordered is on its way to the log
+
+    private boolean addRecent(LogRecord logged) {
+      if (!isUsable || logged.revision() > snapshot) {
+        return false;
+      }
+      logUpTo = Math.min(logUpTo, logged.previous());
+      add(logged);
+      return true;
     }
-    NavigableMap<Key, Long> written = new TreeMap<>();
-    long bytesLeft = MAX_BYTES;
-    try (LogCursor records = log.readAfter(since)) {
-      for (LogRecord next = records.next();
-          next != null && next.revision() <= snapshot;
-          next = records.next()) {
-        if (next.deletedRanges().stream().anyMatch(range::overlaps)) {
-          return null;
+
+    /** Reads about {@code bytes} of the log. Returns whether all written keys are known now. */
+    boolean readLog(long bytes) {
+      long limit = bytesRead + bytes;
+      try {
+        while (isUsable && logPosition < logUpTo && bytesRead < limit) {
+          readRecord();
         }
-        bytesLeft -= RECORD_BYTES;
-        for (Write write : next.writes()) {
-          bytesLeft -= write.bytes();
-          if (range.contains(write.key())) {
-            written.put(write.key(), next.revision());
+      } catch (StoreException e) {
+        if (e.code() != ErrorCode.REVISION_PRUNED) {
+          throw e;
+        }
+        isUsable = false; // trimmed a moment ago, or damaged
+      }
+      return isUsable && logPosition >= logUpTo;
+    }
+
+    private void readRecord() {
+      if (cursor == null) {
+        if (since < log.bounds().base()) {
+          isUsable = false;
+          return;
+        }
+        cursor = log.readAfter(since);
+      }
+      LogRecord next = cursor.next();
+      if (next == null) {
+        isUsable = false;
+        return;
+      }
+      logPosition = next.revision();
+      if (logPosition <= logUpTo) {
+        add(next);
+      }
+    }
+
+    private void add(LogRecord logged) {
+      for (KeyRange deleted : logged.deletedRanges()) {
+        isUsable &= !range.overlaps(deleted);
+      }
+      bytesRead += RECORD_BYTES;
+      for (Write write : logged.writes()) {
+        bytesRead += write.bytes();
+        if (range.contains(write.key())) {
+          keys.merge(write.key(), logged.revision(), Math::max);
+          if (keys.size() - 1 > options.limit()) {
+            keys.pollLastEntry();
           }
-        }
-        if (bytesLeft < 0) {
-          return null;
         }
       }
     }
-    return written;
+
+    ChangePage page() {
+      var changes = new VersionScan.Changes(options, reader.renewals(), since);
+      for (Map.Entry<Key, Long> written : keys.entrySet()) {
+        if (changes.isFull()) {
+          break;
+        }
+        Key key = written.getKey();
+        Entry entry =
+            options.keysOnly() ? reader.head(key, snapshot) : reader.stored(key, snapshot);
+        changes.add(key, written.getValue(), entry == null ? null : entry.value());
+      }
+      return changes.page(range);
+    }
+
+    @Override
+    public void close() {
+      if (cursor != null) {
+        cursor.close();
+      }
+    }
   }
 }

@@ -124,11 +124,11 @@ public final class Snapshot implements AutoCloseable {
   public ChangePage changes(KeyRange range, Revision since, ScanOptions options) {
     snapshots.requireReached(since);
     ChangePage changes =
-        read(() -> snapshots.recent().page(range, since.value(), options, lease.revision()));
-    if (changes == null) {
-      changes =
-          read(() -> snapshots.scan().changes(range, since.value(), options, lease.revision()));
-    }
+        read(
+            () ->
+                snapshots
+                    .recent()
+                    .page(snapshots.scan(), range, since.value(), options, lease.revision()));
     snapshots.registry().requireReadable(since);
     return new ChangePage(changes.changes().stream().map(this::shown).toList(), changes.rest());
   }
@@ -152,6 +152,11 @@ public final class Snapshot implements AutoCloseable {
       snapshots.registry().requireReadable(since);
     }
     return changed;
+  }
+
+  /** Returns an empty timeline of {@code range}, for use while this snapshot is open. */
+  public Timeline timeline(KeyRange range) {
+    return new Timeline(snapshots, range, lease.revision());
   }
 
   /** Up to {@code limit} versions of {@code key} at or below this revision, newest first. */

@@ -82,22 +82,6 @@ record VersionScan(
     return count(range, 1, snapshot).keys() > 0;
   }
 
-  /** The next keys of {@code range} that were put or deleted above {@code since}. */
-  ChangePage changes(KeyRange range, long since, ScanOptions options, long snapshot) {
-    Changes changes = new Changes(options, renewals(), since);
-    boolean reverse = options.reverse();
-    KeyRange rest = scan(range, options, snapshot, changes);
-    Key next = rest == null ? null : firstChanged(rest, since, reverse, snapshot);
-    return changes.page(next == null ? null : rest(range, next, reverse));
-  }
-
-  private @Nullable Key firstChanged(KeyRange range, long since, boolean reverse, long snapshot) {
-    ScanOptions oneKey = new ScanOptions(1, Long.MAX_VALUE, reverse, true);
-    Changes changes = new Changes(oneKey, renewals(), since);
-    var _ = scan(range, oneKey, snapshot, changes);
-    return changes.found.isEmpty() ? null : changes.found.getFirst().key();
-  }
-
   /** Whether a key of {@code range} was put or deleted above {@code since}. */
   boolean hasChanged(KeyRange range, long since, long snapshot) {
     WriteInRange newest = memTables.newestIn(range, since);
@@ -108,7 +92,12 @@ record VersionScan(
     if (newest == null && since >= memTables.conflictHorizon()) {
       return false;
     }
-    return firstChanged(range, since, false, snapshot) != null;
+    Changes changes = new Changes(KEYS, renewals(), since);
+    KeyRange rest = range;
+    while (rest != null && !rest.isEmpty() && changes.found.isEmpty()) {
+      rest = step(rest, KEYS, snapshot, changes);
+    }
+    return !changes.found.isEmpty();
   }
 
   /**
@@ -151,8 +140,8 @@ record VersionScan(
     return rest == null || rest.isEmpty() ? null : rest;
   }
 
-  private @Nullable KeyRange step(
-      KeyRange range, ScanOptions options, long snapshot, Visitor wanted) {
+  /** Passes some keys to {@code wanted}. Returns what is left of the range, or null. */
+  @Nullable KeyRange step(KeyRange range, ScanOptions options, long snapshot, Visitor wanted) {
     boolean reverse = options.reverse();
     long deadline = System.nanoTime() + STEP_NANOS;
     MemTableView view = memTables.view();
@@ -203,7 +192,7 @@ record VersionScan(
   }
 
   /** The part of {@code range} that begins with {@code key} in the order of the scan. */
-  static KeyRange rest(KeyRange range, Key key, boolean reverse) {
+  private static KeyRange rest(KeyRange range, Key key, boolean reverse) {
     return reverse ? new KeyRange(range.start(), key.successor()) : new KeyRange(key, range.end());
   }
 
@@ -354,13 +343,16 @@ record VersionScan(
     }
   }
 
-  /** Collects keys that were put or deleted above a revision. */
+  /** Collects a page of keys that were put or deleted above a revision, and finds one more. */
   static final class Changes implements Visitor {
     private final ScanOptions options;
     private final TtlRenewalResolver renewals;
     private final long since;
     private final List<Change> found = new ArrayList<>();
     private long bytes;
+
+    /** The first changed key after the page, or null. */
+    private @Nullable Key next;
 
     Changes(ScanOptions options, TtlRenewalResolver renewals, long since) {
       this.renewals = renewals;
@@ -370,7 +362,7 @@ record VersionScan(
 
     @Override
     public boolean isFull() {
-      return found.size() >= options.limit() || bytes >= options.maxBytes();
+      return next != null;
     }
 
     @Override
@@ -382,13 +374,18 @@ record VersionScan(
     }
 
     void add(Key key, long revision, @Nullable Value value) {
+      if (found.size() >= options.limit() || bytes >= options.maxBytes()) {
+        next = key;
+        return;
+      }
       Value shown = value == null ? null : shown(key, value, options, renewals);
       found.add(new Change(key, shown, new Revision(revision)));
       bytes += key.length() + (shown == null ? 0 : shown.length());
     }
 
-    ChangePage page(@Nullable KeyRange rest) {
-      return new ChangePage(List.copyOf(found), rest);
+    ChangePage page(KeyRange range) {
+      return new ChangePage(
+          List.copyOf(found), next == null ? null : rest(range, next, options.reverse()));
     }
   }
 }

@@ -149,7 +149,8 @@ public record ConditionalTxn(
           Operation.Count _,
           Operation.Add _,
           Operation.Touch _,
-          Operation.Pop _ ->
+          Operation.Pop _,
+          Operation.Revert _ ->
           throw new IllegalArgumentException(operation.getClass().getSimpleName() + " must read");
     }
     return WRITTEN;
@@ -194,6 +195,8 @@ public record ConditionalTxn(
         case Operation.Count count -> count(count.range());
         case Operation.DeleteRange delete -> deleteRange(delete);
         case Operation.Pop pop -> pop(pop);
+        case Operation.Revert revert ->
+            new OperationResult.Reverted(view.revert(revert.request(), limits.meter()));
         case Operation.Touch touch ->
             new OperationResult.Touched(view.touch(touch.key(), touch.expiresAtMs()));
       };

@@ -3,6 +3,7 @@ package io.varve.txn.ops;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
+import io.varve.txn.RevertRequest;
 
 /** An operation of a conditional transaction. CONTRIBUTING.md tells how to add one. */
 public sealed interface Operation {
@@ -14,14 +15,14 @@ public sealed interface Operation {
     return switch (this) {
       case Put _, Append _, Delete _ -> true;
       case DeleteRange delete -> !delete.countAll();
-      case Get _, Scan _, Count _, Add _, Touch _, Pop _ -> false;
+      case Get _, Scan _, Count _, Add _, Touch _, Pop _, Revert _ -> false;
     };
   }
 
   /** Whether it may look through many keys. */
   default boolean isLong() {
     return switch (this) {
-      case Scan _, Count _, DeleteRange _ -> true;
+      case Scan _, Count _, DeleteRange _, Revert _ -> true;
       case Pop pop -> pop.limit() >= MANY_KEYS;
       case Get _, Put _, Append _, Delete _, Add _, Touch _ -> false;
     };
@@ -81,4 +82,7 @@ public sealed interface Operation {
 
   /** Reads the first {@code limit} entries of a range and deletes them. */
   record Pop(KeyRange range, int limit) implements Operation {}
+
+  /** Makes a range what it was in an earlier state. It is the only operation of its transaction. */
+  record Revert(RevertRequest request) implements Operation {}
 }

@@ -2,6 +2,7 @@ package io.varve.txn.ops;
 
 import io.varve.model.Entry;
 import io.varve.model.Key;
+import io.varve.model.history.RevertSummary;
 import io.varve.txn.WriteView;
 import io.varve.txn.event.TransactionOutcome;
 import java.util.List;
@@ -38,4 +39,7 @@ public sealed interface OperationResult {
 
   /** The result of a pop, in the order of keys; {@code more} tells whether the range holds more. */
   record Popped(List<Entry> entries, boolean more) implements OperationResult {}
+
+  /** The result of a revert, or of its dry run. */
+  record Reverted(RevertSummary summary) implements OperationResult {}
 }

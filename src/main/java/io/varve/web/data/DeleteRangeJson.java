@@ -60,7 +60,7 @@ record DeleteRangeJson(
    * Elsewhere an empty bound means no bound. Here it may be a variable that a client forgot to set,
    * and more would be deleted than was meant.
    */
-  private static void requireNotEmpty(String field, boolean isEmpty) {
+  static void requireNotEmpty(String field, boolean isEmpty) {
     if (isEmpty) {
       throw StoreErrors.malformed(
           field, "This is empty. Leave it out for a range without this bound.");

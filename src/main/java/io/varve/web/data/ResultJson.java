@@ -74,6 +74,8 @@ public record ResultJson(
       case OperationResult.RangeDeleted deleted ->
           of(new DeleteRangeResult(deleted.keys(), deleted.more() ? true : null));
       case OperationResult.Popped popped -> of(PopResult.of(popped, revision));
+      case OperationResult.Reverted _ ->
+          throw new IllegalArgumentException("A revert is never part of a list of operations.");
     };
   }
 

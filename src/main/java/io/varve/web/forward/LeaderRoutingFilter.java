@@ -36,7 +36,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
 
   /** Reads that need nothing but the versions of keys, which all nodes have alike. */
   private static final Pattern FOLLOWER_READ_PATHS =
-      Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count)");
+      Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count|diff|timeline)");
 
   /** The header that tells how old the state may be that was read. */
   static final String LAG = "Varve-Lag";

@@ -62,7 +62,7 @@ public final class FieldValidation {
   }
 
   /** Parses a time in RFC 3339, from 1970 to 9999; errors name {@code field}. */
-  static Instant time(String field, String text) {
+  public static Instant time(String field, String text) {
     Instant time;
     try {
       time = OffsetDateTime.parse(text).toInstant();

@@ -1,5 +1,6 @@
 package io.varve.web.http;
 
+import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -175,6 +176,29 @@ public final class QueryParameters {
       return new ReadPoint.AtRevision(revision);
     }
     return at == null ? ReadPoint.LATEST : new ReadPoint.AtTime(at);
+  }
+
+  /** Returns the state that a parameter names by a revision or a time, or null if it is missing. */
+  public @Nullable ReadPoint revisionOrTime(String name) {
+    String text = values.get(name);
+    if (text == null) {
+      return null;
+    } else if (text.indexOf(':') >= 0) {
+      return new ReadPoint.AtTime(FieldValidation.time(name, text.replace(' ', '+')));
+    } else if (text.isEmpty() || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
+      throw StoreErrors.malformed(
+          name, "This must be a revision, or a time such as 2026-01-01T00:00:00Z.");
+    }
+    return new ReadPoint.AtRevision(revision(name, text));
+  }
+
+  /** Throws {@code MALFORMED_REQUEST} if both parameters are times, and the first is the later. */
+  public void requireTimesInOrder(String from, String to) {
+    if (revisionOrTime(from) instanceof ReadPoint.AtTime(Instant start)
+        && revisionOrTime(to) instanceof ReadPoint.AtTime(Instant end)
+        && start.isAfter(end)) {
+      throw HistoryErrors.invertedPeriod(start, end);
+    }
   }
 
   private @Nullable Instant instant(String name) {

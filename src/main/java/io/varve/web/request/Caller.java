@@ -7,6 +7,7 @@ import io.varve.model.StoreErrors;
 import io.varve.security.ClientCertificate;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
+import io.varve.txn.RevertRequest;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
@@ -127,6 +128,12 @@ public final class Caller {
         case Operation.Pop pop -> {
           require(Action.READ, pop.range());
           require(Action.WRITE, pop.range());
+        }
+        case Operation.Revert(RevertRequest revert) -> {
+          require(Action.READ, revert.range());
+          if (!revert.isDryRun()) {
+            require(Action.WRITE, revert.range());
+          }
         }
       }
     }

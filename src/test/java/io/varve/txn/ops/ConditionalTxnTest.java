@@ -15,7 +15,9 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.history.RevertSummary;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.txn.RevertRequest;
 import io.varve.txn.TransactionFixture;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.WriteView;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +47,11 @@ final class ConditionalTxnTest {
     private final List<Key> read = new ArrayList<>();
     private final List<Key> deleted = new ArrayList<>();
     private final List<KeyRange> counted = new ArrayList<>();
+
+    @Override
+    public RevertSummary revert(RevertRequest request, LongConsumer meter) {
+      throw new UnsupportedOperationException("A map has no past.");
+    }
 
     @Override
     public Revision readRevision() {

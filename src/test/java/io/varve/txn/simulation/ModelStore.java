@@ -82,9 +82,13 @@ final class ModelStore {
       writes.forEach(
           (key, value) ->
               placed.put(
-                  key.startsWith(APPENDED) && value.isPresent() ? RevisionKey.at(key, known) : key,
-                  value));
+                  isPending(key) && value.isPresent() ? RevisionKey.at(key, known) : key, value));
       return new ModelCommit(known, timeMs, placed, idempotencyRecords, deletedRanges, attribution);
+    }
+
+    /** A revert may put a key that an earlier commit has generated. */
+    private static boolean isPending(Key key) {
+      return key.startsWith(APPENDED) && key.equals(RevisionKey.at(key, RevisionKey.PENDING));
     }
 
     /** A record that changes something other than keys, and is no commit. */

@@ -398,7 +398,7 @@ final class SimulatedTransactions {
     }
   }
 
-  private boolean isStalled() {
+  boolean isStalled() {
     return sim.store.store().memTableBytes() >= sim.settings.memTableLimits().maxBytes();
   }
 

@@ -65,6 +65,10 @@ final class SimulationRun {
     add("read changes", 6, reads::changes);
     add("read at", 24, reads::atRevision);
     add("read at time", 14, reads::atTime);
+    SimulatedReverts reverts = new SimulatedReverts(sim, transactions);
+    add("diff", 10, reverts::diff);
+    add("revert", 10, reverts::revert);
+    add("timeline", 4, reverts::timeline);
     add("history of", 10, reads::history);
     add("flush", 8, maintenance::flush);
     add("prune", 12, maintenance::prune);

@@ -248,6 +248,11 @@ final class AccessPropertyIT {
         || json.path("code").asString("").equals("KEY_NOT_FOUND")) {
       json.remove("revision");
     }
+    if (json.has("differences")) {
+      json.remove("to");
+    }
+    // The bounds of a timeline depend on the clock.
+    json.path("buckets").forEach(bucket -> ((ObjectNode) bucket).remove(List.of("from", "to")));
     // "Key a is not there at revision 7."
     return json.toString().replaceAll(" revision [0-9]+", "");
   }

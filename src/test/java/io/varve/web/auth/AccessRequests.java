@@ -84,7 +84,7 @@ final class AccessRequests {
 
   /** A request that is whole in itself. */
   Draft next() {
-    return switch (random.nextInt(20)) {
+    return switch (random.nextInt(23)) {
       case 0, 1 -> onKey("/v1");
       case 2, 3, 4 -> scan("/v1", random.nextInt(4) == 0 ? "application/x-ndjson" : JSON);
       case 5 -> history();
@@ -106,8 +106,26 @@ final class AccessRequests {
         Need write = new Need(Action.WRITE, KeyRange.prefix(Key.of(prefix)));
         yield new Draft("DELETE", "/v1/entries?prefix=" + prefix, "", "", List.of(write));
       }
+      case 19, 20 -> {
+        Part range = range();
+        String call =
+            random.nextBoolean() ? "/v1/diff?from=0&values=true" : "/v1/timeline?buckets=1";
+        yield get(call + range.text(), JSON, range.needs());
+      }
+      case 21 -> revert();
       default -> service();
     };
+  }
+
+  private Draft revert() {
+    String prefix = prefix();
+    KeyRange range = KeyRange.prefix(Key.of(prefix));
+    boolean isDryRun = random.nextBoolean();
+    return post(
+        "/v1/revert",
+        "{\"prefix\":\"%s\",\"revision\":0,\"dryRun\":%s}".formatted(prefix, isDryRun),
+        List.of(
+            new Need(Action.READ, range), new Need(isDryRun ? Action.READ : Action.WRITE, range)));
   }
 
   /** A request within the open transaction at {@code path}. */

@@ -211,6 +211,8 @@ final class EvmIT {
           DELETE | /v1/kv-b64/%s           | ``
           DELETE | /v1/entries?prefix=evm/ | ``
           POST   | /v1/pop   | {'prefix':'evm/'}
+          POST   | /v1/revert | {'prefix':'evm/dev/none/','revision':0}
+          POST   | /v1/revert | {'prefix':'e','revision':0,'dryRun':true}
           POST   | /v1/batch | {'operations':[{'put':{'key':'evm/dev/x','value':'1'}}]}
           POST   | /v1/bulk  | {'put':{'key':'evm/dev/x','value':'1'}}
           """)

@@ -61,6 +61,7 @@ final class IdempotencyKeySupportIT {
             "DELETE /v1/kv/**",
             "POST /v1/batch",
             "POST /v1/pop",
+            "POST /v1/revert",
             "POST /v1/transactions/{id}/commit",
             "POST /v1/txn",
             "PUT /v1/kv",

@@ -57,13 +57,43 @@ public final class EntryStreamWriter {
       long limit,
       ApiRequest request,
       HttpServletResponse response) {
+    Source entries =
+        (rest, count) -> {
+          ScanPage page =
+              view.scan(rest, new ScanOptions(count, STEP_BYTES, scan.reverse(), scan.keysOnly()));
+          List<EntryJson> lines =
+              page.entries().stream().map(e -> EntryJson.of(e, 0, scan.keysOnly())).toList();
+          return new Items(lines, page.heapBytes(), page.rest());
+        };
+    write(entries, scan.remaining(), limit, request, response);
+  }
+
+  /** Reads the items of a stream. */
+  interface Source {
+    /**
+     * Reads the first items of {@code rest}: at most {@code count}, and about {@link #STEP_BYTES}.
+     */
+    Items read(KeyRange rest, int count);
+  }
+
+  /**
+   * Consecutive items of a stream.
+   *
+   * @param lines the JSON of each item
+   * @param rest the range that is left, or null
+   */
+  record Items(List<?> lines, long heapBytes, @Nullable KeyRange rest) {}
+
+  /** Sends at most {@code limit} items of {@code range}, as it does for the entries of a scan. */
+  void write(
+      Source source, KeyRange range, long limit, ApiRequest request, HttpServletResponse response) {
     ByteBudget.Share share = request.budget();
     share.add(STEP_BYTES);
     try {
       NdjsonOutput out = NdjsonOutput.to(response, writer);
       if (!request.getMethod().equals("HEAD")) {
         try {
-          writeSteps(view, scan, limit, out, share);
+          writeSteps(source, range, limit, out, share);
         } catch (StoreException e) {
           if (response.isCommitted()) {
             out.line(new Failure(ProblemWriter.body(request, e, /* line= */ null)));
@@ -78,12 +108,12 @@ public final class EntryStreamWriter {
   }
 
   private void writeSteps(
-      ReadView view, ScanRequest scan, long limit, NdjsonOutput out, ByteBudget.Share share)
+      Source source, KeyRange range, long limit, NdjsonOutput out, ByteBudget.Share share)
       throws IOException {
     long left = limit;
-    @Nullable KeyRange rest = scan.remaining();
+    @Nullable KeyRange rest = range;
     while (rest != null && left > 0) {
-      Step step = read(view, scan, rest, left, share);
+      Step step = read(source, rest, left, share);
       out.write(step.lines());
       out.flush();
       left -= step.entries();
@@ -106,17 +136,13 @@ public final class EntryStreamWriter {
    * Reads one step; nothing of the engine is held once it returns. Throws TOO_MANY_REQUESTS if a
    * large value does not fit into the byte budget.
    */
-  private Step read(
-      ReadView view, ScanRequest scan, KeyRange rest, long left, ByteBudget.Share share) {
-    int entries = (int) Math.min(left, STEP_ENTRIES);
-    ScanOptions options = new ScanOptions(entries, STEP_BYTES, scan.reverse(), scan.keysOnly());
+  private Step read(Source source, KeyRange rest, long left, ByteBudget.Share share) {
     return pools.next(
         () -> {
-          ScanPage page = view.scan(rest, options);
-          share.resize(Math.max(STEP_BYTES, page.heapBytes()));
-          List<EntryJson> lines =
-              page.entries().stream().map(e -> EntryJson.of(e, 0, scan.keysOnly())).toList();
-          return new Step(NdjsonOutput.lines(share, writer, lines), lines.size(), page.rest());
+          Items items = source.read(rest, (int) Math.min(left, STEP_ENTRIES));
+          share.resize(Math.max(STEP_BYTES, items.heapBytes()));
+          List<?> lines = items.lines();
+          return new Step(NdjsonOutput.lines(share, writer, lines), lines.size(), items.rest());
         });
   }
 

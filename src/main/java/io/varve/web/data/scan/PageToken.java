@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param storeId the store that was read
  * @param revision the revision that all pages show
  * @param scope where it may be used: in the transaction of this id, with the same {@code
- *     changedSince}, or with neither if empty
+ *     changedSince}, in a diff with the same {@code from}, or with none of them if empty
  * @param reverse whether the scan goes from the highest key down
  * @param whole the range of the whole scan, which the next request may repeat but not change
  * @param remaining what is left of it
@@ -33,6 +33,7 @@ record PageToken(
   static final String NO_TRANSACTION = "";
 
   private static final String SINCE = "since ";
+  private static final String DIFF = "diff ";
 
   /**
    * The scope of changes after a revision. A page without {@code changedSince} would lack deletes.
@@ -41,10 +42,24 @@ record PageToken(
     return SINCE + revision;
   }
 
+  /** The scope of a diff from a revision to that of the token. */
+  static String diffFrom(Revision revision) {
+    return DIFF + revision;
+  }
+
+  /** Returns the {@code from} of the diff, or null if this is the token of another request. */
+  @Nullable Revision diffFrom() {
+    return revisionAfter(DIFF);
+  }
+
   /** Returns the {@code changedSince} of the scan, or null if it has none. */
   @Nullable Revision changedSince() {
-    return scope.startsWith(SINCE)
-        ? new Revision(Long.parseLong(scope.substring(SINCE.length())))
+    return revisionAfter(SINCE);
+  }
+
+  private @Nullable Revision revisionAfter(String kind) {
+    return scope.startsWith(kind)
+        ? new Revision(Long.parseLong(scope.substring(kind.length())))
         : null;
   }
 }

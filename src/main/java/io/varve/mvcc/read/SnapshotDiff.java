@@ -1,0 +1,71 @@
+package io.varve.mvcc.read;
+
+import io.varve.model.Entry;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.Value;
+import io.varve.model.history.Change;
+import io.varve.model.history.ChangePage;
+import io.varve.model.history.DiffPage;
+import io.varve.model.history.Difference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares what is stored in two open snapshots, expired or not: an expiry changes a state only
+ * once its delete is committed. Thread-safe.
+ */
+public final class SnapshotDiff {
+  private final Snapshot from;
+  private final Snapshot to;
+
+  /** Compares two snapshots. No key differs unless {@code from} is the earlier one. */
+  public SnapshotDiff(Snapshot from, Snapshot to) {
+    this.from = from.asOf(Value.NEVER);
+    this.to = to.asOf(Value.NEVER);
+  }
+
+  public Revision from() {
+    return from.revision();
+  }
+
+  public Revision to() {
+    return to.revision();
+  }
+
+  /**
+   * Compares the first {@code limit} keys of {@code range} that were written in between, and stops
+   * early once it has read {@code maxBytes}. Throws REVISION_PRUNED unless the range is exact in
+   * both snapshots.
+   */
+  public DiffPage page(KeyRange range, int limit, long maxBytes) {
+    ChangePage written = to.changes(range, from(), new ScanOptions(limit, maxBytes, false, true));
+    List<Difference> differences = new ArrayList<>();
+    long bytes = 0;
+    for (Change change : written.changes()) {
+      Key key = change.key();
+      if (bytes >= maxBytes) {
+        return new DiffPage(differences, new KeyRange(key, range.end()));
+      }
+      Entry before = from.get(key);
+      Entry after = change.value() == null ? null : to.get(key);
+      bytes += key.length() + length(before) + length(after);
+      if (!Objects.equals(value(before), value(after))) {
+        differences.add(new Difference(key, before, after));
+      }
+    }
+    return new DiffPage(differences, written.rest());
+  }
+
+  private static @Nullable Value value(@Nullable Entry entry) {
+    return entry == null ? null : entry.value();
+  }
+
+  private static long length(@Nullable Entry entry) {
+    return entry == null ? 0 : entry.value().length();
+  }
+}

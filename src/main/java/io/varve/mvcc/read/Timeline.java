@@ -1,0 +1,215 @@
+package io.varve.mvcc.read;
+
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.memtable.MemTable;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreException;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageIterator;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the commits that changed a range, from its retained versions, and counts them by time. It
+ * works in steps, and holds nothing of the engine in between. Used by one thread at a time.
+ */
+public final class Timeline {
+  private static final int STEP_ROWS = 50_000;
+
+  /** The rows that are read at most, which takes a second or two. */
+  private static final long MAX_ROWS = 5_000_000;
+
+  /** The most commits that are counted. Their array is up to twice as long. */
+  private static final int MAX_COMMITS = 1 << 19;
+
+  /** Versions outside of the period to skip one by one before a seek is cheaper. */
+  private static final int STEPS_BEFORE_SEEK = 8;
+
+  private final SnapshotManager snapshots;
+  private final KeyRange range;
+  private final long snapshot;
+
+  private long after;
+  private long flushedUpTo;
+
+  /** The row at which the next step begins, or null if there is none. */
+  private byte @Nullable [] position;
+
+  private long rowsRead;
+  private long[] revisions = new long[1 << 10];
+  private int size;
+  private boolean isPartial;
+
+  Timeline(SnapshotManager snapshots, KeyRange range, long snapshot) {
+    this.snapshots = snapshots;
+    this.range = range;
+    this.snapshot = snapshot;
+  }
+
+  /**
+   * The commits after {@code from} and up to {@code to}.
+   *
+   * @param last the revision of the last of them, or null if there is none
+   */
+  public record Bucket(Instant from, Instant to, int commits, @Nullable Revision last) {}
+
+  /** Returns the last revision at or before {@code time}, whether it can be read or not. */
+  public Revision revisionAt(Instant time) {
+    return new Revision(Math.min(snapshot, snapshots.times().lastRevisionAt(time.toEpochMilli())));
+  }
+
+  /** Returns when {@code revision} was committed. Throws REVISION_IN_FUTURE and REVISION_LOST. */
+  public Instant timeOf(Revision revision) {
+    snapshots.requireReached(revision);
+    return snapshots.times().timeOf(revision.value());
+  }
+
+  /**
+   * Begins the search for the commits above {@code from} and up to {@code to}, and finds those that
+   * are not flushed. Returns whether a {@link #step} must follow.
+   */
+  public boolean begin(Revision from, Revision to) {
+    long upTo = Math.min(to.value(), snapshot);
+    after = from.value();
+    flushedUpTo = upTo;
+    for (MemTable memTable : snapshots.scan().memTables().view().unflushed()) {
+      memTable.forEachRecord(
+          logged -> {
+            flushedUpTo = Math.min(flushedUpTo, logged.previous());
+            if (logged.revision() > after && logged.revision() <= upTo && changesRange(logged)) {
+              add(logged.revision());
+            }
+          });
+    }
+    position = flushedUpTo > after ? VersionedKeyCodec.lowerBound(range) : null;
+    return position != null;
+  }
+
+  /** A deleted range counts only if it had keys here, as it does once it is flushed. */
+  private boolean changesRange(LogRecord logged) {
+    for (Write write : logged.writes()) {
+      if (range.contains(write.key())) {
+        return true;
+      }
+    }
+    return logged.deletedRanges().stream()
+        .filter(range::overlaps)
+        .anyMatch(
+            deleted -> snapshots.scan().hasKeys(range.intersection(deleted), logged.previous()));
+  }
+
+  /** Reads the next flushed versions. Returns whether another step must follow. */
+  public boolean step() {
+    if (position != null) {
+      try (StorageIterator rows = snapshots.scan().storage().iterate(ColumnFamily.VERSIONS)) {
+        rows.seek(position);
+        position = read(rows);
+      } catch (StoreException e) {
+        throw snapshots.damage().note(e);
+      }
+      rowsRead += STEP_ROWS;
+      isPartial |= position != null && rowsRead >= MAX_ROWS;
+    }
+    return position != null && !isPartial;
+  }
+
+  /** Returns the first row of the range that is left, or null. */
+  private byte @Nullable [] read(StorageIterator rows) {
+    byte[] end = VersionedKeyCodec.upperBound(range);
+    byte[] previous = {};
+    int skipped = 0;
+    for (int count = 0; rows.valid(); count++) {
+      byte[] row = rows.key();
+      if (end != null && Arrays.compareUnsigned(row, end) >= 0) {
+        return null;
+      } else if (count == STEP_ROWS) {
+        return row;
+      }
+      long revision = VersionedKeyCodec.revision(row);
+      boolean isInPeriod = revision > after && revision <= flushedUpTo;
+      if (isInPeriod) {
+        add(revision);
+      }
+      skipped = isInPeriod || !VersionedKeyCodec.areOfOneKey(row, previous) ? 0 : skipped + 1;
+      previous = row;
+      if (skipped < STEPS_BEFORE_SEEK) {
+        rows.next();
+      } else if (revision > flushedUpTo) {
+        rows.seek(VersionedKeyCodec.encode(VersionedKeyCodec.key(row), flushedUpTo));
+      } else {
+        rows.seek(VersionedKeyCodec.upperBound(VersionedKeyCodec.key(row)));
+      }
+    }
+    return null;
+  }
+
+  private void add(long revision) {
+    if (size == revisions.length && !isPartial) {
+      sortDistinct();
+      isPartial = size > MAX_COMMITS;
+      if (!isPartial && size > revisions.length / 2) {
+        revisions = Arrays.copyOf(revisions, 2 * revisions.length);
+      }
+    }
+    if (!isPartial) {
+      revisions[size++] = revision;
+    }
+  }
+
+  private void sortDistinct() {
+    Arrays.sort(revisions, 0, size);
+    int distinct = 0;
+    for (int i = 0; i < size; i++) {
+      if (distinct == 0 || revisions[i] != revisions[distinct - 1]) {
+        revisions[distinct++] = revisions[i];
+      }
+    }
+    size = distinct;
+  }
+
+  /** Whether the search stopped at its bounds, so that commits may be missing. */
+  public boolean isPartial() {
+    return isPartial;
+  }
+
+  /** The heap bytes of the commits that were found. */
+  public long heapBytes() {
+    return (long) Long.BYTES * revisions.length;
+  }
+
+  /**
+   * Divides the time into {@code count} equal buckets, and counts the commits that were found.
+   *
+   * @param from the start of the first bucket; null for just before the first commit
+   */
+  public List<Bucket> buckets(@Nullable Instant from, Instant to, int count) {
+    sortDistinct();
+    Instant start = from != null ? from : beforeFirstCommit(to);
+    long spanMs = Math.max(0, to.toEpochMilli() - start.toEpochMilli());
+    List<Bucket> buckets = new ArrayList<>(count);
+    Instant begin = start;
+    int next = 0;
+    for (int i = 1; i <= count; i++) {
+      Instant end = start.plusMillis(spanMs * i / count);
+      long last = i == count ? Revision.MAX_VALUE : revisionAt(end).value();
+      int first = next;
+      while (next < size && revisions[next] <= last) {
+        next++;
+      }
+      Revision newest = next > first ? new Revision(revisions[next - 1]) : null;
+      buckets.add(new Bucket(begin, end, next - first, newest));
+      begin = end;
+    }
+    return buckets;
+  }
+
+  private Instant beforeFirstCommit(Instant otherwise) {
+    return size == 0 ? otherwise : snapshots.times().timeOf(revisions[0]).minusMillis(1);
+  }
+}

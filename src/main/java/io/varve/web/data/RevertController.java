@@ -1,0 +1,129 @@
+package io.varve.web.data;
+
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.model.history.RevertSummary;
+import io.varve.txn.ops.ConditionalTxn;
+import io.varve.txn.ops.Operation;
+import io.varve.txn.ops.OperationResult;
+import io.varve.txn.options.Isolation;
+import io.varve.txn.options.TransactionOptions;
+import io.varve.web.auth.Requires;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.Idempotent;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.annotation.JsonSerialize;
+
+/** Brings ranges back to an earlier state. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Ranges and history")
+final class RevertController {
+  private final TransactionOptions options;
+  private final WriteExecutor writes;
+
+  RevertController(TransactionOptions options, WriteExecutor writes) {
+    // Whatever the default is: only then does a revert conflict with every write in its range.
+    this.options = options.with(Isolation.SERIALIZABLE);
+    this.writes = writes;
+  }
+
+  @io.swagger.v3.oas.annotations.Operation(
+      summary = "Revert a range",
+      description =
+          "Makes the range what it was at a revision or a time, in one new commit, with content"
+              + " types and expiries. A key whose expiry has passed counts as absent. If nothing"
+              + " differs, no revision is created. A revert that is larger than a transaction is"
+              + " refused whole.")
+  @ApiErrors({
+    ErrorCode.PRECONDITION_FAILED,
+    ErrorCode.KEY_TOO_LARGE,
+    ErrorCode.VALUE_TOO_LARGE,
+    ErrorCode.REVISION_IN_FUTURE,
+    ErrorCode.REVISION_PRUNED,
+    ErrorCode.REVISION_LOST
+  })
+  @Idempotent
+  @ApiResponse(
+      responseCode = "200",
+      description = "The range was reverted, or the dry run has counted the writes.",
+      content = @Content(schema = @Schema(implementation = RevertResponse.class)))
+  @PostMapping(
+      path = "/v1/revert",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  void revertRange(ApiRequest request, HttpServletResponse response, @RequestBody RevertJson body)
+      throws IOException {
+    List<Operation> revert = List.of(body.toOperation());
+    request.caller().requireOperations(revert);
+    ByteBudget.Share share = request.budget();
+    long bodyBytes = share.bytes();
+    var work =
+        new ConditionalTxn(
+            List.of(), revert, List.of(), new ConditionalTxn.Limits(0, 0, share::add));
+    writes.run(
+        request,
+        response,
+        options,
+        view -> {
+          share.resize(bodyBytes); // it may run more than once
+          return (OperationResult.Reverted) work.run(view).results().getFirst();
+        },
+        (reverted, revision, durable) ->
+            WriteExecutor.WriteResponse.ok(
+                RevertResponse.of(reverted.summary(), revision, durable)),
+        WorkPools.isLarge(share, revert));
+  }
+
+  @Schema(description = "The writes of a revert.")
+  record RevertResponse(
+      @Schema(
+              description =
+                  "The revision of the commit, or the revision that was read if nothing was"
+                      + " written.",
+              example = "913")
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
+          long revision,
+      @Schema(description = "The newest revision that survives a power failure.", example = "913")
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
+          long durableRevision,
+      @Schema(description = "The revision whose state is brought back.", example = "905")
+          long revertedTo,
+      @Schema(description = "The number of keys that are created again.", example = "1") long added,
+      @Schema(description = "The number of keys that are overwritten.", example = "100")
+          long changed,
+      @Schema(description = "The number of keys that are deleted.", example = "2") long removed,
+      @Schema(description = "The bytes of the keys and values that are written.", example = "4096")
+          long bytes,
+      @Schema(
+              description =
+                  "True if a dry run finds the revert larger than a transaction; otherwise"
+                      + " omitted.",
+              example = "true")
+          @Nullable Boolean tooLarge) {
+    static RevertResponse of(RevertSummary summary, long revision, long durable) {
+      return new RevertResponse(
+          revision,
+          durable,
+          summary.target().value(),
+          summary.added(),
+          summary.changed(),
+          summary.removed(),
+          summary.bytes(),
+          summary.isTooLarge() ? true : null);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.varve.web.data;
+
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.RevertRequest;
+import io.varve.txn.ops.Operation;
+import io.varve.web.data.DeleteRangeJson.BoundReader;
+import io.varve.web.http.FieldValidation;
+import io.varve.web.json.Bytes;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.annotation.JsonDeserialize;
+
+@Schema(
+    name = "Revert",
+    description = "A range, and the earlier state to bring back: by `revision` or by `at`.")
+record RevertJson(
+    @Schema(description = "Only keys that begin with this prefix.", example = "config/")
+        @JsonDeserialize(using = BoundReader.class)
+        @Nullable Bytes prefix,
+    @Schema(description = "The first key of the range, inclusive.", example = "config/a")
+        @JsonDeserialize(using = BoundReader.class)
+        @Nullable Bytes start,
+    @Schema(description = "The end of the range, exclusive.", example = "config/n")
+        @JsonDeserialize(using = BoundReader.class)
+        @Nullable Bytes end,
+    @Schema(
+            description =
+                "`true` reverts every key. Required if the prefix is empty or missing, and there"
+                    + " are no bounds.",
+            example = "false")
+        @Nullable Boolean whole,
+    @Schema(description = "The revision to go back to.", minimum = "0", example = "905")
+        @Nullable Long revision,
+    @Schema(
+            description = "The time to go back to (RFC 3339).",
+            format = "date-time",
+            example = "2026-01-01T00:00:00Z")
+        @Nullable String at,
+    @Schema(
+            description =
+                "Responds with 412 if the range was written after this revision, such as that of a"
+                    + " dry run.",
+            minimum = "0",
+            example = "912")
+        @Nullable Long ifUnchangedSince,
+    @Schema(description = "Counts the writes, and changes nothing.", example = "false")
+        @Nullable Boolean dryRun) {
+
+  Operation.Revert toOperation() {
+    Revision since =
+        ifUnchangedSince == null
+            ? null
+            : FieldValidation.revision("ifUnchangedSince", ifUnchangedSince);
+    return new Operation.Revert(
+        new RevertRequest(range(), target(), since, Boolean.TRUE.equals(dryRun)));
+  }
+
+  private KeyRange range() {
+    DeleteRangeJson.requireNotEmpty("start", start != null && start.isEmpty());
+    DeleteRangeJson.requireNotEmpty("end", end != null && end.isEmpty());
+    if (prefix != null && (start != null || end != null)) {
+      throw StoreErrors.malformed("prefix", "Give prefix, or start and end, not both.");
+    }
+    KeyRange range = new RangeJson(prefix, start, end).toRange("body");
+    boolean isWhole = Boolean.TRUE.equals(whole);
+    if (isWhole != range.equals(KeyRange.ALL)) {
+      throw StoreErrors.malformed(
+          isWhole ? "whole" : "prefix",
+          isWhole
+              ? "whole selects every key; leave out prefix, start and end."
+              : "Give prefix, start or end. To revert every key, set whole to true.");
+    }
+    return range;
+  }
+
+  private ReadPoint target() {
+    if (revision != null && at == null) {
+      return new ReadPoint.AtRevision(FieldValidation.revision("revision", revision));
+    } else if (revision == null && at != null) {
+      return new ReadPoint.AtTime(FieldValidation.time("at", at));
+    }
+    throw StoreErrors.malformed("revision", "Give either revision or at: the state to go back to.");
+  }
+}

@@ -1,0 +1,243 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.model.Value;
+import io.varve.model.history.DiffPage;
+import io.varve.mvcc.read.SnapshotDiff;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.ReadView;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.OffloadableResponse;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Compares two states of a range, page by page or as one stream. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Ranges and history")
+final class DiffController {
+  private static final String PATH = "/v1/diff";
+  private static final String LIMIT = "limit";
+
+  private final StoreManager stores;
+  private final WebLimits limits;
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
+  private final RevisionHeaders headers;
+  private final PageTokenCodec tokens;
+  private final EntryStreamWriter stream;
+
+  DiffController(
+      StoreManager stores,
+      WebLimits limits,
+      Bulkheads bulkheads,
+      WorkPools pools,
+      RevisionHeaders headers,
+      PageTokenCodec tokens,
+      EntryStreamWriter stream) {
+    this.stores = stores;
+    this.limits = limits;
+    this.bulkheads = bulkheads;
+    this.pools = pools;
+    this.headers = headers;
+    this.tokens = tokens;
+    this.stream = stream;
+  }
+
+  @Operation(
+      operationId = "getDiff",
+      summary = "Compare two states of a range",
+      description =
+          "Returns the keys that were added, changed or removed, in the order of keys. An expired"
+              + " key counts as removed once its delete is committed. A page may be short or"
+              + " empty although another follows. With `Accept: application/x-ndjson` the response"
+              + " is one stream, which ends like that of `GET /v1/entries`.")
+  @ApiParams.Range
+  @Parameter(
+      name = DiffRequest.FROM,
+      description =
+          "The earlier state: a revision, or a time (RFC 3339). Required without `pageToken`.",
+      example = "2026-01-01T00:00:00Z")
+  @Parameter(
+      name = DiffRequest.TO,
+      description = "The later state: a revision, or a time. By default, the newest state.",
+      example = "2026-01-02T00:00:00Z")
+  @Parameter(
+      name = DiffRequest.VALUES,
+      description = "Adds both values of each key, with their content types and expiries.",
+      schema = @Schema(type = "boolean", defaultValue = "false"),
+      example = "true")
+  @Parameter(
+      name = LIMIT,
+      description =
+          "The maximum number of keys on this page, or in the stream; `GET /v1/limits` lists the"
+              + " default and the upper bound for a page.",
+      schema = @Schema(type = "integer", format = "int32", minimum = "1"),
+      example = "100")
+  @Parameter(
+      name = "pageToken",
+      description =
+          "The `nextPageToken` of the previous page. It keeps all parameters, so they may be"
+              + " omitted. Only `limit` and `values` may be changed.")
+  @ApiErrors({
+    ErrorCode.INVALID_PAGE_TOKEN,
+    ErrorCode.REVISION_IN_FUTURE,
+    ErrorCode.REVISION_PRUNED,
+    ErrorCode.REVISION_LOST
+  })
+  @ApiResponse(
+      responseCode = "200",
+      description = "A page, or all differences with one per line.",
+      content = {
+        @Content(
+            mediaType = MediaType.APPLICATION_JSON_VALUE,
+            schema = @Schema(implementation = DiffResponse.class)),
+        @Content(
+            mediaType = MediaType.APPLICATION_NDJSON_VALUE,
+            schema =
+                @Schema(
+                    oneOf = {
+                      DifferenceJson.class,
+                      EntryStreamWriter.Done.class,
+                      EntryStreamWriter.Failure.class
+                    }))
+      })
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  DiffResponse page(ApiRequest request, HttpServletResponse response) {
+    DiffRequest asked = parse(request);
+    int otherwise = asked.limit() == 0 ? limits.pageEntriesDefault() : asked.limit();
+    int most = limits.pageEntries();
+    int limit = request.query().count(LIMIT, Math.min(otherwise, most), most);
+    Function<SnapshotDiff, DiffResponse> read = diff -> page(request, asked, diff, limit);
+    return bulkheads.scan(() -> pools.work(() -> compare(asked, response, read)));
+  }
+
+  private DiffResponse page(ApiRequest request, DiffRequest asked, SnapshotDiff diff, int limit) {
+    request.budget().add(limits.pageBytes());
+    DiffPage page = diff.page(asked.remaining(), limit, limits.pageBytes());
+    request.budget().resize(page.heapBytes());
+    String next = null;
+    if (page.rest() != null) {
+      stores.pageSnapshots().renew(diff.from());
+      stores.pageSnapshots().renew(diff.to());
+      PageToken token =
+          new PageToken(
+              stores.storeId(),
+              diff.to(),
+              PageToken.diffFrom(diff.from()),
+              /* reverse= */ false,
+              asked.whole(),
+              page.rest(),
+              !asked.withValues(),
+              limit,
+              Value.NEVER);
+      next = tokens.encode(token, request.caller().principal().id());
+    }
+    return new DiffResponse(
+        diff.from().value(), diff.to().value(), DifferenceJson.of(page, asked.withValues()), next);
+  }
+
+  /** Streams the differences. Both revisions are held for as long as the client reads. */
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
+  void stream(ApiRequest request, HttpServletResponse response) throws IOException {
+    DiffRequest asked = parse(request);
+    QueryParameters query = request.query();
+    long limit = query.has(LIMIT) ? query.count(LIMIT, 1, Integer.MAX_VALUE) : Long.MAX_VALUE;
+    Function<SnapshotDiff, Boolean> send =
+        diff -> {
+          EntryStreamWriter.Source differences =
+              (rest, count) -> {
+                DiffPage page = diff.page(rest, count, EntryStreamWriter.STEP_BYTES);
+                return new EntryStreamWriter.Items(
+                    DifferenceJson.of(page, asked.withValues()), page.heapBytes(), page.rest());
+              };
+          stream.write(differences, asked.remaining(), limit, request, response);
+          return true;
+        };
+    try {
+      bulkheads.stream(() -> compare(asked, response, send));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /** Throws FORBIDDEN, even with a page token: grants may have changed since it was issued. */
+  private DiffRequest parse(ApiRequest request) {
+    QueryParameters query = request.query();
+    String token = query.text("pageToken");
+    DiffRequest asked =
+        token == null
+            ? DiffRequest.first(query)
+            : DiffRequest.next(
+                query, tokens.decode(token, request.caller().principal().id()), stores.storeId());
+    request.caller().require(Action.READ, asked.whole());
+    if (token != null) {
+      requireSameState(query.revisionOrTime(DiffRequest.FROM), asked.from());
+      requireSameState(query.revisionOrTime(DiffRequest.TO), asked.to());
+    }
+    return asked;
+  }
+
+  private void requireSameState(@Nullable ReadPoint repeated, ReadPoint ofToken) {
+    ReadPoint named =
+        repeated instanceof ReadPoint.AtTime time
+            ? new ReadPoint.AtRevision(stores.transactions().read(time, ReadView::readRevision))
+            : repeated;
+    if (named != null && !named.equals(ofToken)) {
+      throw ScanRequest.tokenMismatch();
+    }
+  }
+
+  private <T> T compare(
+      DiffRequest asked, HttpServletResponse response, Function<SnapshotDiff, T> work) {
+    return stores
+        .transactions()
+        .diff(
+            asked.from(),
+            asked.to(),
+            diff -> {
+              headers.set(response, diff.to());
+              return work.apply(diff);
+            });
+  }
+
+  @Schema(description = "A page of a diff.")
+  record DiffResponse(
+      @Schema(description = "The revision of the earlier state.", example = "905") long from,
+      @Schema(description = "The revision of the later state.", example = "913") long to,
+      @Schema(description = "The keys that differ, in the order of keys.")
+          List<DifferenceJson> differences,
+      @Schema(
+              description = "The token for the next page; omitted on the last page.",
+              example = "AgCpYwVWpLS56w")
+          @Nullable String nextPageToken)
+      implements OffloadableResponse {
+    @Override
+    public int itemCount() {
+      return differences.size();
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.model.HistoryErrors;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.Timeline;
+import io.varve.security.access.Action;
+import io.varve.session.StoreManager;
+import io.varve.txn.ReadPoint;
+import io.varve.web.auth.Requires;
+import io.varve.web.http.QueryParameters;
+import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.OffloadableResponse;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Counts the commits of a range over time. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Ranges and history")
+final class TimelineController {
+  private static final int DEFAULT_BUCKETS = 60;
+  private static final int MAX_BUCKETS = 1_000;
+
+  /** How far the clock of a client may be ahead, as for a read by time. */
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
+
+  private final StoreManager stores;
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
+  private final RevisionHeaders headers;
+  private final InstantSource clock;
+
+  TimelineController(
+      StoreManager stores,
+      Bulkheads bulkheads,
+      WorkPools pools,
+      RevisionHeaders headers,
+      InstantSource clock) {
+    this.stores = stores;
+    this.bulkheads = bulkheads;
+    this.pools = pools;
+    this.headers = headers;
+    this.clock = clock;
+  }
+
+  @Operation(
+      summary = "Count the commits of a range over time",
+      description =
+          "Divides the time after `from` and up to `to` into equal buckets, and counts the commits"
+              + " that wrote a key of the range. A commit whose versions are all pruned is not"
+              + " counted.")
+  @ApiParams.Range
+  @Parameter(
+      name = "from",
+      description =
+          "The start: a revision, or a time (RFC 3339). By default, just before the oldest retained"
+              + " version of the range.",
+      example = "2026-01-01T00:00:00Z")
+  @Parameter(
+      name = "to",
+      description = "The end: a revision, or a time. By default, now.",
+      example = "2026-01-02T00:00:00Z")
+  @Parameter(
+      name = "buckets",
+      description = "The number of buckets.",
+      schema =
+          @Schema(
+              type = "integer",
+              format = "int32",
+              minimum = "1",
+              maximum = "" + MAX_BUCKETS,
+              defaultValue = "" + DEFAULT_BUCKETS),
+      example = "24")
+  @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_LOST})
+  @ApiResponse(responseCode = "200", description = "The commits in each bucket.")
+  @GetMapping(path = "/v1/timeline", produces = MediaType.APPLICATION_JSON_VALUE)
+  TimelineResponse getTimeline(ApiRequest request, HttpServletResponse response) {
+    QueryParameters query = request.query();
+    KeyRange range = query.range();
+    ReadPoint from = query.revisionOrTime("from");
+    ReadPoint to = query.revisionOrTime("to");
+    query.requireTimesInOrder("from", "to");
+    int buckets = query.count("buckets", DEFAULT_BUCKETS, MAX_BUCKETS);
+    request.caller().require(Action.READ, range);
+    return bulkheads.scan(
+        () -> {
+          try (Snapshot snapshot = stores.store().snapshot()) {
+            headers.set(response, snapshot.revision());
+            Timeline timeline = snapshot.timeline(range);
+            Moment now = now(snapshot, timeline);
+            Moment start = from == null ? null : resolve(from, timeline, now);
+            Moment end = to == null ? now : resolve(to, timeline, now);
+            return count(timeline, start, end, buckets, request.budget());
+          }
+        });
+  }
+
+  /** An end of the period: a time, and the last revision up to it. */
+  private record Moment(Revision revision, Instant time) {}
+
+  /** The newest commit may be ahead of the clock. */
+  private Moment now(Snapshot snapshot, Timeline timeline) {
+    long newestMs = timeline.timeOf(snapshot.revision()).toEpochMilli();
+    return new Moment(
+        snapshot.revision(), Instant.ofEpochMilli(Math.max(newestMs, clock.millis())));
+  }
+
+  /** Returns the moment of {@code point}, whether its state can still be read or not. */
+  private static Moment resolve(ReadPoint point, Timeline timeline, Moment now) {
+    return switch (point) {
+      case ReadPoint.AtRevision at -> new Moment(at.revision(), timeline.timeOf(at.revision()));
+      case ReadPoint.AtTime(Instant time) when time.isAfter(now.time().plus(MAX_CLOCK_SKEW)) ->
+          throw StoreErrors.timeInFuture(time, now.time(), now.revision());
+      case ReadPoint.AtTime(Instant time) -> new Moment(timeline.revisionAt(time), time);
+      case ReadPoint.Latest _, ReadPoint.Stored _ -> now;
+    };
+  }
+
+  private TimelineResponse count(
+      Timeline timeline, @Nullable Moment from, Moment to, int count, ByteBudget.Share share) {
+    Revision after = from == null ? Revision.ZERO : from.revision();
+    if (from != null && after.value() > to.revision().value()) {
+      throw HistoryErrors.invertedPeriod("revision " + after, "revision " + to.revision());
+    }
+    boolean hasMore = pools.work(() -> timeline.begin(after, to.revision()));
+    while (hasMore) {
+      share.resize(timeline.heapBytes());
+      hasMore = pools.next(timeline::step);
+    }
+    // Revision 0 has no time.
+    Instant start = from == null || from.time().equals(Instant.EPOCH) ? null : from.time();
+    List<Timeline.Bucket> buckets = pools.next(() -> timeline.buckets(start, to.time(), count));
+    return new TimelineResponse(
+        buckets.stream().mapToLong(Timeline.Bucket::commits).sum(),
+        buckets.stream().map(BucketJson::of).toList(),
+        timeline.isPartial() ? true : null);
+  }
+
+  @Schema(description = "The commits of a range over time.")
+  record TimelineResponse(
+      @Schema(description = "The number of commits in all buckets.", example = "12") long commits,
+      @Schema(description = "The buckets, oldest first.") List<BucketJson> buckets,
+      @Schema(
+              description =
+                  "True if counting stopped, after 5 million versions or half a million commits;"
+                      + " otherwise omitted. Ask for a smaller range or a shorter time.",
+              example = "true")
+          @Nullable Boolean partial)
+      implements OffloadableResponse {
+    @Override
+    public int itemCount() {
+      return buckets.size();
+    }
+  }
+
+  @Schema(name = "TimelineBucket", description = "The commits of a range within a period.")
+  record BucketJson(
+      @Schema(description = "The start, exclusive.", example = "2026-01-01T00:00:00Z") Instant from,
+      @Schema(description = "The end, inclusive.", example = "2026-01-01T01:00:00Z") Instant to,
+      @Schema(description = "The number of commits.", example = "3") int commits,
+      @Schema(
+              description = "The revision of the last commit; omitted if there is none.",
+              example = "913")
+          @Nullable Long lastRevision) {
+    static BucketJson of(Timeline.Bucket bucket) {
+      Revision last = bucket.last();
+      return new BucketJson(
+          bucket.from(), bucket.to(), bucket.commits(), last == null ? null : last.value());
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.varve.txn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.memtable.MemTableLimits;
+import io.varve.model.Durability;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.Value;
+import io.varve.model.history.DiffPage;
+import io.varve.model.history.Difference;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.Timeline;
+import io.varve.storage.CountingStorage;
+import io.varve.storage.InMemoryStorageService;
+import io.varve.txn.options.TransactionOptions;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Concurrent writes beside a revert, and the work that diffs and timelines take. */
+final class RevertTest {
+  private static final KeyRange CONFIG = KeyRange.prefix(Key.of("config/"));
+  private static final int KEYS = 30_000;
+
+  private final CountingStorage storage = new CountingStorage(InMemoryStorageService.create());
+  private final TransactionFixture fixture;
+
+  RevertTest(@TempDir Path directory) {
+    fixture =
+        new TransactionFixture(
+            storage,
+            TransactionFixture.settings(directory, Durability.SYNC_ON_INTERVAL)
+                .with(new MemTableLimits(64 << 20, 1_000_000, 128 << 20)),
+            TransactionSettings.DEFAULTS);
+  }
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private static ReadPoint at(long revision) {
+    return new ReadPoint.AtRevision(new Revision(revision));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"config/a, true", "config/same, true", "config/new, true", "other, false"})
+  void revert_conflictsWithEveryWriteInItsRange(String written, boolean conflicts) {
+    fixture.put("config/same", "v");
+    long good = fixture.put("config/a", "good");
+    fixture.put("config/a", "bad");
+
+    try (Transaction transaction = fixture.begin()) {
+      var _ = transaction.revert(new RevertRequest(CONFIG, at(good), null, false), _ -> {});
+      fixture.put(written, "meanwhile");
+
+      assertThat(transaction.commit() instanceof CommitResult.Conflicted).isEqualTo(conflicts);
+    }
+  }
+
+  @Test
+  void guardedRevert_isRefusedWhenItIsRetriedAfterAWrite() {
+    long good = fixture.put("config/a", "good");
+    var request =
+        new RevertRequest(CONFIG, at(good), new Revision(fixture.put("config/a", "bad")), false);
+    Function<WriteView, Long> overtaken =
+        view -> {
+          var _ = view.revert(request, _ -> {});
+          return fixture.put("config/b", "meanwhile");
+        };
+
+    assertThatThrownBy(() -> fixture.manager.execute(TransactionOptions.DEFAULTS, overtaken))
+        .hasMessageContaining("key config/b was written");
+    assertThat(fixture.get("config/a")).isEqualTo("bad");
+  }
+
+  @Test
+  void diff_ofALargeRange_comesFromTheLogBesideMegabytesOfOtherWrites() {
+    long from = fill(KEYS);
+    writeBetweenOtherWrites("config/10007", "config/39000");
+
+    assertThat(diff(from)).containsExactly("config/10007", "config/39000");
+    assertThat(storage.moves).isLessThan(KEYS / 3);
+  }
+
+  @Test
+  void diff_ofASmallRange_comesFromAScanBesideMegabytesOfOtherWrites() {
+    long from = fill(1_500);
+    writeBetweenOtherWrites("config/10007", "config/11400");
+
+    assertThat(diff(from)).containsExactly("config/10007", "config/11400");
+    assertThat(storage.moves).isGreaterThan(1_500);
+  }
+
+  @Test
+  void timeline_goesOnFromStepToStep_andSeeksPastVersionsOfOtherTimes() {
+    var _ = fill(2 * KEYS);
+    long[] revisions = new long[3_000];
+    Arrays.setAll(revisions, i -> fixture.put("config/hot", "v" + i));
+    var _ = fixture.store.flush();
+
+    assertThat(commits(CONFIG, 0, revisions[2_999])).isEqualTo(2 * KEYS / 10_000 + 3_000);
+    storage.moves = 0;
+    KeyRange hot = KeyRange.single(Key.of("config/hot"));
+    assertThat(commits(hot, revisions[1_000], revisions[1_020])).isEqualTo(20);
+    assertThat(storage.moves).isLessThan(100);
+  }
+
+  /** Writes and flushes keys from {@code config/10000} on, and returns the last revision. */
+  private long fill(int keys) {
+    for (int start = 0; start < keys; start += 10_000) {
+      IntStream part = IntStream.range(start, Math.min(keys, start + 10_000));
+      write(part.mapToObj(i -> "config/" + (10_000 + i)).toList(), Value.of("v"));
+    }
+    var _ = fixture.store.flush();
+    return fixture.store.visible().value();
+  }
+
+  private void write(List<String> keys, Value value) {
+    var _ =
+        fixture.manager.execute(
+            TransactionOptions.DEFAULTS,
+            view -> {
+              keys.forEach(key -> view.put(Key.of(key), value));
+              return "";
+            });
+  }
+
+  private void writeBetweenOtherWrites(String first, String last) {
+    fixture.put(first, "changed");
+    Value megabyte = Value.wrap(new byte[1 << 20], null);
+    IntStream.range(0, 12).forEach(i -> write(List.of("other/" + i), megabyte));
+    var _ = fixture.store.flush();
+    fixture.put(last, "changed");
+    storage.moves = 0;
+  }
+
+  private List<String> diff(long from) {
+    DiffPage page =
+        fixture.manager.diff(at(from), ReadPoint.STORED, diff -> diff.page(CONFIG, 2, 1 << 20));
+    assertThat(page.rest()).isNull();
+    return page.differences().stream().map(Difference::key).map(Key::toString).toList();
+  }
+
+  private int commits(KeyRange range, long from, long to) {
+    try (Snapshot snapshot = fixture.store.snapshot()) {
+      Timeline timeline = snapshot.timeline(range);
+      boolean hasMore = timeline.begin(new Revision(from), new Revision(to));
+      while (hasMore) {
+        hasMore = timeline.step();
+      }
+      assertThat(timeline.isPartial()).isFalse();
+      return timeline.buckets(Instant.EPOCH, Instant.EPOCH, 1).getFirst().commits();
+    }
+  }
+}
