@@ -28,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +58,7 @@ final class AuthorsTest extends CrashFixture {
                     engine, settings, new ManualClock(1_000), StoreId.of(1), MvccListener.NONE));
   }
 
-  private long commit(Attribution attribution) {
+  private long commit(@Nullable Attribution attribution) {
     return StoreCommits.commit(store(), attribution, WriteSet.of(List.of(put("a", "1"))));
   }
 
