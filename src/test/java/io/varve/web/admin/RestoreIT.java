@@ -73,6 +73,22 @@ final class RestoreIT {
   }
 
   @Test
+  void restore_keepsTheMessagesOfItsCheckpoint() {
+    long kept = api().put("/v1/kv/restore/why", "1", "Varve-Message", "kept").revision();
+    String id = checkpoint();
+    long lost = api().put("/v1/kv/restore/why", "2", "Varve-Message", "lost").revision();
+    api().post("/v1/admin/flush", "");
+
+    assertThat(restore(id, storeId()).status()).isEqualTo(200);
+
+    assertThat(api().get("/v1/history?key=restore/why").json().findValuesAsString("message"))
+        .containsExactly("kept");
+    assertThat(api().get("/v1/revisions/" + kept).json().get("message").asString())
+        .isEqualTo("kept");
+    expect(api().get("/v1/revisions/" + lost), 410, "REVISION_LOST");
+  }
+
+  @Test
   void restore_thatNamesNoStore_isRefused() {
     String path = CHECKPOINTS + "/" + checkpoint() + "/restore";
     String open = storeId();
