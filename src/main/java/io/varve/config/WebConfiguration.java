@@ -87,7 +87,7 @@ final class WebConfiguration {
 
   @Bean
   Retention retention(MvccSettings settings) {
-    return settings.retention();
+    return settings.retention().defaultRetention();
   }
 
   @Bean

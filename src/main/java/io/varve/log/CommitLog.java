@@ -81,9 +81,6 @@ public interface CommitLog extends AutoCloseable {
    */
   long trimBelow(long revision, LogRetention keep);
 
-  /** Bytes that {@link #trimBelow} would remove if nothing were to be kept. */
-  long trimmableBytes(long revision);
-
   /** Bytes that the log takes on disk, including files that are prepared for later records. */
   long bytes();
 

@@ -213,11 +213,6 @@ public final class DeferredCommitLog implements CommitLog {
   }
 
   @Override
-  public long trimmableBytes(long revision) {
-    return delegate.trimmableBytes(revision);
-  }
-
-  @Override
   public List<String> segments() {
     return delegate.segments();
   }

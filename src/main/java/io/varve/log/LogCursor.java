@@ -11,18 +11,6 @@ public interface LogCursor extends AutoCloseable {
    */
   @Nullable LogRecord next();
 
-  /**
-   * The next record that changes something other than keys; skips commits. Otherwise like {@link
-   * #next}.
-   */
-  default @Nullable LogRecord nextMetadataChange() {
-    LogRecord found = next();
-    while (found instanceof Commit) {
-      found = next();
-    }
-    return found;
-  }
-
   /** The heap that the cursor holds between two calls, if that is more than 64 KiB; otherwise 0. */
   default long bufferBytes() {
     return 0;

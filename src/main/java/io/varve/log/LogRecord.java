@@ -6,6 +6,7 @@ import io.varve.model.MirrorPosition;
 import io.varve.model.MirroredRange;
 import io.varve.model.Retention;
 import io.varve.model.history.Hold;
+import io.varve.model.history.RetentionState;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ public sealed interface LogRecord
         LogRecord.HoldChange,
         LogRecord.PageTokenSecret,
         LogRecord.RetentionChange,
+        LogRecord.RetentionStateChange,
         LogRecord.MirrorsChange,
         LogRecord.SafePointChange {
   /** The revision of the record, 1 or more. */
@@ -113,7 +115,11 @@ public sealed interface LogRecord
     }
   }
 
-  /** The retention that holds from here on. */
+  /** The state of retention from here on. */
+  record RetentionStateChange(long revision, long previous, long timeMs, RetentionState state)
+      implements LogRecord {}
+
+  /** One retention for all keys from here on, in the form that every format version has. */
   record RetentionChange(long revision, long previous, long timeMs, Retention retention)
       implements LogRecord {}
 }

@@ -57,11 +57,6 @@ public record MissingCommitLog(long base, long baseTimeMs) implements CommitLog 
   }
 
   @Override
-  public long trimmableBytes(long revision) {
-    return 0;
-  }
-
-  @Override
   public long bytes() {
     return 0;
   }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,16 @@ public record KeyRanges(List<KeyRange> ranges) {
       }
     }
     return false;
+  }
+
+  /** Returns the keys that are in either set. */
+  public KeyRanges union(KeyRanges other) {
+    return of(Stream.concat(ranges.stream(), other.ranges.stream()).toList());
+  }
+
+  /** Returns the keys that are in both sets. */
+  public KeyRanges intersection(KeyRanges other) {
+    return of(other.ranges.stream().flatMap(range -> within(range).stream()).toList());
   }
 
   /** The keys of {@code range} that are in the set, in order. */

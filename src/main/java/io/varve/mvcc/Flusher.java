@@ -9,11 +9,13 @@ import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTables;
 import io.varve.memtable.VersionNode;
 import io.varve.model.Key;
-import io.varve.model.Retention;
 import io.varve.model.Revision;
+import io.varve.model.history.RangeMap;
+import io.varve.mvcc.gc.FlushIndexer;
 import io.varve.mvcc.gc.GcSafePoint;
-import io.varve.mvcc.gc.RetentionCutoff;
-import io.varve.mvcc.gc.RetentionFilter;
+import io.varve.mvcc.gc.PruneIndex;
+import io.varve.mvcc.gc.PruneRule;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
@@ -31,6 +33,7 @@ import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +42,7 @@ final class Flusher {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
    * and must not outrun it. Then one synced batch writes the time index, the idempotency records, the
-   * expiries, and the changes of state. Last come the versions, in one ingestion that has the
+   * expiries, and the changes of state. Then come the keys for prune. Last come the versions, in one ingestion that has the
    * flushed revision among its first rows. A crash in between leaves the flushed revision where it
    * was, and the next start replays the log from there: every step can be done twice.
    *
@@ -55,8 +58,8 @@ final class Flusher {
   private final ReadCache cache;
   private final ExpiryTable expiries;
   private final IdempotencyTable idempotency;
-  private final RetentionCutoff cutoff;
-  private final Retention retention;
+  private final PruneIndex index;
+  private final RetentionManager retention;
   private final GcSafePoint safePoint;
 
   /** Written by the maintenance thread, read by all. */
@@ -65,21 +68,21 @@ final class Flusher {
   Flusher(
       StorageService storage,
       MemTables memTables,
-      SnapshotRegistry registry,
+      GcSafePoint safePoint,
       ReadCache cache,
       ExpiryTable expiries,
       IdempotencyTable idempotency,
-      RetentionCutoff cutoff,
-      Retention retention) {
+      PruneIndex index,
+      RetentionManager retention) {
     this.storage = storage;
     this.memTables = memTables;
-    this.registry = registry;
+    this.registry = safePoint.snapshots();
     this.cache = cache;
     this.expiries = expiries;
     this.idempotency = idempotency;
-    this.cutoff = cutoff;
+    this.index = index;
     this.retention = retention;
-    this.safePoint = new GcSafePoint(new StoreMeta(storage), registry);
+    this.safePoint = safePoint;
     this.flushed = VersionedKeyCodec.flushed(storage);
   }
 
@@ -93,8 +96,8 @@ final class Flusher {
    */
   FlushResult flush(LongConsumer prepare) {
     FlushResult result = FlushResult.none(new Revision(flushed));
-    long[] held =
-        registry.held(); // before the freeze, for the frozen memtables may hold some of these
+    // Before the freeze, for the frozen memtables may hold some of these.
+    HeldRevisions held = registry.held();
     if (memTables.freeze() != null) {
       List<MemTable> oldestFirst = memTables.view().immutable();
       ImmutableMemTables immutable = new ImmutableMemTables(oldestFirst);
@@ -112,18 +115,24 @@ final class Flusher {
    * @param held the revisions in use before they were frozen. A hold whose row is written here may
    *     have been released since, and a checkpoint will have the row without the release
    */
-  private FlushResult flush(ImmutableMemTables immutable, long[] held) {
+  private FlushResult flush(ImmutableMemTables immutable, HeldRevisions held) {
     long started = System.nanoTime();
     StorageBatch rows = new StorageBatch();
     new TimeIndex(storage).addFlushed(rows, immutable.oldestFirst());
     var _ = new AuthorTable(storage).addFlushed(rows, immutable.oldestFirst());
+    FlushIndexer.Flush records = describe(immutable, rows);
     List<LogRecord> changes = stateChanges(immutable);
     changes.forEach(change -> StoreMeta.putState(rows, change));
     List<Expiry> expiring = expiries.addFlushed(rows, immutable);
     idempotency.flush(rows, immutable);
     expiries.noteFlushed(expiring);
 
-    Written written = ingestVersions(immutable, planCollapse(immutable, held));
+    RangeMap<PruneRule> rules = retention.rules();
+    Written written =
+        ingestVersions(
+            immutable,
+            FlushCollapse.plan(immutable, rules, safePoint, held),
+            new FlushIndexer(storage, index, rules, flushed, records));
     immutable.forEachKey(this::cacheNewest, this::cacheNewest);
     long oldestSnapshot = registry.oldestReader();
     for (MemTable memTable : immutable.oldestFirst()) {
@@ -137,6 +146,23 @@ final class Flusher {
         written.collapsed(),
         written.bytes(),
         Duration.ofNanos(System.nanoTime() - started));
+  }
+
+  /** Describes the records of a flush, whose times and authors take {@code rows}. */
+  private static FlushIndexer.Flush describe(ImmutableMemTables immutable, StorageBatch rows) {
+    LongAccumulator lastCommit = new LongAccumulator(Math::max, 0);
+    immutable.forEachRecord(
+        logged -> lastCommit.accumulate(logged instanceof Commit ? logged.revision() : 0));
+    long bytes =
+        rows.mutations().stream()
+            .mapToLong(row -> row.value() == null ? 0 : row.value().length)
+            .sum();
+    long versions = immutable.oldestFirst().stream().mapToLong(MemTable::versions).sum();
+    return new FlushIndexer.Flush(
+        immutable.firstRevision(),
+        lastCommit.get(),
+        immutable.lastRevision(),
+        (double) bytes / Math.max(1, versions));
   }
 
   /** The records that change something other than keys, in order. */
@@ -156,77 +182,27 @@ final class Flusher {
     cache.replace(key, newest.revision(), newest.value());
   }
 
-  /**
-   * Returns where the second half of the rows goes: to separate files if another thread writes
-   * them.
-   */
-  private static SortedRowWriter restIfLarge(SstIngestion files, ImmutableMemTables immutable) {
-    return immutable.isLarge() ? files.rest() : files;
-  }
-
-  /**
-   * Decides which versions are no longer needed, or returns null if all must stay. Stores and
-   * publishes the safe point that dropping them requires.
-   */
-  private @Nullable RetentionFilter planCollapse(ImmutableMemTables immutable, long[] heldBefore) {
-    long oldEnough = cutoff.of(retention);
-    if (oldEnough < immutable.firstRevision()) {
-      return null;
-    }
-    int keepVersions = retention.keepVersions();
-    long[] held = GcSafePoint.union(heldBefore, safePoint.held());
-    RetentionFilter plan = new RetentionFilter(keepVersions, oldEnough, held);
-    long raised = safePointOf(plan, immutable);
-    if (raised == 0) {
-      return null;
-    }
-    return new RetentionFilter(
-        keepVersions, oldEnough, safePoint.raise(raised, immutable.lastRevision(), held));
-  }
-
-  private static long safePointOf(RetentionFilter plan, ImmutableMemTables immutable) {
-    HighestSafePoint lower = new HighestSafePoint(plan);
-    HighestSafePoint upper = new HighestSafePoint(plan);
-    immutable.forEachKey(lower, upper);
-    return Math.max(lower.safePoint, upper.safePoint);
-  }
-
-  /** Finds the safe point that a plan requires for the keys it visits. */
-  private static final class HighestSafePoint implements KeyVisitor {
-    private final RetentionFilter plan;
-    private long safePoint;
-
-    HighestSafePoint(RetentionFilter plan) {
-      this.plan = plan;
-    }
-
-    @Override
-    public void visit(Key key, List<VersionNode> versions) {
-      if (versions.size() > 1) {
-        safePoint = Math.max(safePoint, evaluate(plan, versions).safePoint());
-      }
-    }
-  }
-
   private record Written(long versions, long collapsed, long bytes) {}
 
-  private Written ingestVersions(ImmutableMemTables immutable, @Nullable RetentionFilter filter) {
+  private Written ingestVersions(
+      ImmutableMemTables immutable, @Nullable FlushCollapse collapse, FlushIndexer indexer) {
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
-      if (filter != null) {
-        files.put(
-            VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(safePoint.current()));
+      if (collapse != null) {
+        safePoint.addTo(files);
       }
       files.put(
           VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(immutable.lastRevision()));
-      SortedRowWriter rest = restIfLarge(files, immutable);
-      VersionWriter lower = new VersionWriter(files, filter);
-      VersionWriter upper = new VersionWriter(rest, filter);
+      SortedRowWriter first = indexer.indexing(files);
+      SortedRowWriter rest = immutable.isLarge() ? indexer.indexing(files.rest()) : first;
+      VersionWriter lower = new VersionWriter(first, collapse);
+      VersionWriter upper = new VersionWriter(rest, collapse);
       long ofRanges = 0;
       if (immutable.deletedRanges().isEmpty()) {
         immutable.forEachKey(lower, upper);
       } else {
-        ofRanges = writeWithRangeDeletes(immutable, files, lower);
+        ofRanges = writeWithRangeDeletes(immutable, first, lower);
       }
+      indexer.finish();
       files.commit();
       return new Written(
           lower.written + upper.written + ofRanges,
@@ -256,29 +232,24 @@ final class Flusher {
   /** Writes and counts the versions that stay of the keys it visits. */
   private static final class VersionWriter implements KeyVisitor {
     private final SortedRowWriter rows;
-    private final @Nullable RetentionFilter filter;
+    private final @Nullable FlushCollapse collapse;
     private long written;
     private long collapsed;
 
-    VersionWriter(SortedRowWriter rows, @Nullable RetentionFilter filter) {
+    VersionWriter(SortedRowWriter rows, @Nullable FlushCollapse collapse) {
       this.rows = rows;
-      this.filter = filter;
+      this.collapse = collapse;
     }
 
     @Override
     public void visit(Key key, List<VersionNode> newestFirst) {
-      if (filter == null || newestFirst.size() == 1) {
+      if (collapse == null || newestFirst.size() == 1) {
         newestFirst.forEach(version -> put(key, version));
         return;
       }
-      boolean[] drops = evaluate(filter, newestFirst).drops();
-      for (int i = 0; i < drops.length; i++) {
-        if (drops[i]) {
-          collapsed++;
-        } else {
-          put(key, newestFirst.get(i));
-        }
-      }
+      long before = written;
+      var _ = collapse.forEachKept(key, newestFirst, version -> put(key, version));
+      collapsed += newestFirst.size() - (written - before);
     }
 
     private void put(Key key, VersionNode version) {
@@ -287,17 +258,5 @@ final class Flusher {
           VersionValueCodec.encode(version.value()));
       written++;
     }
-  }
-
-  private static RetentionFilter.Verdict evaluate(
-      RetentionFilter filter, List<VersionNode> newestFirst) {
-    long[] revisions = new long[newestFirst.size()];
-    long[] renewed = new long[revisions.length];
-    for (int i = 0; i < revisions.length; i++) {
-      VersionNode version = newestFirst.get(i);
-      revisions[i] = version.revision();
-      renewed[i] = version.value() == null ? 0 : version.value().renewedRevision();
-    }
-    return filter.evaluate(revisions, renewed, false);
   }
 }

@@ -8,13 +8,9 @@ import io.varve.log.LogRecord;
 import io.varve.memtable.MemTableLimits;
 import io.varve.memtable.MemTables;
 import io.varve.model.StoreErrors;
-import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.recovery.OpenedLog;
 import io.varve.mvcc.recovery.ReopenState;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +25,6 @@ final class LogReplay {
   private final long onDisk;
   private final CommitApplier applier;
   private final MemTables memTables;
-  private final SnapshotRegistry registry;
   private final Watermarks watermarks;
   private final StoreStateMachine state;
   private final MaintenanceCoordinator maintenance;
@@ -37,15 +32,11 @@ final class LogReplay {
   /** Estimated heap bytes at which the memtables are written out before the start continues. */
   private final long flushThresholdBytes;
 
-  /** Leases for holds that may still have to be replayed; null until a flush needs them. */
-  private @Nullable List<SnapshotRegistry.Lease> heldAhead;
-
   LogReplay(
       OpenedLog opened,
       @Nullable ReopenState before,
       CommitApplier applier,
       MemTables memTables,
-      SnapshotRegistry registry,
       Watermarks watermarks,
       StoreStateMachine state,
       MaintenanceCoordinator maintenance,
@@ -53,7 +44,6 @@ final class LogReplay {
     this.before = before;
     this.applier = applier;
     this.memTables = memTables;
-    this.registry = registry;
     this.watermarks = watermarks;
     this.state = state;
     this.maintenance = maintenance;
@@ -64,9 +54,15 @@ final class LogReplay {
   }
 
   void run() {
-    forEachUnflushed(LogCursor::next, this::apply, this::takeOver);
-    if (heldAhead != null) {
-      heldAhead.forEach(SnapshotRegistry.Lease::close); // the holds have leases of their own now
+    if (log.bounds().base() <= flushed) {
+      try (LogCursor unflushed = log.readAfter(flushed)) {
+        for (LogRecord next = unflushed.next(); next != null; next = unflushed.next()) {
+          apply(next);
+        }
+      }
+    }
+    if (before != null) {
+      before.forEachAbove(onDisk, this::takeOver);
     }
   }
 
@@ -76,52 +72,12 @@ final class LogReplay {
   }
 
   /**
-   * Passes on the records above the flushed revision: those that {@code read} takes from the log,
-   * then those carried over from the previous store.
-   */
-  private void forEachUnflushed(
-      Function<LogCursor, @Nullable LogRecord> read,
-      Consumer<LogRecord> logged,
-      Consumer<LogRecord> carried) {
-    if (log.bounds().base() <= flushed) {
-      try (LogCursor unflushed = log.readAfter(flushed)) {
-        for (LogRecord next = read.apply(unflushed); next != null; next = read.apply(unflushed)) {
-          logged.accept(next);
-        }
-      }
-    }
-    if (before != null) {
-      before.forEachAbove(onDisk, carried);
-    }
-  }
-
-  /**
    * Flushes the memtables only if they are large: no request waits for the first flush after the
    * start.
    */
   private void flushIfLarge() {
     if (state.isLive() && memTables.view().bytes() >= flushThresholdBytes) {
-      keepHeldRevisions();
       var _ = maintenance.flush();
-    }
-  }
-
-  /**
-   * Registers every hold that is still to be replayed. Must run before the first flush, which
-   * leaves out versions that no reader needs. Most starts do not flush, and need not read the log
-   * twice.
-   */
-  private void keepHeldRevisions() {
-    if (heldAhead == null) {
-      List<SnapshotRegistry.Lease> held = new ArrayList<>();
-      Consumer<LogRecord> keep =
-          logged -> {
-            if (logged instanceof LogRecord.HoldChange change && change.hold() != null) {
-              held.add(registry.resume(change.hold().revision().value()));
-            }
-          };
-      forEachUnflushed(LogCursor::nextMetadataChange, keep, keep);
-      heldAhead = held;
     }
   }
 

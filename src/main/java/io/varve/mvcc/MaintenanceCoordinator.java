@@ -6,12 +6,14 @@ import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.model.Invariant;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.PruneOrder;
 import io.varve.mvcc.gc.GarbageCollector;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs flush and prune, and keeps them from running at the same time as each other, a checkpoint,
@@ -26,6 +28,7 @@ final class MaintenanceCoordinator {
 
   private final Flusher flusher;
   private final GarbageCollector collector;
+  private final RetentionManager retention;
   private final StoreStateMachine state;
   private final Watermarks watermarks;
   private final CommitLog log;
@@ -36,6 +39,7 @@ final class MaintenanceCoordinator {
   MaintenanceCoordinator(
       Flusher flusher,
       GarbageCollector collector,
+      RetentionManager retention,
       StoreStateMachine state,
       Watermarks watermarks,
       CommitLog log,
@@ -44,6 +48,7 @@ final class MaintenanceCoordinator {
       CompactionPostponement postponement) {
     this.flusher = flusher;
     this.collector = collector;
+    this.retention = retention;
     this.state = state;
     this.watermarks = watermarks;
     this.log = log;
@@ -100,20 +105,24 @@ final class MaintenanceCoordinator {
    * its steps.
    */
   PruneResult prune(PruneRequest request) {
+    state.requireLive();
+    // Without a lock: the record of an order may have to wait for a flush.
+    PruneOrder order = retention.order(request, flushed());
     pruneLock.lock();
     try {
-      return pruneInSteps(request);
+      return pruneInSteps(request, order);
     } finally {
       pruneLock.unlock();
     }
   }
 
-  private PruneResult pruneInSteps(PruneRequest request) {
+  private PruneResult pruneInSteps(PruneRequest request, @Nullable PruneOrder order) {
     stepLock.lock();
     try {
       state.requireLive();
       postponement.beforePrune();
-      return collector.prune(request, this::yieldToFlush);
+      return collector.prune(
+          request, retention.plan(request, order, flushed()), this::yieldToFlush);
     } finally {
       stepLock.unlock();
     }

@@ -1,5 +1,6 @@
 package io.varve.mvcc;
 
+import io.varve.commit.CommitObserver;
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.commit.MetadataChange;
@@ -9,7 +10,6 @@ import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTables;
 import io.varve.model.MirroredRange;
-import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.schema.StoreMeta;
@@ -29,13 +29,13 @@ final class MetadataLog {
    * flush writes its row to `meta`, in the synced batch that precedes the flushed revision. It may
    * be replayed or flushed twice, since it holds the new state and not a difference. The call returns once the record is on stable storage, whatever the durability of commits.
    */
-  static final long STANDALONE = Long.MAX_VALUE;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final MemTables memTables;
   private final StoreMeta meta;
   private final CommitPipeline commits;
+  private final CommitObserver observer;
   private final LogSyncer logSync;
   private final boolean isReplica;
 
@@ -46,11 +46,13 @@ final class MetadataLog {
       MemTables memTables,
       StoreMeta meta,
       CommitPipeline commits,
+      CommitObserver observer,
       LogSyncer logSync,
       boolean isReplica) {
     this.memTables = memTables;
     this.meta = meta;
     this.commits = commits;
+    this.observer = observer;
     this.logSync = logSync;
     this.isReplica = isReplica;
   }
@@ -83,7 +85,9 @@ final class MetadataLog {
    */
   void write(MetadataChange change) {
     if (commits.lastOrdered() == 0 && !isReplica) {
-      meta.write(StoreMeta.putState(new StorageBatch(), change.at(0, 0, 0)));
+      LogRecord unlogged = change.at(0, 0, 0);
+      observer.metadataChanged(unlogged);
+      meta.write(StoreMeta.putState(new StorageBatch(), unlogged));
     } else {
       awaitDurable(order(change));
     }
@@ -117,41 +121,9 @@ final class MetadataLog {
     return known;
   }
 
-  /**
-   * The revision from which reads stay the same on all stores of the cluster: only versions
-   * superseded up to it may go. {@link #STANDALONE} if no other store has to agree.
-   */
-  long clusterSafePoint() {
-    if (!isReplica) {
-      return STANDALONE;
-    }
-    LogRecord.SafePointChange newest = newest(LogRecord.SafePointChange.class);
-    return newest == null ? meta.clusterSafePoint() : newest.upTo();
-  }
-
   /** Forgets the cached secret, which may have changed. */
   void forgetSecret() {
     secret = null;
-  }
-
-  /** Notes a retention that is new, and asks for a full prune if it is stricter than the last. */
-  void applyRetention(Retention now) {
-    Retention last = retention();
-    if (now.equals(last)) {
-      return;
-    }
-    if (last != null && now.isStricterThan(last)) {
-      meta.writeFullPrune(StoreMeta.FullPrune.start(now));
-    }
-    write(
-        (revision, previous, timeMs) ->
-            new LogRecord.RetentionChange(revision, previous, timeMs, now));
-  }
-
-  /** The retention that was in force last, or null if there was none. */
-  @Nullable Retention retention() {
-    LogRecord.RetentionChange newest = newest(LogRecord.RetentionChange.class);
-    return newest == null ? meta.retention() : newest.retention();
   }
 
   /** The newest record of a kind that is not flushed, or null. Looks at every record. */

@@ -5,6 +5,7 @@ import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Retention;
 import io.varve.model.history.HoldLimits;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.IdempotencyLimits;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.time.Duration;
  * @param durability what an acknowledged commit has survived
  * @param memTableLimits how large unflushed data may grow
  * @param cacheMaxBytes heap bytes of the read cache
- * @param retention which superseded versions stay
+ * @param retention what is set about which superseded versions stay
  * @param log how much of the log stays
  * @param acceptDataLoss open for writing although synced commits are missing
  * @param idempotencyLimits how many idempotency records may be stored
@@ -30,7 +31,7 @@ public record MvccSettings(
     Durability durability,
     MemTableLimits memTableLimits,
     long cacheMaxBytes,
-    Retention retention,
+    RetentionPolicy retention,
     LogRetention log,
     boolean acceptDataLoss,
     IdempotencyLimits idempotencyLimits,
@@ -48,7 +49,7 @@ public record MvccSettings(
       Durability durability,
       MemTableLimits memTableLimits,
       long cacheMaxBytes,
-      Retention retention,
+      RetentionPolicy retention,
       LogRetention log,
       boolean acceptDataLoss,
       long revisionBlock) {
@@ -73,7 +74,7 @@ public record MvccSettings(
         Durability.SYNC_ON_COMMIT,
         new MemTableLimits(64 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE),
         64 * MEBIBYTE,
-        new Retention(10, Duration.ofMinutes(5)),
+        RetentionPolicy.DEFAULTS,
         new LogRetention(Duration.ofHours(1), 1L << 30),
         false,
         1L << 20);
@@ -92,7 +93,12 @@ public record MvccSettings(
     return replacing(changed);
   }
 
+  /** These settings with one retention for all keys. */
   public MvccSettings with(Retention changed) {
+    return with(RetentionPolicy.of(changed));
+  }
+
+  public MvccSettings with(RetentionPolicy changed) {
     return replacing(changed);
   }
 
@@ -124,7 +130,7 @@ public record MvccSettings(
         changed instanceof Durability other ? other : durability,
         changed instanceof MemTableLimits other ? other : memTableLimits,
         cacheMaxBytes,
-        changed instanceof Retention other ? other : retention,
+        changed instanceof RetentionPolicy other ? other : retention,
         changed instanceof LogRetention other ? other : log,
         changed instanceof Boolean other ? other : acceptDataLoss,
         changed instanceof IdempotencyLimits other ? other : idempotencyLimits,

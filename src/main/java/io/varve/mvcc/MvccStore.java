@@ -24,14 +24,19 @@ import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.CommitRecord;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.RetentionStatus;
+import io.varve.model.history.SafePoints;
 import io.varve.model.status.StorageStats;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.gc.GarbageCollector;
 import io.varve.mvcc.gc.GarbageCompactor;
+import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.gc.LogTrimmer;
+import io.varve.mvcc.gc.PruneIndex;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
-import io.varve.mvcc.gc.RetentionCutoff;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.KeyCountCache;
@@ -55,6 +60,7 @@ import io.varve.mvcc.schema.MirroredRangeTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.FirstCorruption;
 import io.varve.storage.ReadOnlyStorage;
 import io.varve.storage.StorageFile;
@@ -115,7 +121,7 @@ public final class MvccStore implements AutoCloseable {
   private final RevisionHolds holds;
   private final CommitApplier applier;
 
-  private final RetentionCutoff cutoff;
+  private final RetentionManager retention;
   private final GarbageCompactor garbage;
   private final MaintenanceCoordinator maintenance;
 
@@ -178,9 +184,18 @@ public final class MvccStore implements AutoCloseable {
     commitReader =
         new CommitReader(memTables, commitLog, events::damagedUpTo, watermarks, snapshots, pins);
 
+    LoggedRetention logged =
+        new LoggedRetention(meta.retention(), VersionedKeyCodec.flushed(storage), watermarks);
     CommitObserver observer =
         new StoreCommitObserver(
-            format, snapshots, idempotency, mirroredRanges, expiries, commitClock, listener);
+            format,
+            snapshots,
+            idempotency,
+            mirroredRanges,
+            expiries,
+            logged,
+            commitClock,
+            listener);
     commits =
         new CommitPipeline(
             commitLock,
@@ -192,44 +207,44 @@ public final class MvccStore implements AutoCloseable {
             state,
             observer);
     logSync = new LogSyncer(commitLog, syncedFile, watermarks, state, commits);
-    metadataLog = new MetadataLog(memTables, meta, commits, logSync, settings.isReplica());
+    metadataLog =
+        new MetadataLog(memTables, meta, commits, observer, logSync, settings.isReplica());
     holds =
         new RevisionHolds(
-            storage, metadataLog, registry, snapshots::register, state, clock, settings.holds());
+            storage,
+            metadataLog,
+            registry,
+            snapshots::register,
+            () -> settings.isReplica() ? logged.newest().safePoints() : SafePoints.NONE,
+            state,
+            clock,
+            settings.holds());
     applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
-    cutoff = new RetentionCutoff(times, clock, metadataLog::clusterSafePoint);
+    GcSafePoint safePoint = new GcSafePoint(meta, format, registry);
+    PruneIndex index = new PruneIndex(storage);
+    retention =
+        new RetentionManager(settings, logged, metadataLog, holds, times, safePoint, index, clock);
     garbage = new GarbageCompactor(storage, this::removedMetaBytes);
     Flusher flusher =
-        new Flusher(
-            storage,
-            memTables,
-            registry,
-            cache,
-            expiries,
-            idempotency,
-            cutoff,
-            settings.retention());
+        new Flusher(storage, memTables, safePoint, cache, expiries, idempotency, index, retention);
     GarbageCollector collector =
         new GarbageCollector(
             storage,
-            commitLog,
             memTables,
-            registry,
-            times,
+            safePoint,
+            index,
             expiries,
+            lost,
             garbage,
-            cutoff,
-            settings.retention(),
-            settings.log(),
-            pins,
-            holds::lowestFrom,
+            new LogTrimmer(commitLog, settings.log(), pins, holds::lowestFrom),
             flusher::flushed,
             settings.memTableLimits().flushBytes());
     maintenance =
         new MaintenanceCoordinator(
             flusher,
             collector,
+            retention,
             state,
             watermarks,
             commitLog,
@@ -267,7 +282,6 @@ public final class MvccStore implements AutoCloseable {
             before,
             applier,
             memTables,
-            registry,
             watermarks,
             state,
             maintenance,
@@ -289,7 +303,7 @@ public final class MvccStore implements AutoCloseable {
             registry,
             lost,
             holds,
-            metadataLog,
+            retention,
             expiries,
             idempotency);
     if (unwritable == null) {
@@ -400,9 +414,26 @@ public final class MvccStore implements AutoCloseable {
     return snapshots.ofOrdered();
   }
 
-  /** The state at {@code revision}; throws REVISION_IN_FUTURE, REVISION_LOST or REVISION_PRUNED. */
-  public Snapshot snapshotAt(Revision revision) {
+  /**
+   * Like {@link #snapshotAt(Revision)}, but only the reads of the snapshot throw REVISION_PRUNED.
+   */
+  public Snapshot snapshotEvenIfPruned(Revision revision) {
     return snapshots.at(revision);
+  }
+
+  /**
+   * Like {@link #snapshotAt(Instant)}, but only the reads of the snapshot throw REVISION_PRUNED.
+   */
+  public Snapshot snapshotEvenIfPruned(Instant time) {
+    return snapshots.at(time);
+  }
+
+  /**
+   * The state at {@code revision}. Throws REVISION_IN_FUTURE, REVISION_LOST, or REVISION_PRUNED if
+   * all keys are pruned there.
+   */
+  public Snapshot snapshotAt(Revision revision) {
+    return snapshots.at(revision).requireAnyExact();
   }
 
   /**
@@ -410,7 +441,7 @@ public final class MvccStore implements AutoCloseable {
    * REVISION_PRUNED, or REVISION_LOST if a crash or a restore took back what was visible then.
    */
   public Snapshot snapshotAt(Instant time) {
-    return snapshots.at(time);
+    return snapshots.at(time).requireAnyExact();
   }
 
   /**
@@ -543,7 +574,7 @@ public final class MvccStore implements AutoCloseable {
         registry,
         metadataLog,
         holds,
-        cutoff,
+        retention,
         maintenance);
   }
 
@@ -666,7 +697,42 @@ public final class MvccStore implements AutoCloseable {
         format.version());
   }
 
-  /** Removes versions that are no longer needed, and old log records. Lets flushes go first. */
+  /** The logged policy of retention. */
+  public RetentionPolicy retentionPolicy() {
+    return retention.policy();
+  }
+
+  /**
+   * Returns the retention in force, and how far history reaches. Takes a few seeks for each range.
+   */
+  public RetentionStatus retention() {
+    state.requireNotClosed();
+    return retention.status();
+  }
+
+  /** For each key, the oldest revision that can be read without a hold. */
+  public SafePoints safePoints() {
+    return registry.safePoints();
+  }
+
+  /** Sets the bound on the bytes of history that applies if the policy has none. */
+  public void setDefaultMaxHistoryBytes(long bytes) {
+    retention.setDefaultMaxBytes(bytes);
+  }
+
+  /**
+   * Lets the next prune remove about so many bytes of the oldest history under the default rule, as
+   * far as a bound on its size could. In a cluster this works on the leader only, with its next
+   * cutoffs.
+   */
+  public void giveUpHistory(long bytes) {
+    retention.giveUp(bytes);
+  }
+
+  /**
+   * Removes versions that are no longer needed, and old log records. Lets flushes go first. A
+   * follower throws STORE_UNAVAILABLE for a request with a rule of its own, unless it is a dry run.
+   */
   public PruneResult prune(PruneRequest request) {
     return maintenance.prune(request);
   }
@@ -739,7 +805,7 @@ public final class MvccStore implements AutoCloseable {
             new Revision(visible),
             new Revision(watermarks.durable()),
             new Revision(maintenance.flushed()),
-            new Revision(registry.safePoint()),
+            new Revision(registry.highestSafePoint()),
             lost.ranges()),
         new StoreStatus.Unflushed(
             view.bytes(),

@@ -8,7 +8,6 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
 import io.varve.model.Revision;
-import io.varve.mvcc.gc.RetentionCutoff;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.StoreMeta;
 import java.util.List;
@@ -35,11 +34,8 @@ public final class Replica {
   private final SnapshotRegistry registry;
   private final MetadataLog metadataLog;
   private final RevisionHolds holds;
-  private final RetentionCutoff cutoff;
+  private final RetentionManager retention;
   private final MaintenanceCoordinator maintenance;
-
-  /** The revision of the record with which this store last raised the safe point. */
-  private long raisedAt;
 
   Replica(
       MvccSettings settings,
@@ -55,7 +51,7 @@ public final class Replica {
       SnapshotRegistry registry,
       MetadataLog metadataLog,
       RevisionHolds holds,
-      RetentionCutoff cutoff,
+      RetentionManager retention,
       MaintenanceCoordinator maintenance) {
     this.settings = settings;
     this.meta = meta;
@@ -70,7 +66,7 @@ public final class Replica {
     this.registry = registry;
     this.metadataLog = metadataLog;
     this.holds = holds;
-    this.cutoff = cutoff;
+    this.retention = retention;
     this.maintenance = maintenance;
   }
 
@@ -123,7 +119,8 @@ public final class Replica {
    * cluster; used while the store leads.
    */
   public void initializeLeader() {
-    metadataLog.applyRetention(settings.retention());
+    retention.giveUp(0); // it was asked for while another store led
+    retention.applySettings();
     var _ = holds.expireOverdue();
   }
 
@@ -134,14 +131,7 @@ public final class Replica {
    * @param atMost the {@link #oldestRead} of the other stores
    */
   public void raiseSafePoint(long atMost) {
-    long now = metadataLog.clusterSafePoint();
-    long next =
-        Math.min(cutoff.byAge(settings.retention()), Math.min(registry.oldestReader(), atMost));
-    // The record of the last safe point took a revision too, and is no reason for another one.
-    boolean isNoOther = next == raisedAt && now == raisedAt - 1;
-    if (next > now && !isNoOther) {
-      raisedAt = holds.raiseSafePoint(next);
-    }
+    retention.raiseCutoffs(Math.min(registry.oldestReader(), atMost), maintenance.flushed());
   }
 
   /** The oldest revision that is being read, or the newest one if that is older. Thread-safe. */

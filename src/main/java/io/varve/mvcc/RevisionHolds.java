@@ -2,13 +2,18 @@ package io.varve.mvcc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.commit.CommitTicket;
+import io.varve.commit.MetadataChange;
 import io.varve.commit.StoreStateMachine;
 import io.varve.log.LogRecord;
+import io.varve.log.codec.RetentionCodec;
 import io.varve.model.Invariant;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Hold;
 import io.varve.model.history.HoldLimits;
+import io.varve.model.history.SafePoints;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.HoldCodec;
 import io.varve.mvcc.schema.StoreMeta;
@@ -25,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +58,10 @@ public final class RevisionHolds {
   private final MetadataLog metadataLog;
   private final SnapshotRegistry snapshots;
   private final Function<@Nullable Revision, SnapshotRegistry.Lease> register;
+
+  /** Returns the safe points up to which other stores of the cluster may have pruned. */
+  private final Supplier<SafePoints> clusterSafePoints;
+
   private final StoreStateMachine storeState;
   private final InstantSource clock;
   private final HoldLimits limits;
@@ -73,6 +83,7 @@ public final class RevisionHolds {
       MetadataLog state,
       SnapshotRegistry snapshots,
       Function<@Nullable Revision, SnapshotRegistry.Lease> register,
+      Supplier<SafePoints> clusterSafePoints,
       StoreStateMachine gate,
       InstantSource clock,
       HoldLimits limits) {
@@ -80,6 +91,7 @@ public final class RevisionHolds {
     this.metadataLog = state;
     this.snapshots = snapshots;
     this.register = register;
+    this.clusterSafePoints = clusterSafePoints;
     this.storeState = gate;
     this.clock = clock;
     this.limits = limits;
@@ -116,7 +128,11 @@ public final class RevisionHolds {
     Entry before = entries.get(hold.id());
     entries.put(
         hold.id(),
-        new Entry(hold, before == null ? snapshots.resume(hold.revision().value()) : before.lease));
+        new Entry(
+            hold,
+            before == null
+                ? snapshots.resume(hold.revision().value(), hold.exactKeys())
+                : before.lease));
   }
 
   @GuardedBy("writing")
@@ -168,9 +184,9 @@ public final class RevisionHolds {
       requireCapacity();
       Instant now = now();
       SnapshotRegistry.Lease lease = register.apply(revision);
-      requireRetainedByCluster(lease);
+      KeyRanges keys = keysToHold(lease);
       lease.retentionOnly();
-      Hold hold = new Hold(id, new Revision(lease.revision()), label, now, now.plus(ttl));
+      Hold hold = new Hold(id, new Revision(lease.revision()), keys, label, now, now.plus(ttl));
       CommitTicket made;
       try {
         made = order(id, hold);
@@ -186,34 +202,32 @@ public final class RevisionHolds {
   }
 
   /**
-   * Throws REVISION_PRUNED if another store of the cluster may have dropped versions of the
-   * revision.
+   * Returns the keys of a lease that all stores of the cluster can read. Throws REVISION_PRUNED if
+   * there are none.
    */
-  private void requireRetainedByCluster(SnapshotRegistry.Lease lease) {
-    long safePoint = metadataLog.clusterSafePoint();
-    Revision revision = new Revision(lease.revision());
-    if (safePoint != MetadataLog.STANDALONE
-        && revision.value() < safePoint
-        && entries.values().stream().noneMatch(held -> held.hold.revision().equals(revision))) {
+  private KeyRanges keysToHold(SnapshotRegistry.Lease lease) {
+    KeyRanges everywhere =
+        entries.values().stream()
+            .filter(held -> held.lease.revision() == lease.revision())
+            .map(held -> held.hold.exactKeys())
+            .reduce(clusterSafePoints.get().exactAt(lease.revision()), KeyRanges::union);
+    KeyRanges keys = lease.exactKeys().intersection(everywhere);
+    if (keys.isEmpty()) {
       lease.close();
-      throw StoreErrors.revisionPruned(revision, new Revision(safePoint));
+      long oldest = clusterSafePoints.get().raise(snapshots.safePoints()).lowest(KeyRange.ALL);
+      throw StoreErrors.revisionPruned(new Revision(lease.revision()), new Revision(oldest));
     }
+    return keys;
   }
 
   /**
-   * Lets the stores of the cluster drop versions that were superseded up to {@code upTo}. Is
-   * serialized with changes of holds, since the cluster cannot keep an older revision for a later
-   * hold. Returns the revision of the log record.
+   * Runs {@code work} while no hold changes. Cutoffs are logged this way, since the cluster cannot
+   * keep an older revision for a later hold.
    */
-  long raiseSafePoint(long upTo) {
+  void betweenChanges(Runnable work) {
     writing.lock();
     try {
-      CommitTicket raised =
-          metadataLog.order(
-              (revision, previous, timeMs) ->
-                  new LogRecord.SafePointChange(revision, previous, timeMs, upTo));
-      metadataLog.awaitDurable(raised);
-      return raised.logged().revision();
+      work.run();
     } finally {
       writing.unlock();
     }
@@ -221,8 +235,17 @@ public final class RevisionHolds {
 
   private CommitTicket order(String id, @Nullable Hold hold) {
     return metadataLog.order(
-        (revision, previous, timeMs) ->
-            new LogRecord.HoldChange(revision, previous, timeMs, id, hold));
+        new MetadataChange() {
+          @Override
+          public LogRecord at(long revision, long previous, long timeMs) {
+            return new LogRecord.HoldChange(revision, previous, timeMs, id, hold);
+          }
+
+          @Override
+          public int extraBytes() {
+            return hold == null ? 0 : RetentionCodec.encodeKeys(hold).length;
+          }
+        });
   }
 
   /** Adds or replaces a hold once its record is durable, or the outcome is unknown. */
@@ -293,7 +316,9 @@ public final class RevisionHolds {
     try {
       Entry entry = entry(id);
       Hold old = entry.hold;
-      Hold renewed = new Hold(id, old.revision(), old.label(), old.createdAt(), now().plus(ttl));
+      Hold renewed =
+          new Hold(
+              id, old.revision(), old.exactKeys(), old.label(), old.createdAt(), now().plus(ttl));
       put(new Entry(renewed, entry.lease), order(id, renewed));
       return renewed;
     } finally {

@@ -16,6 +16,7 @@ record StoreCommitObserver(
     IdempotencyTable idempotency,
     MirroredRangeTable mirroredRanges,
     ExpiryTable expiries,
+    LoggedRetention retention,
     CommitClock commitClock,
     MvccListener listener)
     implements CommitObserver {
@@ -26,6 +27,7 @@ record StoreCommitObserver(
     idempotency.add(commit);
     mirroredRanges.apply(commit);
     expiries.add(commit);
+    retention.apply(commit);
     commitClock.reached(commit.timeMs());
   }
 
@@ -34,6 +36,7 @@ record StoreCommitObserver(
     format.raiseForMetadata(change);
     idempotency.add(change);
     mirroredRanges.apply(change);
+    retention.apply(change);
   }
 
   @Override

@@ -57,7 +57,6 @@ final class StoreLoader {
                 id,
                 settings.logs(),
                 settings.durability(),
-                settings.retention(),
                 settings.acceptDataLoss(),
                 clock,
                 events,

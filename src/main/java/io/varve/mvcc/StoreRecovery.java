@@ -5,7 +5,9 @@ import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.memtable.MemTables;
+import io.varve.model.KeyRange;
 import io.varve.model.StoreException;
+import io.varve.model.history.SafePoints;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.recovery.RecoveryPlan;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
@@ -14,8 +16,6 @@ import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
-import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
@@ -42,7 +42,7 @@ record StoreRecovery(
     SnapshotRegistry registry,
     LostRevisionTable lost,
     RevisionHolds holds,
-    MetadataLog metadataLog,
+    RetentionManager retention,
     ExpiryTable expiries,
     IdempotencyTable idempotency) {
   /** Unless the operator has to decide on a loss, asks for a reopening, which may write again. */
@@ -56,15 +56,15 @@ record StoreRecovery(
 
   void recover() {
     lost.load();
-    holds.load(); // a replay may flush
+    holds.load();
     // A safe point above what was recovered belongs to a flush that did not get to drop anything.
-    long safePoint = Math.min(safePointOnDisk(), plan.recovered());
+    SafePoints safePoints = meta().safePoints().atMost(plan.recovered());
     long metadataEnd = new TimeIndex(storage).lastRevision();
     if (metadataEnd < flushed) {
       // A read by time or by a hold could be wrong below the flushed revision.
-      safePoint = Math.max(safePoint, flushed);
+      safePoints = safePoints.raise(KeyRange.ALL, flushed);
     }
-    registry.raiseSafePoint(safePoint);
+    var _ = registry.raise(safePoints);
     if (settings.isReplica()) {
       state.follow();
     }
@@ -72,7 +72,7 @@ record StoreRecovery(
       state.becomeReadOnly(plan.readOnlyReason());
     }
     if (metadataEnd < flushed && state.isOpen()) {
-      rebuildMetadata(metadataEnd, safePoint);
+      rebuildMetadata(metadataEnd, safePoints);
     }
     if (flushed > 0) {
       watermarks.publish(flushed);
@@ -86,24 +86,25 @@ record StoreRecovery(
         meta().deletePosition(); // the cluster will not have what is written here
       }
       noteLoss();
-      metadataLog.applyRetention(settings.retention());
+      retention.applySettings();
     }
     if (settings.isReplica()) {
       watermarks.markDurable(plan.recovered()); // the cluster had it before this store did
     } else {
       // The release of a hold may be among the records that are missing.
-      holds.releaseInvalid(plan.recovered(), plan.isDamaged() ? safePoint : 0);
+      holds.releaseInvalid(plan.recovered(), plan.isDamaged() ? registry.highestSafePoint() : 0);
     }
     if (state.isOpen()) {
       lost.closeNewLosses();
       extendTimeIndex();
     }
     idempotency.noteLost(lost.ranges());
+    retention.start();
   }
 
   /** Rebuilds what the store cannot do without of the rows above {@code end}, which are lost. */
-  private void rebuildMetadata(long end, long safePoint) {
-    meta().writePrunedTo(safePoint);
+  private void rebuildMetadata(long end, SafePoints safePoints) {
+    meta().writeSafePoints(safePoints);
     expiries.rebuildAbove(end);
   }
 
@@ -129,14 +130,6 @@ record StoreRecovery(
       meta().write(times);
     }
     syncedFile.raiseTo(watermarks.durable());
-  }
-
-  /**
-   * The safe point of the run before: the removals on disk may name a higher one than {@code meta}.
-   */
-  private long safePointOnDisk() {
-    byte[] removed = storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.SAFE_POINT);
-    return Math.max(meta().prunedTo(), VersionedKeyCodec.revisionOf(removed));
   }
 
   private StoreMeta meta() {

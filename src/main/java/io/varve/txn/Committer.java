@@ -92,13 +92,15 @@ final class Committer implements AutoCloseable {
     return readClock;
   }
 
-  /** Opens the state at {@code point}. */
+  /** Opens the state at {@code point}. If that is pruned, each read says so for its own range. */
   Snapshot snapshot(ReadPoint point) {
     return switch (point) {
       case ReadPoint.Latest _ -> readClock.snapshotNow(store::snapshot);
       case ReadPoint.Stored _ -> store.snapshot();
-      case ReadPoint.AtRevision at -> store.snapshotAt(at.revision()).asOf(at.readTimeMs());
-      case ReadPoint.AtTime at -> store.snapshotAt(at.time()).asOf(at.time().toEpochMilli());
+      case ReadPoint.AtRevision at ->
+          store.snapshotEvenIfPruned(at.revision()).asOf(at.readTimeMs());
+      case ReadPoint.AtTime at ->
+          store.snapshotEvenIfPruned(at.time()).asOf(at.time().toEpochMilli());
     };
   }
 

@@ -104,7 +104,8 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
       throw StoreErrors.malformed(
           "revision", "Only a READ_ONLY transaction can read the past. Ask for READ_ONLY.");
     }
-    Transaction transaction = begin(held, options, () -> committer.snapshot(point), open::remove);
+    Transaction transaction =
+        begin(held, options, () -> committer.snapshot(point).requireAnyExact(), open::remove);
     open.add(transaction);
     return transaction;
   }
@@ -138,7 +139,7 @@ public final class StoreTransactionManager implements MvccTransactionManager, Au
    * renewed. Throws as a read at that revision does.
    */
   public ReadPoint.AtRevision withoutExpired(Revision revision) {
-    try (Snapshot then = store.snapshotAt(revision);
+    try (Snapshot then = store.snapshotEvenIfPruned(revision);
         Snapshot now = committer.snapshot(ReadPoint.LATEST)) {
       long timeMs = now.revision().equals(revision) ? Long.MAX_VALUE : then.commitTimeMs();
       return new ReadPoint.AtRevision(revision, Math.min(timeMs, now.readTimeMs()));

@@ -10,10 +10,10 @@ import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
-import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
@@ -53,7 +53,7 @@ final class CommitPipelineTest {
                 Durability.SYNC_ON_COMMIT,
                 new MemTableLimits(16 << 20, 1_000_000, 64 << 20),
                 1 << 20,
-                new Retention(10, Duration.ofMinutes(5)),
+                RetentionPolicy.DEFAULTS,
                 new LogRetention(Duration.ofHours(1), 1L << 30),
                 false,
                 16)

@@ -16,6 +16,7 @@ import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Retention;
 import io.varve.model.history.HoldLimits;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.IdempotencyLimits;
@@ -182,7 +183,7 @@ final class PropertiesTest {
                 Durability.SYNC_ON_INTERVAL,
                 new MemTableLimits(2 << 20, 3, 4 << 20),
                 5 << 20,
-                new Retention(6, Duration.ofSeconds(7)),
+                RetentionPolicy.of(new Retention(6, Duration.ofSeconds(7))),
                 new LogRetention(Duration.ofSeconds(8), 9 << 20),
                 true,
                 new IdempotencyLimits(11, 12),

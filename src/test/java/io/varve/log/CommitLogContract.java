@@ -116,12 +116,6 @@ public abstract class CommitLogContract {
     assertThat(TestLog.read(log, 0)).isEqualTo(records);
     assertThat(log.get(1)).isEqualTo(records.getFirst());
     assertThat(log.get(3)).as("no commit").isNull();
-    try (LogCursor cursor = log.readAfter(0)) {
-      assertThat(cursor.nextMetadataChange()).isEqualTo(records.get(1));
-      assertThat(cursor.next()).isEqualTo(records.get(2));
-      assertThat(cursor.nextMetadataChange()).isEqualTo(records.get(3));
-      assertThat(cursor.nextMetadataChange()).isNull();
-    }
   }
 
   @Test

@@ -131,15 +131,6 @@ public final class InMemoryCommitLog implements CommitLog {
   }
 
   @Override
-  public synchronized long trimmableBytes(long revision) {
-    return records.stream()
-        .limit(Math.max(0, records.size() - 1))
-        .filter(logged -> logged.revision() <= revision)
-        .mapToLong(LogRecordCodec::size)
-        .sum();
-  }
-
-  @Override
   public synchronized long bytes() {
     return records.stream().mapToLong(LogRecordCodec::size).sum();
   }

@@ -16,6 +16,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
@@ -363,7 +364,7 @@ final class CheckpointedStoreTest {
                 durability,
                 new MemTableLimits(1L << 20, 1_000_000, 1L << 26),
                 1 << 20,
-                new Retention(1_000, Duration.ofDays(1)),
+                RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1))),
                 new LogRetention(Duration.ofHours(1), 1L << 30),
                 false,
                 BLOCK)

@@ -150,7 +150,7 @@ abstract class HoldsContract extends CrashFixture {
         ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(lastUnchanged + 1)));
   }
 
-  /** What a start replays it may have to flush, and a flush leaves out what nobody needs. */
+  /** What a start replays it may have to flush. */
   @Test
   void open_flushesWhileItReplays() {
     open(settings(Durability.SYNC_ON_COMMIT));
@@ -164,6 +164,7 @@ abstract class HoldsContract extends CrashFixture {
         settings(Durability.SYNC_ON_COMMIT).with(new MemTableLimits(1_000, 1_000_000, 1_300)));
 
     assertThat(store().status().revisions().flushed().value()).isPositive();
+    prune();
     assertThat(store().status().revisions().prunedTo().value()).isGreaterThan(3);
     checkOnlyHeld(3);
   }
@@ -180,6 +181,7 @@ abstract class HoldsContract extends CrashFixture {
         settings(Durability.SYNC_ON_COMMIT).with(new MemTableLimits(1_000, 1_000_000, 1_300)));
 
     assertThat(store().status().revisions().flushed().value()).isBetween(4L, 20L);
+    prune();
     assertThat(store().status().revisions().prunedTo().value()).isGreaterThan(3);
     assertThat(store().status().snapshots().open()).isEqualTo(1);
     checkOnlyHeld(3, 3);
@@ -203,10 +205,10 @@ abstract class HoldsContract extends CrashFixture {
     assertThat(store().status().snapshots().holds()).isEqualTo(2);
   }
 
-  /** The past of a deleted key goes whatever keep-versions says, except for what a hold reads. */
+  /** The past of a deleted key goes, except for what a hold reads. */
   @Test
   void hold_leavesAHoleInTheHistoryOfADeletedKey() {
-    open(settings(Durability.SYNC_ON_COMMIT).with(new Retention(10, Duration.ZERO)));
+    open(settings(Durability.SYNC_ON_COMMIT).with(new Retention(1, Duration.ZERO)));
     commit(put("a", "first"));
     commit(delete("a"));
     hold(model.newest(), HOUR);
@@ -705,17 +707,18 @@ abstract class HoldsContract extends CrashFixture {
         .singleElement()
         .isInstanceOfSatisfying(
             LogRecord.RetentionChange.class,
-            change -> assertThat(change.retention()).isEqualTo(milder.retention()));
+            change ->
+                assertThat(change.retention()).isEqualTo(milder.retention().defaultRetention()));
     model.committed(store().visible().value());
     reopenAfterCrash(milder);
     model.checkNewest(store()); // the log knows the rule
 
     StoreMeta rows = new StoreMeta(storage());
     assertThat(rows.secret()).isNull();
-    assertThat(rows.retention()).isEqualTo(KEEP_ONE);
+    assertThat(rows.retention().policy().defaultRetention()).isEqualTo(KEEP_ONE);
     store().flush();
     assertThat(rows.secret()).isEqualTo(secret);
-    assertThat(rows.retention()).isEqualTo(milder.retention());
+    assertThat(rows.retention().policy()).isEqualTo(milder.retention());
     reopenAfterCrash(milder);
     model.checkNewest(store());
     assertThat(store().secret(new byte[] {9})).isEqualTo(secret);

@@ -211,7 +211,6 @@ final class LogRecoveryTest {
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(1), KeyRanges.ALL, 1));
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commit(rev(2), KeyRanges.ALL, 1));
     StoreFailure.expect(ErrorCode.REVISION_LOST, () -> store().commit(rev(3), KeyRanges.ALL, 1));
-    assertThat(new StoreMeta(storage()).fullPrune()).isNotNull();
     clock.advance(Duration.ofSeconds(2));
     assertThat(store().prune(PruneRequest.scheduled(Duration.ofMinutes(1))).versions())
         .as("no log names a@1")

@@ -22,10 +22,13 @@ import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.Value;
 import io.varve.model.history.CommitRecord;
 import io.varve.model.history.CommitRecord.KeyWrite;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.Hold;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
@@ -328,7 +331,7 @@ abstract class MvccStoreContract extends CrashFixture {
     commit(put("a", "1"));
     MemoryLogs before = disks.copy();
     commit(put("a", "2"));
-    new StoreMeta(storage()).writePrunedTo(2);
+    new StoreMeta(storage()).writeSafePoints(SafePoints.NONE.raise(KeyRange.ALL, 2));
     crash();
     useLogs(before);
     open(settings(Durability.SYNC_ON_COMMIT).acceptingDataLoss());
@@ -827,18 +830,19 @@ abstract class MvccStoreContract extends CrashFixture {
   }
 
   @Test
-  void prune_deletedKeysVanishWithTheirTombstones() {
+  void prune_deletedKeysKeepTheirVersions_unlessTheyHadAnExpiry() {
     open(settings(Durability.SYNC_ON_COMMIT).with(new Retention(5, MINUTE)));
-    commit(put("a", "1"), put("b", "1"));
+    Value expiring = Value.of("1").expiringAt(clock.millis() + Duration.ofDays(1).toMillis());
+    commit(new Write(Key.of("a"), expiring), put("b", "1"));
     store().flush();
-    commit(delete("a"));
+    commit(delete("a"), delete("b"));
     store().flush();
     clock.advance(Duration.ofMinutes(2));
 
     assertThat(prune().versions()).isEqualTo(2);
 
     assertThat(history("a", 9)).isEmpty();
-    assertThat(versions()).containsExactly("b@1");
+    assertThat(history("b", 9)).containsExactly("2=-", "1=1");
     model.checkFrom(store(), 2);
     model.checkNewest(store());
   }
@@ -872,7 +876,6 @@ abstract class MvccStoreContract extends CrashFixture {
 
       assertThat(result.versions()).as("only a@2 is nobody's").isEqualTo(1);
       assertThat(result.prunedTo()).isEqualTo(rev(3));
-      assertThat(result.position()).as("not past the record that is deferred").isLessThan(rev(2));
       model.check(reader);
       assertThat(prune().versions()).isZero();
       model.check(reader);
@@ -900,7 +903,7 @@ abstract class MvccStoreContract extends CrashFixture {
     store().flush();
     clock.advance(MINUTE);
     assertThat(prune().versions()).as("b@3").isEqualTo(1);
-    assertThat(logged()).as("the deferred record stays in the log").contains(2L);
+    assertThat(store().commitReader().base()).as("prune needs no log").isGreaterThan(2);
     reader.close();
     reopenAfterCrash(settings);
 
@@ -928,7 +931,6 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(dry.versions()).isEqualTo(6);
     assertThat(dry.complete()).isTrue();
     assertThat(versions()).isEqualTo(before);
-    assertThat(new StoreMeta(storage()).fullPrune()).isNull();
     assertThat(store().status().revisions().prunedTo()).isEqualTo(Revision.ZERO);
     model.checkFrom(store(), 0);
     PruneResult real = store().prune(new PruneRequest(KEEP_ONE, false, BUDGET));
@@ -958,7 +960,6 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(prune().complete()).isTrue();
 
     assertThat(history("a", 9)).containsExactly("6=v6", "5=v5");
-    assertThat(new StoreMeta(storage()).fullPrune()).isNull();
     model.checkFrom(store(), 5);
   }
 
@@ -1007,7 +1008,6 @@ abstract class MvccStoreContract extends CrashFixture {
     store().holds().release(hold.id());
     assertThat(prune().versions()).as("what the hold had kept").isEqualTo(1);
     assertThat(history("a", 9)).containsExactly("6=v3", "5=v2", "4=v1", "3=2");
-    assertThat(new StoreMeta(storage()).requestedPrune()).isNull();
   }
 
   @Test
@@ -1131,9 +1131,8 @@ abstract class MvccStoreContract extends CrashFixture {
     late.close();
   }
 
-  /** A log that grows faster than prune follows it would fill the disk: a scan finds the keys. */
   @Test
-  void prune_ofALogAboveItsSize_leavesTheRestToAScan() {
+  void prune_afterTheLogIsTrimmed_findsItsKeys() {
     MvccSettings settings =
         settings(Durability.SYNC_ON_COMMIT)
             .with(new Retention(1, Duration.ofMinutes(10)))
@@ -1145,7 +1144,7 @@ abstract class MvccStoreContract extends CrashFixture {
     }
 
     PruneResult early = store().prune(PruneRequest.scheduled(BUDGET));
-    assertThat(early.complete()).isFalse();
+    assertThat(early.complete()).isTrue();
     assertThat(logged()).as("the newest file stays").containsExactly(3L);
     assertThat(versionsOf("a")).isEqualTo(3);
     reopen(settings);
@@ -1164,7 +1163,7 @@ abstract class MvccStoreContract extends CrashFixture {
   }
 
   @Test
-  void prune_logAboveItsPositionStays() {
+  void prune_longRetention_doesNotKeepTheLog() {
     MvccSettings settings =
         settings(Durability.SYNC_ON_COMMIT)
             .with(new Retention(1, Duration.ofHours(1)))
@@ -1178,11 +1177,11 @@ abstract class MvccStoreContract extends CrashFixture {
 
     prune();
 
-    assertThat(logged()).as("prune has not looked at them").containsExactly(1L, 2L, 3L);
+    assertThat(logged()).containsExactly(3L);
   }
 
   @Test
-  void prune_byHand_leavesTheLogWhatItHasNotLookedAt() {
+  void prune_byHand_leavesTheLastMinutesOfTheLog() {
     openWithYoungVersions();
 
     PruneResult result = store().prune(new PruneRequest(null, false, BUDGET));
@@ -1201,7 +1200,6 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(result.complete()).isTrue();
     assertThat(logged()).containsExactly(4L);
     assertThat(versions()).containsExactly("a@3", "b@4");
-    assertThat(new StoreMeta(storage()).fullPrune()).isNull();
     reopenAfterCrash(settings);
     model.checkNewest(store());
     commit(put("a", "v4"));
@@ -1209,18 +1207,6 @@ abstract class MvccStoreContract extends CrashFixture {
     model.checkNewest(store());
   }
 
-  /** It keeps more versions than the settings, so it has not looked at things for them. */
-  @Test
-  void prune_byHandAndARuleWithMoreVersions_leavesTheLog() {
-    openWithYoungVersions();
-
-    store().prune(new PruneRequest(new Retention(2, Duration.ZERO), false, BUDGET));
-
-    assertThat(versions()).containsExactly("a@3", "a@2", "b@4");
-    assertThat(logged()).containsExactly(1L, 2L, 3L, 4L);
-  }
-
-  /** The log can no longer name what becomes old enough, so a scan must find it. */
   @ParameterizedTest
   @ValueSource(strings = {"running", "pruned", "crashed", "crashed and pruned"})
   void prune_reclaimingSpace_forgetsNothing(String how) {
@@ -1230,7 +1216,7 @@ abstract class MvccStoreContract extends CrashFixture {
 
     assertThat(logged()).containsExactly(4L);
     assertThat(result.logRecordsUpTo()).isEqualTo(rev(4));
-    assertThat(result.complete()).isFalse();
+    assertThat(result.complete()).isTrue();
     assertThat(versions()).containsExactly("a@3", "a@2", "a@1", "b@4");
     model.checkFrom(store(), 0);
     if (how.contains("crashed")) {
@@ -1245,7 +1231,6 @@ abstract class MvccStoreContract extends CrashFixture {
     clock.advance(Duration.ofHours(2));
     assertThat(prune().versions()).isEqualTo(2);
     assertThat(prune().complete()).isTrue();
-    assertThat(new StoreMeta(storage()).fullPrune()).isNull();
     assertThat(versions()).containsExactly("a@3", "b@4");
     model.checkNewest(store());
   }
@@ -1470,7 +1455,7 @@ abstract class MvccStoreContract extends CrashFixture {
             durability,
             new MemTableLimits(16 << 20, 1_000_000, 64 << 20),
             1 << 20,
-            KEEP_ALL,
+            RetentionPolicy.of(KEEP_ALL),
             new LogRetention(Duration.ofDays(1), 1L << 30),
             false,
             BLOCK)

@@ -89,7 +89,7 @@ final class ReadByTimeTest {
     assertThat(readAt("a", 99)).isEqualTo("nothing");
     assertThat(readAt("a", 3_100)).isEqualTo("6");
     assertThat(timesInHistory("kept")).as("in the first second").containsExactly(100L);
-    assertThat(timesInHistory("kept too")).as("to the second").containsExactly(1_000L);
+    assertThat(timesInHistory("kept too")).containsExactly(1_200L);
 
     reader.close();
     pruneAllButTheNewest();

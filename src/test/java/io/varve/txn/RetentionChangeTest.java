@@ -93,7 +93,7 @@ final class RetentionChangeTest {
   @Test
   void ruleWithFewerVersionsAndALongerAge_isAppliedOnceTheyAreOldEnough() {
     try (TestManager store = open(new Retention(1, Duration.ofHours(1)))) {
-      assertThat(store.store().prune(PruneRequest.scheduled(AMPLE)).complete()).isFalse();
+      assertThat(store.store().prune(PruneRequest.scheduled(AMPLE)).versions()).isZero();
       assertThat(versions(store)).isEqualTo(3);
       clock.move(Duration.ofHours(2).toMillis());
       assertThat(store.store().prune(PruneRequest.scheduled(AMPLE)).complete()).isTrue();

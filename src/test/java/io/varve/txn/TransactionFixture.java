@@ -8,6 +8,7 @@ import io.varve.model.Key;
 import io.varve.model.Retention;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
@@ -64,7 +65,7 @@ public final class TransactionFixture implements AutoCloseable {
         durability,
         new MemTableLimits(1 << 20, 1_000_000, 4 << 20),
         1 << 20,
-        new Retention(1_000, Duration.ofDays(1)),
+        RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1))),
         new LogRetention(Duration.ofDays(1), 1 << 30),
         false,
         16);

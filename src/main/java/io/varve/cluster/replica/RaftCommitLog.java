@@ -297,11 +297,6 @@ public final class RaftCommitLog implements CommitLog {
   }
 
   @Override
-  public long trimmableBytes(long revision) {
-    return local.trimmableBytes(revision);
-  }
-
-  @Override
   public List<String> segments() {
     return local.segments();
   }

@@ -7,6 +7,7 @@ import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Retention;
 import io.varve.model.history.HoldLimits;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.schema.IdempotencyLimits;
 import io.varve.session.StoreManager.ReopenSettings;
@@ -296,7 +297,7 @@ public record StoreProperties(
             new MemTableLimits(
                 flush.maxBytes().toBytes(), flush.maxCommits(), memtable.maxBytes().toBytes()),
             cache.maxBytes().toBytes(),
-            new Retention(prune.keepVersions(), prune.keepAge()),
+            RetentionPolicy.of(new Retention(prune.keepVersions(), prune.keepAge())),
             log,
             recovery.acceptDataLoss(),
             testing.revisionBlock())

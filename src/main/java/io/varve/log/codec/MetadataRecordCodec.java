@@ -2,6 +2,7 @@ package io.varve.log.codec;
 
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
+import io.varve.model.KeyRanges;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.history.Hold;
@@ -21,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * kind 02, a hold:         | id, 8 bytes | flags, 1 byte | held revision, 8 | made at, 8 | ends at, 8
  *                          |   | label, UTF-8, to the end |
  *                          flags: 00 released, nothing follows   01 held   02 held, a label follows
+ *                                 05, 06: as 01, 02, with the keys of RetentionCodec before the label
  * kind 03, a token secret: | bytes of the secret, to the end; at least one |
  * kind 04, a retention:    | keep-versions, varint | keep-age in ms, varint |
  * kind 06, a safe point:   | revision, varint |
  * kind 07, the mirrors:    | length, varint | name of the mirror whose position is cleared, UTF-8;
  *                          |   empty for none | ranges of MirroredRangeCodec, to the end |
+ * kind 08, retention:      | state of RetentionCodec |
  * </pre>
  */
 final class MetadataRecordCodec {
@@ -34,10 +37,12 @@ final class MetadataRecordCodec {
   private static final int KIND_RETENTION = 4;
   private static final int KIND_SAFE_POINT = 6;
   private static final int KIND_MIRRORS = 7;
+  private static final int KIND_RETENTION_STATE = 8;
 
   private static final int RELEASED = 0;
   private static final int HELD = 1;
   private static final int HELD_WITH_LABEL = 2;
+  private static final int PARTIAL = 4;
 
   private static final int RELEASED_BYTES = Long.BYTES + 1;
   private static final int HELD_BYTES = RELEASED_BYTES + 3 * Long.BYTES;
@@ -49,6 +54,7 @@ final class MetadataRecordCodec {
       case LogRecord.HoldChange _ -> KIND_HOLD;
       case LogRecord.PageTokenSecret _ -> KIND_SECRET;
       case LogRecord.RetentionChange _ -> KIND_RETENTION;
+      case LogRecord.RetentionStateChange _ -> KIND_RETENTION_STATE;
       case LogRecord.SafePointChange _ -> KIND_SAFE_POINT;
       case LogRecord.MirrorsChange _ -> KIND_MIRRORS;
       case Commit _ -> throw notMetadata();
@@ -58,11 +64,16 @@ final class MetadataRecordCodec {
   static int size(LogRecord logged) {
     return switch (logged) {
       case LogRecord.HoldChange change ->
-          change.hold() == null ? RELEASED_BYTES : HELD_BYTES + utf8(change.hold().label()).length;
+          change.hold() == null
+              ? RELEASED_BYTES
+              : HELD_BYTES
+                  + RetentionCodec.encodeKeys(change.hold()).length
+                  + utf8(change.hold().label()).length;
       case LogRecord.PageTokenSecret change -> change.secret().length;
       case LogRecord.RetentionChange change ->
           Varints.size(change.retention().keepVersions())
               + Varints.size(change.retention().keepAge().toMillis());
+      case LogRecord.RetentionStateChange change -> RetentionCodec.encode(change.state()).length;
       case LogRecord.SafePointChange change -> Varints.size(change.upTo());
       case LogRecord.MirrorsChange change -> {
         int nameBytes = utf8(change.resetMirror()).length;
@@ -82,6 +93,8 @@ final class MetadataRecordCodec {
         Varints.put(target, change.retention().keepVersions());
         Varints.put(target, change.retention().keepAge().toMillis());
       }
+      case LogRecord.RetentionStateChange change ->
+          target.put(RetentionCodec.encode(change.state()));
       case LogRecord.SafePointChange change -> Varints.put(target, change.upTo());
       case LogRecord.MirrorsChange change -> {
         byte[] name = utf8(change.resetMirror());
@@ -100,10 +113,14 @@ final class MetadataRecordCodec {
       return;
     }
     target
-        .put((byte) (hold.label() == null ? HELD : HELD_WITH_LABEL))
+        .put(
+            (byte)
+                ((hold.label() == null ? HELD : HELD_WITH_LABEL)
+                    | (hold.isPartial() ? PARTIAL : 0)))
         .putLong(hold.revision().value())
         .putLong(hold.createdAt().toEpochMilli())
         .putLong(hold.expiresAt().toEpochMilli())
+        .put(RetentionCodec.encodeKeys(hold))
         .put(utf8(hold.label()));
   }
 
@@ -126,6 +143,9 @@ final class MetadataRecordCodec {
           Retention retention = new Retention(keepVersions, keepAge);
           yield new LogRecord.RetentionChange(revision, previous, timeMs, retention);
         }
+        case KIND_RETENTION_STATE ->
+            new LogRecord.RetentionStateChange(
+                revision, previous, timeMs, RetentionCodec.decodeState(rest));
         case KIND_SAFE_POINT ->
             new LogRecord.SafePointChange(revision, previous, timeMs, Varints.get(rest));
         case KIND_MIRRORS -> {
@@ -151,25 +171,26 @@ final class MetadataRecordCodec {
     Hold hold =
         switch (flags) {
           case RELEASED -> null;
-          case HELD -> hold(id, rest, false);
-          case HELD_WITH_LABEL -> hold(id, rest, true);
+          case HELD, HELD_WITH_LABEL, HELD | PARTIAL, HELD_WITH_LABEL | PARTIAL ->
+              hold(id, rest, flags);
           default ->
               throw LogRecordCodec.corrupted(head.revision(), "has unknown flags " + flags, null);
         };
     return new LogRecord.HoldChange(head.revision(), head.previous(), head.timeMs(), id, hold);
   }
 
-  private static Hold hold(String id, ByteBuffer rest, boolean hasLabel) {
+  private static Hold hold(String id, ByteBuffer rest, int flags) {
     Revision revision = new Revision(rest.getLong());
     Instant createdAt = Instant.ofEpochMilli(rest.getLong());
     Instant expiresAt = Instant.ofEpochMilli(rest.getLong());
+    KeyRanges keys = (flags & PARTIAL) == 0 ? KeyRanges.ALL : RetentionCodec.decodeKeys(rest);
     String label = null;
-    if (hasLabel) {
+    if ((flags & HELD_WITH_LABEL) != 0) {
       byte[] utf8 = new byte[rest.remaining()];
       rest.get(utf8);
       label = new String(utf8, StandardCharsets.UTF_8);
     }
-    return new Hold(id, revision, label, createdAt, expiresAt);
+    return new Hold(id, revision, keys, label, createdAt, expiresAt);
   }
 
   private static byte[] remaining(ByteBuffer rest) {

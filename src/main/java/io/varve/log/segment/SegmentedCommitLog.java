@@ -277,15 +277,6 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   @Override
-  public long trimmableBytes(long revision) {
-    List<Segment> all = chain.all();
-    return all.subList(0, all.size() - 1).stream()
-        .filter(segment -> segment.last() <= revision)
-        .mapToLong(Segment::fileBytes)
-        .sum();
-  }
-
-  @Override
   public List<String> segments() {
     return chain.all().stream().map(Segment::name).toList();
   }

@@ -81,15 +81,6 @@ final class SegmentedCursor implements LogCursor {
     return reader == null ? 0 : reader.widenedBytes();
   }
 
-  @Override
-  public @Nullable LogRecord nextMetadataChange() {
-    BatchCodec.RawRecord found = nextRaw();
-    while (found != null && found.head().isCommit()) {
-      found = nextRaw();
-    }
-    return found == null ? null : found.decode();
-  }
-
   /**
    * Reads the next record like {@link #next}, without decoding it. The record is valid until the
    * next call.

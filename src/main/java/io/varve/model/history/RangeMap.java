@@ -6,15 +6,17 @@ import io.varve.model.KeyRanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives every key a value, by ranges of keys. Immutable.
  *
- * @param parts sorted ranges that cover all keys; neighbors have different values
+ * @param parts sorted ranges that cover all keys
  */
 public record RangeMap<V>(List<Part<V>> parts) {
   /** A range whose keys have one value. */
@@ -57,7 +59,18 @@ public record RangeMap<V>(List<Part<V>> parts) {
         parts.stream().filter(part -> wanted.test(part.value)).map(Part::range).toList());
   }
 
-  /** Returns this map with {@code change} applied to the values of the keys in {@code range}. */
+  /** Returns a map with the same parts, each with the value that is given for its index. */
+  public <T> RangeMap<T> withValues(IntFunction<T> valueAt) {
+    return new RangeMap<>(
+        IntStream.range(0, parts.size())
+            .mapToObj(i -> new Part<>(parts.get(i).range, valueAt.apply(i)))
+            .toList());
+  }
+
+  /**
+   * Returns this map with {@code change} applied to the values of the keys in {@code range}. Joins
+   * equal neighbors.
+   */
   public RangeMap<V> update(KeyRange range, UnaryOperator<V> change) {
     // A part that ends at the lowest key would have no key.
     KeyRange keys = Key.LOWEST.equals(range.start()) ? new KeyRange(null, range.end()) : range;

@@ -25,11 +25,11 @@ public record RetentionPolicy(
     @Nullable Duration keepAge,
     @Nullable Long maxHistoryBytes,
     @Nullable List<Rule> rules) {
-  /** The policy in which nothing is set. */
-  public static final RetentionPolicy DEFAULTS = new RetentionPolicy(null, null, null, null);
-
   /** The retention of keys for which nothing is set. */
   public static final Retention DEFAULT_RETENTION = new Retention(10, Duration.ofDays(7));
+
+  /** The policy in which nothing is set. */
+  public static final RetentionPolicy DEFAULTS = new RetentionPolicy(null, null, null, null);
 
   /** The default of {@link #maxHistoryBytes}, unless the disk or the quota is small. */
   public static final long DEFAULT_MAX_HISTORY_BYTES = 10L << 30;

@@ -4,6 +4,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Retention;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,6 @@ public record RetentionState(
     List<Cutoff> cutoffs,
     SafePoints safePoints,
     @Nullable PruneOrder order) {
-  public static final RetentionState INITIAL =
-      new RetentionState(RetentionPolicy.DEFAULTS, List.of(), SafePoints.NONE, null);
-
   /** The default keep-age of release 0.2.0, which logged it as if it were set. */
   private static final Duration FORMER_DEFAULT_AGE = Duration.ofMinutes(5);
 
@@ -39,7 +37,18 @@ public record RetentionState(
         : RetentionPolicy.of(logged);
   }
 
-  /** Returns this state under another policy, by which nothing may go yet. */
+  /**
+   * Returns what {@link #policyOf} turns into {@code policy}, or null if there is no such thing.
+   */
+  public static @Nullable Retention retentionOf(RetentionPolicy policy) {
+    Retention ofAll =
+        new Retention(
+            policy.defaultRetention().keepVersions(),
+            Objects.requireNonNullElse(policy.keepAge(), FORMER_DEFAULT_AGE));
+    return policyOf(ofAll).equals(policy) ? ofAll : null;
+  }
+
+  /** Returns this state under another policy, without cutoffs. */
   public RetentionState with(RetentionPolicy changed) {
     return new RetentionState(changed, List.of(), safePoints, order);
   }

@@ -1,50 +1,54 @@
 package io.varve.mvcc.gc;
 
+import io.varve.log.codec.RetentionCodec;
 import io.varve.model.Invariant;
+import io.varve.model.KeyRange;
+import io.varve.model.history.SafePoints;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
-import java.util.stream.LongStream;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.SortedRowWriter;
 
 /**
- * The safe point: the oldest revision at which every read is exact. Raises it on disk and in
- * memory.
+ * Raises safe points, on disk and in memory.
  *
  * <p>To drop versions, a caller plans with {@link #held()}, calls {@link #raise} with the safe
- * point of the plan, and keeps what the returned revisions need. Used by one maintenance thread.
+ * points of the plan, and keeps what the returned revisions need. Used by one maintenance thread.
  */
-public record GcSafePoint(StoreMeta meta, SnapshotRegistry snapshots) {
-  public long current() {
-    return snapshots.safePoint();
+public record GcSafePoint(StoreMeta meta, StoreFormat format, SnapshotRegistry snapshots) {
+  public SafePoints current() {
+    return snapshots.safePoints();
   }
 
-  /** Every revision in use, sorted. */
-  public long[] held() {
+  public HeldRevisions held() {
     return snapshots.held();
   }
 
   /**
-   * Persists and publishes a safe point, and returns every revision in use before or after, sorted.
-   * The result includes readers that registered in between; later ones are refused below the safe
-   * point.
+   * Persists and publishes safe points, and returns the revisions in use after that. These include
+   * readers that registered since the plan; later ones are refused below the safe points.
    */
-  public long[] raise(long safePoint, long visible, long[] plannedWith) {
+  public HeldRevisions raise(SafePoints needed, long visible) {
+    long highest = needed.highest(KeyRange.ALL);
     Invariant.check(
-        safePoint <= visible,
-        "the safe point must not exceed the visible revision",
-        visible,
-        safePoint);
-    if (safePoint > snapshots.safePoint()) {
-      meta.writePrunedTo(safePoint);
+        highest <= visible, "a safe point must not exceed the visible revision", visible, highest);
+    SafePoints raised = current().raise(needed);
+    if (!raised.equals(current())) {
+      if (raised.byKey().parts().size() > 1) {
+        format.raiseForHistory(); // only then can there be a hold of some of the keys
+      }
+      meta.writeSafePoints(raised);
     }
-    long[] now = snapshots.raiseSafePoint(safePoint);
-    return union(plannedWith, now);
+    return snapshots.raise(raised);
   }
 
-  /** Every revision of either, sorted. */
-  public static long[] union(long[] some, long[] others) {
-    return LongStream.concat(LongStream.of(some), LongStream.of(others))
-        .sorted()
-        .distinct()
-        .toArray();
+  /** Adds the safe points to an ingestion that removes versions, before any other row. */
+  public void addTo(SortedRowWriter rows) {
+    SafePoints now = current();
+    rows.put(
+        VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(now.highest(KeyRange.ALL)));
+    rows.put(VersionedKeyCodec.SAFE_POINTS, RetentionCodec.encode(now));
   }
 }

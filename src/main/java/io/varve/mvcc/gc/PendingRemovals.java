@@ -33,6 +33,13 @@ final class PendingRemovals {
     }
   }
 
+  /** Adds the tombstone of a key, of which only older versions were added after {@code count}. */
+  void addTombstone(int count, byte[] row) {
+    rows.add(count, row);
+    versionBytes += row.length + 1;
+    heapBytes += row.length + OVERHEAD_BYTES;
+  }
+
   int count() {
     return rows.size();
   }

@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param versions versions removed, tombstones included
  * @param bytes bytes of the keys and values removed
  * @param logRecordsUpTo the log is trimmed below this revision
- * @param prunedTo the smallest revision that can be read exactly
- * @param position every log record up to this revision has been dealt with
+ * @param prunedTo the smallest revision at which every key can be read
+ * @param position every write up to this revision has been dealt with
  * @param complete whether it has removed all that it may; versions that snapshots need do not count
  * @param dryRun whether nothing was actually removed
  * @param took time it took

@@ -1,22 +1,22 @@
 package io.varve.mvcc.gc;
 
-import io.varve.log.codec.VersionValueCodec;
-import io.varve.model.Invariant;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
+import io.varve.model.history.SafePoints;
+import io.varve.mvcc.read.FlushedCursor;
 import io.varve.mvcc.schema.ExpiryTable;
-import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param safePoint the safe point to raise before anything is removed
  * @param expiries the table whose rows go with their versions
  * @param garbage counts what is removed
+ * @param flushed returns the flushed revision
  * @param maxHeapBytes the heap that the candidates of a batch may take, and as much for its
  *     removals
  * @param hasUnflushed whether a key has a version that is not flushed, so that its newest flushed
@@ -37,129 +38,81 @@ record PruneStep(
     GcSafePoint safePoint,
     ExpiryTable expiries,
     GarbageCompactor garbage,
+    LongSupplier flushed,
     long maxHeapBytes,
     Predicate<Key> hasUnflushed) {
   /*
    * Every ingestion adds a file to level 0 that spans the keys it touches, and RocksDB compacts by
    * the number of these files. So the removals of many steps wait in the heap, and are ingested
-   * together. A flush in between does no harm: it only adds newer versions, and the safe point has
-   * been raised by then, so no new reader gets a version that waits for its removal.
+   * together. A flush in between does no harm: it only adds newer versions.
+   *
+   * The safe point rises only as far as a plan needs, so that a quiet range keeps its past. A reader
+   * that registered while the plan was made may need one of its removals; then it is made again.
    */
-
-  /** Keys that are evaluated before a flush may go first. */
-  static final int KEYS_PER_STEP = 20_000;
-
-  /** Bytes of values after which the cursor over the versions is opened again. */
-  static final long MAX_CURSOR_BYTES = 1 << 20;
 
   /**
-   * The rule of one run.
+   * What is to be done with the keys of one range.
    *
-   * @param keepVersions newest versions of a key that stay in any case
-   * @param cutoff the last revision whose commit is older than keep-age
-   * @param flushed the flushed revision, or an earlier one; versions above it are ignored
-   * @param position what to store as the prune position along with removals
-   * @param dryRun whether to only count
+   * @param upTo versions above this revision are ignored
+   * @param isDry whether to only count
    */
-  record Rule(int keepVersions, long cutoff, long flushed, long position, boolean dryRun) {}
+  record Task(KeyRange range, PruneRule rule, long upTo, Count count, boolean isDry) {}
+
+  /**
+   * Which versions change {@link RangeProgress#retainedBytes}, by the revisions of their
+   * successors.
+   *
+   * @param countedTo those up to here are subtracted if they go
+   * @param above those above this and up to {@code upTo} are added if they stay
+   */
+  record Count(long countedTo, long above, long upTo) {
+    static final Count NONE = new Count(0, 0, 0);
+  }
 
   /**
    * What a call did.
    *
-   * @param keys keys evaluated
-   * @param versions versions removed
-   * @param bytes bytes of their keys and values
-   * @param deferred keys of which something would have gone but for a snapshot
-   * @param rest keys that were not evaluated, sorted
+   * @param retainedBytes the change by its {@link Count}
+   * @param held keys of which something would have gone but for a snapshot
    */
-  record Result(long keys, long versions, long bytes, Set<Key> deferred, List<Key> rest) {}
+  record Result(long retainedBytes, List<HeldKeyTable.HeldKey> held) {}
 
-  /** A version: its key in the engine, and the bytes of that and of its value. */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Row(byte[] key, long expiresAtMs, long bytes, long renewedRevision) {}
-
-  /** The versions of a key, newest first; {@code isDeleted} if the newest is a tombstone. */
-  private record Chain(Key key, List<Row> rows, boolean isDeleted) {
-    RetentionFilter.Verdict evaluate(RetentionFilter filter) {
-      long[] revisions = new long[rows.size()];
-      long[] renewed = new long[revisions.length];
-      for (int i = 0; i < revisions.length; i++) {
-        renewed[i] = rows.get(i).renewedRevision();
-        revisions[i] = VersionedKeyCodec.revision(rows.get(i).key());
+  /** Evaluates all of the sorted keys, and removes what may go. Lets flushes go first. */
+  Result run(List<Key> sorted, Task task, PruneRun run) {
+    long retainedBytes = 0;
+    List<HeldKeyTable.HeldKey> held = new ArrayList<>();
+    PrunePlan.Position at = PrunePlan.Position.START;
+    while (at.index() < sorted.size()) {
+      long published = safePoint.current().lowest(task.range()); // before the readers are listed
+      long[] snapshots = safePoint.held().in(task.range());
+      PrunePlan plan = new PrunePlan(sorted, at, task, snapshots, hasUnflushed);
+      while (plan.step(storage) && plan.removals.heapBytes() < maxHeapBytes) {
+        run.yieldToFlush();
       }
-      return filter.evaluate(revisions, renewed, isDeleted);
-    }
-  }
-
-  /** Evaluates at most {@link #KEYS_PER_STEP} keys, and removes what may go. */
-  Result run(Collection<Key> keys, Rule rule) {
-    Result result = run(keys, rule, () -> false);
-    Invariant.check(result.rest().isEmpty(), "the keys must fit into one step");
-    return result;
-  }
-
-  /**
-   * Evaluates keys in rising order, step by step, and removes what may go in one ingestion. Takes
-   * at least one step, and ends early if its results take too much heap.
-   *
-   * @param mayContinue is asked between two steps, and may let a flush run
-   */
-  Result run(Collection<Key> keys, Rule rule, BooleanSupplier mayContinue) {
-    List<Key> sorted = keys.stream().sorted().toList();
-    PendingRemovals removals = new PendingRemovals();
-    Set<Key> deferred = new TreeSet<>();
-    int done = 0;
-    do {
-      int end = Math.min(sorted.size(), done + KEYS_PER_STEP);
-      evaluate(read(sorted.subList(done, end), rule.flushed()), rule, removals, deferred);
-      done = end;
-    } while (done < sorted.size()
-        && removals.heapBytes() < maxHeapBytes
-        && deferred.size() < KEYS_PER_STEP
-        && mayContinue.getAsBoolean());
-    if (removals.count() > 0 && !rule.dryRun()) {
-      remove(removals, rule.position());
-    }
-    List<Key> rest = sorted.subList(done, sorted.size());
-    return new Result(done, removals.count(), removals.range().bytes(), deferred, rest);
-  }
-
-  private void evaluate(
-      List<Chain> chains, Rule rule, PendingRemovals removals, Set<Key> deferred) {
-    RetentionFilter filter = raiseSafePoint(chains, rule);
-    for (Chain chain : chains) {
-      RetentionFilter.Verdict verdict = chain.evaluate(filter);
-      if (verdict.deferred()) {
-        deferred.add(chain.key());
-      }
-      for (int i = 0; i < verdict.drops().length; i++) {
-        if (verdict.drops()[i]) {
-          Row row = chain.rows().get(i);
-          removals.add(chain.key(), row.key(), row.bytes(), row.expiresAtMs());
+      if (task.isDry() || plan.safePoint <= published || raise(task.range(), plan, snapshots)) {
+        if (plan.removals.count() > 0 && !task.isDry()) {
+          remove(plan.removals);
         }
+        run.count(plan.position().index() - at.index(), plan.removals);
+        retainedBytes += plan.retainedBytes;
+        held.addAll(plan.held);
+        at = plan.position();
       }
+      run.yieldToFlush();
     }
+    return new Result(retainedBytes, held);
   }
 
-  /** Raises the safe point as far as the chains need, and returns the filter that holds then. */
-  private RetentionFilter raiseSafePoint(List<Chain> chains, Rule rule) {
-    long[] held = safePoint.held();
-    RetentionFilter plan = new RetentionFilter(rule.keepVersions(), rule.cutoff(), held);
-    if (rule.dryRun()) {
-      return plan;
-    }
-    long raised = 0;
-    for (Chain chain : chains) {
-      raised = Math.max(raised, chain.evaluate(plan).safePoint());
-    }
-    return new RetentionFilter(
-        rule.keepVersions(), rule.cutoff(), safePoint.raise(raised, rule.flushed(), held));
+  /** Raises the safe point for a plan. Returns whether no reader has come that it may disturb. */
+  private boolean raise(KeyRange range, PrunePlan plan, long[] plannedWith) {
+    SafePoints needed = SafePoints.NONE.raise(range, plan.safePoint);
+    return LongStream.of(safePoint.raise(needed, flushed.getAsLong()).in(range))
+        .allMatch(held -> held >= plan.safePoint || Arrays.binarySearch(plannedWith, held) >= 0);
   }
 
-  private void remove(PendingRemovals removals, long position) {
+  private void remove(PendingRemovals removals) {
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
-      files.put(VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(safePoint.current()));
-      files.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(position));
+      safePoint.addTo(files);
       removals.rows().forEach(files::delete);
       // First: after a crash, only the versions lead to them.
       expiries.removePruned(removals.expiries());
@@ -168,109 +121,27 @@ record PruneStep(
     garbage.add(removals.range());
   }
 
-  /** Reads the versions of the sorted keys of which something may go. */
-  private List<Chain> read(List<Key> sorted, long upTo) {
-    List<Chain> chains = new ArrayList<>();
-    try (ForwardCursor rows = new ForwardCursor(storage)) {
-      for (Key key : sorted) {
-        Chain chain = read(key, upTo, rows);
-        if (chain.rows().size() > 1 || chain.isDeleted()) {
-          chains.add(chain);
-        }
-      }
-    }
-    return chains;
-  }
-
-  private Chain read(Key key, long upTo, ForwardCursor rows) {
-    byte[] prefix = VersionedKeyCodec.lowerBound(key);
-    List<Row> found = new ArrayList<>(2);
-    boolean tombstone = false;
-    boolean hasLater = false;
-    for (byte[] row = rows.firstAtOrAbove(prefix);
-        row != null && VersionedKeyCodec.belongsTo(row, prefix);
-        row = rows.next()) {
-      if (VersionedKeyCodec.revision(row) > upTo) {
-        hasLater = true;
-        continue;
-      }
-      byte[] value = rows.value();
-      if (found.isEmpty()) {
-        tombstone = VersionValueCodec.decode(value) == null;
-      }
-      found.add(
-          new Row(
-              row,
-              VersionValueCodec.expiresAtMs(value),
-              (long) row.length + value.length,
-              VersionValueCodec.renewedRevision(value)));
-    }
-    return new Chain(key, found, tombstone && !hasLater && !hasUnflushed.test(key));
-  }
-
   /**
-   * A cursor that only moves up. It seeks only if it is not at the row yet, since seeks are
-   * expensive.
+   * Some consecutive keys.
    *
-   * <p>An open cursor keeps every file that compactions replace meanwhile. A long history takes
-   * seconds to read, and where prune is to free disk space, these files could fill the disk. So the
-   * cursor is opened again now and then; only this thread changes flushed versions.
+   * @param rest what is left of the range after them, or null
    */
-  private static final class ForwardCursor implements AutoCloseable {
-    private final StorageService storage;
-    private StorageIterator rows;
-    private byte @Nullable [] row;
-    private boolean isPastEnd;
-    private long readBytes;
+  record KeyPage(List<Key> keys, @Nullable KeyRange rest) {}
 
-    ForwardCursor(StorageService storage) {
-      this.storage = storage;
-      this.rows = storage.iterate(ColumnFamily.VERSIONS);
-    }
-
-    @Override
-    public void close() {
-      rows.close();
-    }
-
-    private void openAgain(byte[] at) {
-      rows.close();
-      rows = storage.iterate(ColumnFamily.VERSIONS);
-      rows.seek(at);
-      readBytes = 0;
-    }
-
-    /**
-     * Returns the first row at or above {@code bound}, or null if there is none. Bounds must rise
-     * from call to call.
-     */
-    byte @Nullable [] firstAtOrAbove(byte[] bound) {
-      if (!isPastEnd && (row == null || Arrays.compareUnsigned(row, bound) < 0)) {
-        rows.seek(bound);
-        load();
+  /** Returns the first keys of {@code range} that have flushed versions, as many as make a step. */
+  KeyPage firstKeys(KeyRange range) {
+    List<Key> keys = new ArrayList<>();
+    ScanOptions keysOnly = new ScanOptions(1, Long.MAX_VALUE, false, true);
+    try (StorageIterator rows = storage.iterate(ColumnFamily.VERSIONS)) {
+      FlushedCursor cursor = new FlushedCursor(rows, range, Revision.MAX_VALUE, keysOnly);
+      for (Key key = cursor.key(); key != null; key = cursor.key()) {
+        if (keys.size() == PrunePlan.KEYS_PER_STEP) {
+          return new KeyPage(keys, new KeyRange(key, range.end()));
+        }
+        keys.add(key);
+        cursor.next();
       }
-      return row;
     }
-
-    byte @Nullable [] next() {
-      byte[] at = row;
-      if (at != null && readBytes >= MAX_CURSOR_BYTES) {
-        openAgain(at);
-      }
-      rows.next();
-      load();
-      return row;
-    }
-
-    private void load() {
-      isPastEnd = !rows.valid();
-      row = isPastEnd ? null : rows.key();
-    }
-
-    byte[] value() {
-      byte[] value = rows.value();
-      readBytes += value.length;
-      return value;
-    }
+    return new KeyPage(keys, null);
   }
 }

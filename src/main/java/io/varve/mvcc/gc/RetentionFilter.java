@@ -1,89 +1,128 @@
 package io.varve.mvcc.gc;
 
+import io.varve.model.history.Cutoff;
 import java.util.Arrays;
 
-/** Decides which versions of one key go. Pure: reads and writes nothing. */
+/**
+ * Decides which versions of one key go, as they are passed to it, newest first. Not thread-safe.
+ */
 public final class RetentionFilter {
   /*
    * A version is visible to snapshots from its own revision up to, and not including, that of the
-   * version which superseded it. It goes if it is not among the newest keepVersions, was superseded
-   * at or below the cutoff revision (the last commit older than keep-age), and no snapshot in use
-   * lies where it is visible.
+   * version which superseded it. It goes if that successor is at or below the cutoff by size, or at
+   * or below the cutoff by age while the version is not among the newest keepVersions; and if no
+   * snapshot in use lies where it is visible.
    *
-   * A newest version that is a tombstone at or below the cutoff says what an empty key says, so it
-   * goes with everything under it, whatever keepVersions is. If a snapshot still needs something
-   * under it, it stays: without it that something would come back to life.
+   * A tombstone counts as a version. If it is the newest, is old enough and has nothing left under
+   * it, it says what an empty key says, and goes too. A key that had an expiry was meant to vanish,
+   * so keepVersions retains nothing under its tombstone.
    *
    * A version also stays while a renewal of it does. Only renewals of it lie between the two.
    *
    * Dropping a version makes every revision from its own up to its successor's inexact, so the
    * safe point is the highest successor. A tombstone with nothing under it can go unnoticed.
    */
-  private final int keepVersions;
-  private final long cutoff;
+
+  private final PruneRule rule;
   private final long[] snapshots;
 
-  /**
-   * Creates the filter of one flush or prune step.
-   *
-   * @param keepVersions newest versions that stay in any case
-   * @param cutoff the last revision whose commit is older than keep-age
-   * @param snapshots revisions in use, sorted
-   */
-  public RetentionFilter(int keepVersions, long cutoff, long[] snapshots) {
-    this.keepVersions = keepVersions;
-    this.cutoff = cutoff;
-    this.snapshots = snapshots.clone();
+  private long seen;
+  private long kept;
+  private long successor = Long.MAX_VALUE;
+  private long renewedByKept;
+  private long tombstone;
+  private boolean hadExpiry;
+  private long safePoint;
+  private long heldBy;
+
+  /** Creates the filter of one key. {@code snapshots} are sorted, and must not change. */
+  public RetentionFilter(PruneRule rule, long[] snapshots) {
+    this.rule = rule;
+    this.snapshots = snapshots;
+  }
+
+  /** Returns a filter that continues where this one is, with other snapshots. */
+  RetentionFilter continueWith(long[] others) {
+    RetentionFilter copy = new RetentionFilter(rule, others);
+    copy.seen = seen;
+    copy.kept = kept;
+    copy.successor = successor;
+    copy.renewedByKept = renewedByKept;
+    copy.tombstone = tombstone;
+    copy.hadExpiry = hadExpiry;
+    return copy;
+  }
+
+  /** Notes that the key has no newer version than the tombstone that is passed first. */
+  void deletedAt(long revision) {
+    tombstone = revision;
+  }
+
+  /** Whether versions above the cutoff may be left out from here on. */
+  boolean isPastKeepVersions() {
+    return seen >= rule.keepVersions();
   }
 
   /**
-   * What happens to the versions of a key.
+   * Takes the next older version, and returns whether it goes.
    *
-   * @param drops for each version, newest first, whether it goes
-   * @param dropped how many go
-   * @param safePoint the smallest revision that reads exactly afterwards, as far as this key goes
-   * @param deferred whether something would have gone but for a snapshot
+   * @param renewed the revision that it renews, or 0
    */
-  @SuppressWarnings("ArrayRecordComponent")
-  public // handed over once, never compared
-  record Verdict(boolean[] drops, int dropped, long safePoint, boolean deferred) {}
-
-  /**
-   * Evaluates the versions of a key, newest first.
-   *
-   * @param renewed for each version the revision that it renews, or 0
-   */
-  public Verdict evaluate(long[] revisions, long[] renewed, boolean newestIsTombstone) {
-    boolean buried = newestIsTombstone && revisions[0] <= cutoff;
-    boolean[] drops = new boolean[revisions.length];
-    int dropped = 0;
-    long safePoint = 0;
-    boolean deferred = false;
-    long keptValue = 0;
-    for (int i = 1; i < revisions.length; i++) {
-      long successor = revisions[i - 1];
-      keptValue = drops[i - 1] ? keptValue : renewed[i - 1];
-      if (revisions[i] == keptValue || successor > cutoff || (i < keepVersions && !buried)) {
-        continue;
-      }
-      if (isNeeded(revisions[i], successor)) {
-        deferred = true;
-        continue;
-      }
-      drops[i] = true;
-      dropped++;
+  public boolean drops(long revision, long renewed, boolean hasExpiry) {
+    hadExpiry |= seen == 1 && hasExpiry;
+    boolean isSpare = revision != renewedByKept && isOldEnough();
+    heldBy = isSpare ? snapshotBetween(revision, successor) : 0;
+    boolean drops = isSpare && heldBy == 0;
+    if (drops) {
       safePoint = Math.max(safePoint, successor);
+    } else {
+      kept++;
+      renewedByKept = renewed;
     }
-    if (buried && dropped == revisions.length - 1) {
-      drops[0] = true;
-      dropped++;
-    }
-    return new Verdict(drops, dropped, safePoint, deferred);
+    seen++;
+    successor = revision;
+    return drops;
   }
 
-  private boolean isNeeded(long revision, long successor) {
-    int at = Arrays.binarySearch(snapshots, revision);
-    int firstAtOrAbove = at >= 0 ? at : -at - 1;
-    return firstAtOrAbove < snapshots.length && snapshots[firstAtOrAbove] < successor;
+  private boolean isOldEnough() {
+    Cutoff cutoff = rule.cutoff();
+    return seen > 0
+        && (successor <= cutoff.bySize()
+            || (successor <= cutoff.byAge()
+                && (isPastKeepVersions() || (hadExpiry && isBuried()))));
+  }
+
+  private boolean isBuried() {
+    return tombstone != 0 && tombstone <= rule.cutoff().highest();
+  }
+
+  private long snapshotBetween(long from, long below) {
+    int at = Arrays.binarySearch(snapshots, from);
+    int first = at >= 0 ? at : -at - 1;
+    return first < snapshots.length && snapshots[first] < below ? snapshots[first] : 0;
+  }
+
+  long tombstone() {
+    return tombstone;
+  }
+
+  /** After the oldest version: whether the tombstone of {@link #deletedAt} goes too. */
+  boolean dropsTombstone() {
+    return isBuried() && kept == 1;
+  }
+
+  /** The revision of the version that was passed last: the successor of the next one. */
+  long successor() {
+    return successor;
+  }
+
+  /** A snapshot without which the version that was passed last would have gone, or 0. */
+  long heldBy() {
+    return heldBy;
+  }
+
+  /** The smallest revision that reads exactly after what this filter has dropped. */
+  public long safePoint() {
+    return safePoint;
   }
 }

@@ -9,11 +9,8 @@ import java.time.Instant;
 
 /** Maps revisions to commit times and back, from the memtables or else from the time index. */
 public record CommitTimes(MemTables memTables, Watermarks watermarks, TimeIndex index) {
-  /** Bounds what one prune adds to the time that a flush may have to wait. */
-  private static final int ROWS_TO_THIN = 10_000;
-
-  /** Returns when {@code revision} was committed; to the second where the index was thinned. */
-  Instant timeOf(long revision) {
+  /** Returns when {@code revision} was committed; if all its versions are pruned, maybe later. */
+  public Instant timeOf(long revision) {
     LogRecord recent = memTables.find(revision);
     return Instant.ofEpochMilli(recent == null ? index.timeOf(revision) : recent.timeMs());
   }
@@ -34,16 +31,8 @@ public record CommitTimes(MemTables memTables, Watermarks watermarks, TimeIndex 
     return index.lastRevisionAt(timeMs);
   }
 
-  /** Whether {@link #thin} has passed {@code time}: all revisions of its second are pruned. */
+  /** Whether {@link #lastRevisionAt} may pass over commits whose versions are all pruned. */
   boolean isThinned(Instant time) {
     return time.getEpochSecond() <= index.thinnedTo();
-  }
-
-  /**
-   * Removes some of the milliseconds that no read by time needs any more: those of revisions below
-   * the safe point and below every revision in use.
-   */
-  public void thin(SnapshotRegistry snapshots) {
-    index.thin(snapshots.oldest(snapshots.safePoint()), ROWS_TO_THIN);
   }
 }

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * A view of the store at one revision. Its versions stay readable until it is closed, so it must be
  * closed. Thread-safe.
  *
+ * <p>It reads the ranges that were not pruned at its revision when it was opened. A read of other
+ * keys throws {@code REVISION_PRUNED}, except that of a kept version with exactly this revision.
+ *
  * <p>It shows what is stored, expired or not, unless it has a read time: see {@link #asOf}.
  */
 public final class Snapshot implements AutoCloseable {
@@ -29,11 +32,19 @@ public final class Snapshot implements AutoCloseable {
   private final SnapshotManager snapshots;
   private final ExpiryFilter filter;
 
-  Snapshot(SnapshotRegistry.Lease lease, SnapshotManager snapshots) {
-    this(lease, snapshots, ExpiryFilter.NONE);
+  /** False for a snapshot by time, which may stand for a later revision than its own. */
+  private final boolean isByRevision;
+
+  Snapshot(SnapshotRegistry.Lease lease, SnapshotManager snapshots, boolean isByRevision) {
+    this(lease, snapshots, isByRevision, ExpiryFilter.NONE);
   }
 
-  private Snapshot(SnapshotRegistry.Lease lease, SnapshotManager snapshots, ExpiryFilter filter) {
+  private Snapshot(
+      SnapshotRegistry.Lease lease,
+      SnapshotManager snapshots,
+      boolean isByRevision,
+      ExpiryFilter filter) {
+    this.isByRevision = isByRevision;
     this.lease = lease;
     this.snapshots = snapshots;
     this.filter = filter;
@@ -44,7 +55,8 @@ public final class Snapshot implements AutoCloseable {
    * {@link Value#NEVER}. Closing either snapshot closes both.
    */
   public Snapshot asOf(long timeMs) {
-    return new Snapshot(lease, snapshots, new ExpiryFilter(timeMs, ExpiryFilter.NONE.listener()));
+    return new Snapshot(
+        lease, snapshots, isByRevision, new ExpiryFilter(timeMs, ExpiryFilter.NONE.listener()));
   }
 
   /**
@@ -52,7 +64,8 @@ public final class Snapshot implements AutoCloseable {
    * counted, unless there is no read time. Closing either snapshot closes both.
    */
   public Snapshot reportingExpiries(Consumer<Expiry> listener) {
-    return new Snapshot(lease, snapshots, new ExpiryFilter(filter.timeMs(), listener));
+    return new Snapshot(
+        lease, snapshots, isByRevision, new ExpiryFilter(filter.timeMs(), listener));
   }
 
   /** The time at which expiries are evaluated, in ms since 1970, or {@link Value#NEVER}. */
@@ -60,7 +73,7 @@ public final class Snapshot implements AutoCloseable {
     return filter.timeMs();
   }
 
-  /** When its revision was committed, in ms since 1970; to the second for an old one. */
+  /** When its revision was committed, in ms since 1970; maybe later if it is pruned. */
   public long commitTimeMs() {
     return read(() -> snapshots.times().timeOf(lease.revision())).toEpochMilli();
   }
@@ -69,13 +82,47 @@ public final class Snapshot implements AutoCloseable {
     return new Revision(lease.revision());
   }
 
+  /** Throws {@code REVISION_PRUNED} unless all of {@code range} can be read. */
+  public void requireExact(KeyRange range) {
+    lease.requireExact(range);
+  }
+
+  /**
+   * Returns this snapshot. Throws {@code REVISION_PRUNED}, and is closed, if no range can be read.
+   */
+  public Snapshot requireAnyExact() {
+    var _ = lease.requireAnyExact();
+    return this;
+  }
+
+  private boolean isExact(Key key) {
+    return lease.isComplete() || lease.exactKeys().contains(key);
+  }
+
+  /** Reads the version of a pruned key that has exactly this revision, or throws. */
+  private @Nullable Entry keptVersion(Key key) {
+    List<HistoryEntry> newest = isByRevision ? history(key, 1) : List.of();
+    if (newest.isEmpty() || !newest.getFirst().revision().equals(revision())) {
+      requireExact(KeyRange.single(key));
+    }
+    Value value = newest.getFirst().value();
+    return value == null ? null : filter.read(new Entry(key, value, revision()));
+  }
+
   /** The entry of {@code key}, or null if there is none. */
   public @Nullable Entry get(Key key) {
+    if (!isExact(key)) {
+      return keptVersion(key);
+    }
     return filter.read(read(() -> snapshots.reader().get(key, lease.revision())));
   }
 
   /** Reads like {@link #get}, but the value has only its expiry, and its bytes are not copied. */
   public @Nullable Entry head(Key key) {
+    if (!isExact(key)) {
+      Entry kept = keptVersion(key);
+      return kept == null ? null : new Entry(key, kept.value().expiryOnly(), kept.revision());
+    }
     return filter.read(read(() -> snapshots.reader().head(key, lease.revision())));
   }
 
@@ -100,16 +147,19 @@ public final class Snapshot implements AutoCloseable {
 
   /** The first entries of {@code range}, in the order of {@code options}. */
   public ScanPage scan(KeyRange range, ScanOptions options) {
+    requireExact(range);
     return read(() -> snapshots.scan().with(filter).page(range, options, lease.revision()));
   }
 
   /** Counts the first {@code limit} keys of {@code range}. */
   public KeyCount count(KeyRange range, long limit) {
+    requireExact(range);
     return read(() -> snapshots.scan().with(filter).count(range, limit, lease.revision()));
   }
 
   /** Whether a key of {@code range} is stored, expired or not. */
   public boolean hasKeys(KeyRange range) {
+    requireExact(range);
     return read(() -> snapshots.scan().hasKeys(range, lease.revision()));
   }
 
@@ -123,13 +173,14 @@ public final class Snapshot implements AutoCloseable {
    */
   public ChangePage changes(KeyRange range, Revision since, ScanOptions options) {
     snapshots.requireReached(since);
+    requireExact(range);
     ChangePage changes =
         read(
             () ->
                 snapshots
                     .recent()
                     .page(snapshots.scan(), range, since.value(), options, lease.revision()));
-    snapshots.registry().requireReadable(since);
+    snapshots.registry().requireReadable(since, range);
     return new ChangePage(changes.changes().stream().map(this::shown).toList(), changes.rest());
   }
 
@@ -146,10 +197,11 @@ public final class Snapshot implements AutoCloseable {
    */
   public boolean hasChanged(KeyRange range, Revision since) {
     snapshots.requireReached(since);
+    requireExact(range);
     boolean changed =
         read(() -> snapshots.scan().hasChanged(range, since.value(), lease.revision()));
     if (!changed) {
-      snapshots.registry().requireReadable(since);
+      snapshots.registry().requireReadable(since, range);
     }
     return changed;
   }

@@ -7,11 +7,9 @@ import io.varve.log.Commit;
 import io.varve.log.CommitLog;
 import io.varve.memtable.MemTables;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreFormat;
@@ -113,7 +111,7 @@ public final class SnapshotManager {
   }
 
   private Snapshot reading(SnapshotRegistry.Lease lease) {
-    return new Snapshot(lease, this);
+    return new Snapshot(lease, this, true);
   }
 
   /** Implements {@link Snapshot#renew}. */
@@ -140,19 +138,18 @@ public final class SnapshotManager {
   private SnapshotRegistry.Lease registerNewest(LongSupplier newest) {
     state.requireNotClosed();
     while (true) {
-      try {
-        return registry.register(newest.getAsLong());
-      } catch (StoreException e) {
-        if (e.code() != ErrorCode.REVISION_PRUNED) {
-          throw e;
-        }
-        // Prune overtook us between the two steps; the newest revision has moved on.
+      SnapshotRegistry.Lease lease = registry.tryRegister(newest.getAsLong(), true);
+      if (lease.isComplete()) {
+        return lease;
       }
+      lease.close(); // prune overtook us between the two steps; the newest revision has moved on
     }
   }
 
+  /** Opens a snapshot even if all ranges are pruned at {@code revision}. */
   public Snapshot at(Revision revision) {
-    return reading(registerAt(revision));
+    requireReached(revision);
+    return reading(registry.tryRegister(revision.value(), true));
   }
 
   private SnapshotRegistry.Lease registerAt(Revision revision) {
@@ -170,17 +167,16 @@ public final class SnapshotManager {
     }
   }
 
+  /** Opens a snapshot even if all ranges are pruned at {@code time}. */
   public Snapshot at(Instant time) {
     state.requireNotClosed();
     long revision = times.lastRevisionAt(time.toEpochMilli());
     lost.require(time, revision, times::timeOf);
     requireReached(time);
-    long safePoint = registry.safePoint();
-    if (revision != 0 && revision < safePoint && times.isThinned(time)) {
-      // The revision may be an earlier one than that of the time, and may be held.
-      throw StoreErrors.revisionPruned(new Revision(revision), new Revision(safePoint));
-    }
-    return reading(registry.register(revision));
+    // Among thinned times, the revision may be an earlier one than that of the time. The two differ
+    // only in ranges whose safe points are above it, and that a hold must then not make readable.
+    boolean mayShare = !times.isThinned(time);
+    return new Snapshot(registry.tryRegister(revision, mayShare), this, false);
   }
 
   /** Refuses a time after both the clock and the newest commit, which may be ahead of the clock. */

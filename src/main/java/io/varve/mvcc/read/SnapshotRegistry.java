@@ -1,9 +1,15 @@
 package io.varve.mvcc.read;
 
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.history.SafePoints;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The revisions in use by readers, which prune, flush and conflict checks must respect. */
 public final class SnapshotRegistry {
@@ -13,18 +19,23 @@ public final class SnapshotRegistry {
    * either the reader is refused, or its revision is respected. The safe point is volatile and the set
    * concurrent, so the four steps have one order.
    *
-   * Below the safe point a revision can still be read if another confirmed reader holds that
-   * revision, or an earlier one with the same keys, since its versions were retained for that one. Only
-   * confirmed readers count: two that were both about to be refused must not vouch for each other.
+   * A lease reads the ranges whose safe points allowed its revision when it was registered. It also
+   * gets those of another confirmed lease of that revision, or of an earlier one with the same keys,
+   * since their versions were retained for that one. Only confirmed leases count: two that were both
+   * about to be refused must not vouch for each other. The monitor keeps {@link #held} from missing
+   * both a lease that ends and the one that it has just vouched for.
    */
+
   private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
   private final SameKeys sameKeys;
-  private volatile long safePoint;
+  private volatile Published published = new Published(SafePoints.NONE, 0);
 
   /**
    * When {@link #oldestReaderAgeNanos} was last called: near enough as the start of a later lease.
    */
   private volatile long lastLookNanos = System.nanoTime();
+
+  private record Published(SafePoints safePoints, long highest) {}
 
   /** Compares the states at two revisions. */
   public interface SameKeys {
@@ -40,7 +51,10 @@ public final class SnapshotRegistry {
   public final class Lease implements AutoCloseable {
     private final long revision;
     private final long sinceNanos = lastLookNanos;
-    private volatile boolean confirmed;
+
+    /** Null until the lease is confirmed. */
+    private volatile @Nullable KeyRanges exactKeys;
+
     private volatile boolean retentionOnly;
 
     private Lease(long revision) {
@@ -49,6 +63,31 @@ public final class SnapshotRegistry {
 
     public long revision() {
       return revision;
+    }
+
+    /** The keys that can be read at the revision for as long as the lease lasts. */
+    public KeyRanges exactKeys() {
+      return Objects.requireNonNullElse(exactKeys, KeyRanges.ALL);
+    }
+
+    /** Whether all keys can be read. */
+    boolean isComplete() {
+      return exactKeys().equals(KeyRanges.ALL);
+    }
+
+    /** Throws {@code REVISION_PRUNED} unless all of {@code range} can be read. */
+    void requireExact(KeyRange range) {
+      if (!isComplete() && !exactKeys().cover(range)) {
+        throw pruned(revision, safePoints().highest(range));
+      }
+    }
+
+    /** Returns this lease. Throws {@code REVISION_PRUNED} if no key can be read. */
+    Lease requireAnyExact() {
+      if (exactKeys().isEmpty()) {
+        throw pruned(revision, safePoints().lowest(KeyRange.ALL));
+      }
+      return this;
     }
 
     /** Marks a lease whose holder only retains versions, and never commits on what it read. */
@@ -62,76 +101,109 @@ public final class SnapshotRegistry {
     }
   }
 
-  /**
-   * Registers a reader at {@code revision}; throws {@code REVISION_PRUNED} below the safe point.
-   * Revision 0 is the empty store and always exact.
-   */
+  /** Registers a reader at {@code revision}; throws {@code REVISION_PRUNED} if no key is exact. */
   Lease register(long revision) {
+    return tryRegister(revision, true).requireAnyExact();
+  }
+
+  /**
+   * Registers a reader at {@code revision}. If no key is exact there, the lease is already closed.
+   *
+   * @param mayShare whether it also reads what other leases have retained
+   */
+  Lease tryRegister(long revision, boolean mayShare) {
     Lease lease = new Lease(revision);
     leases.add(lease);
+    KeyRanges exact = KeyRanges.NONE;
     try {
-      requireReadable(new Revision(revision));
-    } catch (RuntimeException | Error e) {
-      lease.close();
-      throw e;
-    }
-    lease.confirmed = true;
-    return lease;
-  }
-
-  /**
-   * Throws as {@link #register} does. A revision that passes has been readable ever since its
-   * commit, so a check after a read covers the whole read.
-   */
-  void requireReadable(Revision revision) {
-    long now = safePoint;
-    if (isPruned(revision.value(), now)) {
-      throw StoreErrors.revisionPruned(revision, new Revision(now));
-    }
-  }
-
-  /**
-   * Registers a revision again, whatever the safe point is. It must have been registered whenever
-   * versions could be dropped. The lease only retains versions.
-   */
-  public Lease resume(long revision) {
-    Lease lease = new Lease(revision);
-    lease.retentionOnly = true;
-    lease.confirmed = true;
-    leases.add(lease);
-    return lease;
-  }
-
-  private boolean isPruned(long revision, long safePointNow) {
-    return revision < safePointNow && revision != 0 && !isHeld(revision);
-  }
-
-  private boolean isHeld(long revision) {
-    long nearest = -1;
-    for (Lease lease : leases) {
-      if (lease.revision <= revision && lease.confirmed) {
-        nearest = Math.max(nearest, lease.revision);
+      exact = exactAt(revision, mayShare);
+      lease.exactKeys = exact;
+      return lease;
+    } finally {
+      if (exact.isEmpty()) {
+        lease.close();
       }
     }
-    return nearest == revision || (nearest >= 0 && sameKeys.at(nearest, revision));
+  }
+
+  /**
+   * Throws {@code REVISION_PRUNED} unless a new reader could read {@code range} at {@code
+   * revision}. What passes has been readable ever since, so a check after a read covers the whole
+   * read.
+   */
+  void requireReadable(Revision revision, KeyRange range) {
+    if (!exactAt(revision.value(), true).cover(range)) {
+      throw pruned(revision.value(), safePoints().highest(range));
+    }
+  }
+
+  private static StoreException pruned(long revision, long oldest) {
+    return StoreErrors.revisionPruned(new Revision(revision), new Revision(oldest));
+  }
+
+  /**
+   * Registers a revision again, whatever the safe points are. It must have been registered for
+   * these keys whenever versions could be dropped. The lease only retains versions.
+   */
+  public Lease resume(long revision, KeyRanges exactKeys) {
+    Lease lease = new Lease(revision);
+    lease.retentionOnly = true;
+    lease.exactKeys = exactKeys;
+    leases.add(lease);
+    return lease;
+  }
+
+  private KeyRanges exactAt(long revision, boolean mayShare) {
+    Published now = published;
+    if (revision >= now.highest || revision == 0) {
+      return KeyRanges.ALL;
+    }
+    KeyRanges exact = now.safePoints.exactAt(revision);
+    HeldRevisions.Held nearest = mayShare ? nearestConfirmed(revision) : null;
+    boolean isShared =
+        nearest != null
+            && (nearest.revision() == revision || sameKeys.at(nearest.revision(), revision));
+    return nearest != null && isShared ? exact.union(nearest.keys()) : exact;
+  }
+
+  private synchronized HeldRevisions.@Nullable Held nearestConfirmed(long revision) {
+    HeldRevisions.Held nearest = null;
+    for (Lease lease : leases) {
+      KeyRanges keys = lease.exactKeys;
+      if (keys == null || keys.isEmpty() || lease.revision > revision) {
+        continue;
+      }
+      if (nearest == null || lease.revision > nearest.revision()) {
+        nearest = new HeldRevisions.Held(lease.revision, keys);
+      } else if (lease.revision == nearest.revision()) {
+        nearest = new HeldRevisions.Held(lease.revision, keys.union(nearest.keys()));
+      }
+    }
+    return nearest;
+  }
+
+  public SafePoints safePoints() {
+    return published.safePoints;
   }
 
   /** The smallest revision at which every read is exact. */
-  public long safePoint() {
-    return safePoint;
+  public long highestSafePoint() {
+    return published.highest;
   }
 
-  /**
-   * Publishes a safe point, at or above the one before, and returns every revision held after that.
-   */
-  public long[] raiseSafePoint(long raised) {
-    safePoint = Math.max(safePoint, raised);
+  /** Publishes safe points where they are higher, and returns what is held after that. */
+  public synchronized HeldRevisions raise(SafePoints others) {
+    SafePoints raised = safePoints().raise(others);
+    published = new Published(raised, raised.highest(KeyRange.ALL));
     return held();
   }
 
-  /** Every registered revision, sorted; may contain duplicates. */
-  public long[] held() {
-    return leases.stream().mapToLong(Lease::revision).sorted().toArray();
+  /** Every registered revision. */
+  public synchronized HeldRevisions held() {
+    return new HeldRevisions(
+        leases.stream()
+            .map(lease -> new HeldRevisions.Held(lease.revision, lease.exactKeys()))
+            .toList());
   }
 
   /** The smallest registered revision, or {@code otherwise} if there is none. */

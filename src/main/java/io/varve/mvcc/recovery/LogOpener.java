@@ -16,14 +16,12 @@ import io.varve.log.segment.LogThreads;
 import io.varve.log.segment.SegmentedCommitLog;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
-import io.varve.model.Retention;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -44,7 +42,6 @@ public final class LogOpener {
   private final StoreMeta meta;
   private final CommitLogOptions logs;
   private final Durability durability;
-  private final Retention retention;
   private final boolean acceptDataLoss;
   private final InstantSource clock;
   private final LogListener events;
@@ -72,7 +69,6 @@ public final class LogOpener {
       StoreId storeId,
       CommitLogOptions logs,
       Durability durability,
-      Retention retention,
       boolean acceptDataLoss,
       InstantSource clock,
       LogListener events,
@@ -81,7 +77,6 @@ public final class LogOpener {
     this.storeId = storeId;
     this.logs = logs;
     this.durability = durability;
-    this.retention = retention;
     this.acceptDataLoss = acceptDataLoss;
     this.clock = clock;
     this.events = events;
@@ -266,7 +261,7 @@ public final class LogOpener {
     try {
       SegmentedCommitLog found = read(row, threads);
       if (found.bounds().last() > found.bounds().base()) {
-        meta.markLogCreated(row, null);
+        meta.markLogCreated(row);
         return found;
       }
       found.close();
@@ -284,10 +279,6 @@ public final class LogOpener {
     RecoveryPlan plan = plan(log, damage(log, synced), synced, before);
     if (plan.readOnlyReason() == null) {
       if (!log.isWriting()) {
-        if ((plan.isDamaged() || log.passedDamage() != null) && flushed > pruned()) {
-          // The log may now begin after records that prune has not looked at.
-          meta.writeFullPrune(StoreMeta.FullPrune.start(retention));
-        }
         log.startWriting(plan.onDisk(), acceptDataLoss);
       }
       deleteReplaced();
@@ -319,12 +310,6 @@ public final class LogOpener {
     return new TimeIndex(storage).timeOf(flushed);
   }
 
-  /** The revision up to which prune has looked at every record. */
-  private long pruned() {
-    return VersionedKeyCodec.revisionOf(
-        storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.PRUNED));
-  }
-
   /**
    * Throws {@code STORAGE_CORRUPTED} if a new log would hide the loss of synced commits, unless the
    * operator has accepted that.
@@ -344,9 +329,7 @@ public final class LogOpener {
     SegmentedCommitLog log =
         SegmentedCommitLog.create(files(row), settings(row, threads), flushed, lastCommitMs());
     current = log;
-    // What was written between the two is found by a scan of all keys.
-    boolean skips = flushed > pruned();
-    meta.markLogCreated(row, skips ? StoreMeta.FullPrune.start(retention) : null);
+    meta.markLogCreated(row);
     return log;
   }
 

@@ -1,5 +1,7 @@
 package io.varve.mvcc.schema;
 
+import io.varve.log.codec.RetentionCodec;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Hold;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * hold/ id, 16 hexadecimal digits   | revision, 8 bytes | made at, 8 | ends at, 8
- *                                     | 1 if a label follows, else 0; 1 | label, UTF-8 |
+ *                                     | flags, 1 | keys of RetentionCodec | label, UTF-8 |
+ * flags: 01 the label is there, 02 the keys are there
  * </pre>
  */
 public final class HoldCodec {
@@ -25,6 +28,8 @@ public final class HoldCodec {
   public static final byte[] PREFIX = "hold/".getBytes(StandardCharsets.US_ASCII);
 
   private static final int HEAD_BYTES = 3 * Long.BYTES + 1;
+  private static final int LABEL = 1;
+  private static final int PARTIAL = 2;
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
   private HoldCodec() {}
@@ -37,12 +42,14 @@ public final class HoldCodec {
   static StorageBatch put(StorageBatch rows, Hold hold) {
     String label = hold.label();
     byte[] text = label == null ? new byte[0] : label.getBytes(StandardCharsets.UTF_8);
+    byte[] keys = RetentionCodec.encodeKeys(hold);
     ByteBuffer row =
-        ByteBuffer.allocate(HEAD_BYTES + text.length)
+        ByteBuffer.allocate(HEAD_BYTES + keys.length + text.length)
             .putLong(hold.revision().value())
             .putLong(hold.createdAt().toEpochMilli())
             .putLong(hold.expiresAt().toEpochMilli())
-            .put((byte) (label == null ? 0 : 1))
+            .put((byte) ((label == null ? 0 : LABEL) | (hold.isPartial() ? PARTIAL : 0)))
+            .put(keys)
             .put(text);
     return rows.put(ColumnFamily.META, key(hold.id()), row.array());
   }
@@ -59,9 +66,10 @@ public final class HoldCodec {
       Revision revision = new Revision(fields.getLong());
       Instant createdAt = Instant.ofEpochMilli(fields.getLong());
       Instant expiresAt = Instant.ofEpochMilli(fields.getLong());
-      boolean hasLabel = fields.get() == 1;
+      int flags = fields.get();
+      KeyRanges keys = (flags & PARTIAL) == 0 ? KeyRanges.ALL : RetentionCodec.decodeKeys(fields);
       String text = StandardCharsets.UTF_8.decode(fields).toString();
-      return new Hold(id, revision, hasLabel ? text : null, createdAt, expiresAt);
+      return new Hold(id, revision, keys, (flags & LABEL) == 0 ? null : text, createdAt, expiresAt);
     } catch (IllegalArgumentException e) {
       throw damaged(e);
     }

@@ -44,6 +44,11 @@ public final class StoreFormat {
     return version;
   }
 
+  /** Whether the store is closed to programs that know one retention for all keys. */
+  public boolean hasHistoryRecords() {
+    return version >= HISTORY;
+  }
+
   /** Whether every store that applies the log can read a renewal. */
   public boolean allowsRenewals() {
     return allows(RENEWALS);
@@ -80,6 +85,8 @@ public final class StoreFormat {
   public void raiseForMetadata(LogRecord change) {
     if (change instanceof LogRecord.MirrorsChange && version < MIRROR_RECORDS) {
       raiseTo(MIRROR_RECORDS);
+    } else if (change instanceof LogRecord.RetentionStateChange) {
+      raiseForHistory();
     }
   }
 

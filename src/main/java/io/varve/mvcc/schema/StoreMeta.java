@@ -4,11 +4,16 @@ import io.varve.log.Commit;
 import io.varve.log.LogIdentity;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.MirroredRangeCodec;
+import io.varve.log.codec.RetentionCodec;
+import io.varve.model.KeyRange;
 import io.varve.model.MirroredRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.RetentionState;
+import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
@@ -32,14 +37,13 @@ import org.jspecify.annotations.Nullable;
  * lineage-id                          | the store-id before the first restore; none before that |
  * ceiling                             | highest reserved revision, 8 bytes | 1 if commits become
  *                                       visible before they are durable, else 0; 1 byte |
- * pruned-to                           | revision, 8 bytes |
+ * pruned-to                           | highest safe point, 8 bytes |
+ * safe-points                         | safe points of RetentionCodec |
  * secret                              | bytes that only this store knows |
  * retention                           | keep-versions, 4 bytes | keep-age in ms, 8 bytes |
+ * retention-state                     | state of RetentionCodec; if it is there, retention is ignored |
  * mirrored-ranges                     | ranges of MirroredRangeCodec |
- * full-prune                          | the same two | 1 if a snapshot held something back in
- *                                       this pass, else 0; 1 byte | versions row to resume at |
- * requested-prune                     | cutoff, 8 bytes | last revision that it evaluates, 8 bytes |
- *                                       as full-prune |
+ * prune-order                         | see {@code OneTimePrune} |
  * log                                 | id of the log, 8 bytes | 1 if it exists, else 0; 1 byte |
  * replaced-log                        | name of a log that is to be deleted, ASCII |
  * group-floor                         | safe point of the cluster, 8 bytes |
@@ -59,9 +63,13 @@ public record StoreMeta(StorageService storage) {
   private static final byte[] CEILING_KEY = ascii("ceiling");
   private static final byte[] PRUNED_TO_KEY = ascii("pruned-to");
   private static final byte[] RETENTION_KEY = ascii("retention");
-  private static final byte[] FULL_PRUNE_KEY = ascii("full-prune");
+  private static final byte[] SAFE_POINTS_KEY = ascii("safe-points");
+  private static final byte[] RETENTION_STATE_KEY = ascii("retention-state");
+  private static final byte[] PRUNE_ORDER_KEY = ascii("prune-order");
 
+  /** Where release 0.2.0 keeps a prune on request. */
   private static final byte[] REQUESTED_PRUNE_KEY = ascii("requested-prune");
+
   private static final byte[] MIRRORED_RANGES_KEY = ascii("mirrored-ranges");
   private static final byte[] LOG_KEY = ascii("log");
   private static final byte[] REPLACED_LOG_KEY = ascii("replaced-log");
@@ -87,37 +95,6 @@ public record StoreMeta(StorageService storage) {
    */
   public record LogRow(long id, boolean isCreated) {
     private static final LogRow FIRST = new LogRow(1, false);
-  }
-
-  /**
-   * A full prune that is under way.
-   *
-   * @param retention the rule it applies
-   * @param anyDeferred whether a snapshot held something back in this pass
-   * @param next the {@code versions} row to resume at
-   */
-  @SuppressWarnings("ArrayRecordComponent")
-  public // a position, never compared
-  record FullPrune(Retention retention, boolean anyDeferred, byte[] next) {
-    public static FullPrune start(Retention retention) {
-      return new FullPrune(retention, false, VersionedKeyCodec.FIRST_VERSION);
-    }
-
-    public boolean isAtStart() {
-      return Arrays.equals(next, VersionedKeyCodec.FIRST_VERSION);
-    }
-  }
-
-  /**
-   * A one-time prune that is under way.
-   *
-   * @param cutoff the last revision that was old enough by its rule when it was requested
-   * @param upTo the flushed revision at that time
-   */
-  public record RequestedPrune(long cutoff, long upTo, FullPrune scan) {
-    public RequestedPrune at(FullPrune progress) {
-      return new RequestedPrune(cutoff, upTo, progress);
-    }
   }
 
   /** Creates the rows of a new store, or checks those of an old one. Returns the store id. */
@@ -190,14 +167,9 @@ public record StoreMeta(StorageService storage) {
         : new LogIdentity(storeId(id), log.id()).directoryName();
   }
 
-  /**
-   * Notes that the log is on stable storage.
-   *
-   * @param scan a scan of all keys for what the log does not name, or null
-   */
-  public void markLogCreated(LogRow log, @Nullable FullPrune scan) {
-    StorageBatch rows = putLog(new StorageBatch(), new LogRow(log.id(), true));
-    write(scan == null ? rows : putFullPrune(rows, scan));
+  /** Notes that the log is on stable storage. */
+  public void markLogCreated(LogRow log) {
+    write(putLog(new StorageBatch(), new LogRow(log.id(), true)));
   }
 
   /** Replaces a log that is missing with another one, which is still to be created. */
@@ -215,10 +187,6 @@ public record StoreMeta(StorageService storage) {
 
   public void deleteReplacedLog() {
     write(new StorageBatch().delete(ColumnFamily.META, REPLACED_LOG_KEY));
-  }
-
-  public long clusterSafePoint() {
-    return VersionedKeyCodec.revisionOf(get(CLUSTER_SAFE_POINT_KEY));
   }
 
   public byte @Nullable [] position() {
@@ -256,6 +224,8 @@ public record StoreMeta(StorageService storage) {
       case LogRecord.PageTokenSecret change -> put(rows, SECRET_KEY, change.secret());
       case LogRecord.SafePointChange change ->
           put(rows, CLUSTER_SAFE_POINT_KEY, longs(change.upTo()));
+      case LogRecord.RetentionStateChange change ->
+          put(rows, RETENTION_STATE_KEY, RetentionCodec.encode(change.state()));
       case LogRecord.RetentionChange change ->
           put(
               rows,
@@ -300,7 +270,7 @@ public record StoreMeta(StorageService storage) {
     putCeiling(rows, new Ceiling(gone.upTo().value(), false));
     rows.delete(ColumnFamily.META, SECRET_KEY); // what it signed was of another store
     rows.delete(ColumnFamily.META, POSITION_KEY); // the members of the cluster have that one
-    rows.delete(ColumnFamily.META, REQUESTED_PRUNE_KEY); // it was meant for the previous store
+    deleteOrders(rows);
     if (gone.upTo().compareTo(gone.above()) > 0) {
       LostRevisionTable.put(rows, gone, sinceMs);
     }
@@ -308,69 +278,59 @@ public record StoreMeta(StorageService storage) {
     write(rows);
   }
 
-  public long prunedTo() {
-    return VersionedKeyCodec.revisionOf(get(PRUNED_TO_KEY));
-  }
-
-  public void writePrunedTo(long revision) {
-    write(put(new StorageBatch(), PRUNED_TO_KEY, longs(revision)));
-  }
-
-  public @Nullable Retention retention() {
-    byte[] row = get(RETENTION_KEY);
-    return row == null ? null : retention(fields("retention", row, RETENTION_BYTES));
-  }
-
-  public @Nullable FullPrune fullPrune() {
-    byte[] row = get(FULL_PRUNE_KEY);
-    return row == null
-        ? null
-        : scan(fields("full-prune", row, Math.max(row.length, RETENTION_BYTES + 1)));
-  }
-
-  private static FullPrune scan(ByteBuffer fields) {
-    Retention retention = retention(fields);
-    boolean anyDeferred = fields.get() == 1;
-    byte[] next = new byte[fields.remaining()];
-    fields.get(next);
-    return new FullPrune(retention, anyDeferred, next);
-  }
-
-  public void writeFullPrune(FullPrune progress) {
-    write(putFullPrune(new StorageBatch(), progress));
-  }
-
-  private static StorageBatch putFullPrune(StorageBatch rows, FullPrune progress) {
-    return put(rows, FULL_PRUNE_KEY, scanRow(new byte[0], progress));
-  }
-
-  private static byte[] scanRow(byte[] head, FullPrune scan) {
-    ByteBuffer row = ByteBuffer.allocate(head.length + RETENTION_BYTES + 1 + scan.next().length);
-    putRetention(row.put(head), scan.retention());
-    return row.put((byte) (scan.anyDeferred() ? 1 : 0)).put(scan.next()).array();
-  }
-
-  public @Nullable RequestedPrune requestedPrune() {
-    byte[] row = get(REQUESTED_PRUNE_KEY);
-    if (row == null) {
-      return null;
+  /** A prune on request was meant for the store that is replaced. */
+  private void deleteOrders(StorageBatch rows) {
+    rows.delete(ColumnFamily.META, PRUNE_ORDER_KEY).delete(ColumnFamily.META, REQUESTED_PRUNE_KEY);
+    RetentionState state = retention();
+    if (state.order() != null) {
+      var without = new RetentionState(state.policy(), state.cutoffs(), state.safePoints(), null);
+      put(rows, RETENTION_STATE_KEY, RetentionCodec.encode(without));
     }
-    int leastBytes = 2 * Long.BYTES + RETENTION_BYTES + 1;
-    ByteBuffer fields = fields("requested-prune", row, Math.max(row.length, leastBytes));
-    return new RequestedPrune(fields.getLong(), fields.getLong(), scan(fields));
   }
 
-  public void writeRequestedPrune(RequestedPrune request) {
-    byte[] row = scanRow(longs(request.cutoff(), request.upTo()), request.scan());
-    write(put(new StorageBatch(), REQUESTED_PRUNE_KEY, row));
+  /** The stored safe points. The last removal may name higher ones than {@code meta} does. */
+  public SafePoints safePoints() {
+    SafePoints ofRemoval =
+        safePoints(
+            storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.SAFE_POINTS),
+            storage.get(ColumnFamily.VERSIONS, VersionedKeyCodec.SAFE_POINT));
+    return safePoints(get(SAFE_POINTS_KEY), get(PRUNED_TO_KEY)).raise(ofRemoval);
   }
 
-  public void endRequestedPrune() {
-    write(new StorageBatch().delete(ColumnFamily.META, REQUESTED_PRUNE_KEY));
+  private static SafePoints safePoints(byte @Nullable [] byRange, byte @Nullable [] highest) {
+    SafePoints stored = RetentionCodec.decodeSafePoints(byRange);
+    long ofAll = VersionedKeyCodec.revisionOf(highest);
+    // It is higher if it was written by a program that has one safe point for all keys.
+    return ofAll > stored.highest(KeyRange.ALL) ? stored.raise(KeyRange.ALL, ofAll) : stored;
   }
 
-  public void endFullPrune() {
-    write(new StorageBatch().delete(ColumnFamily.META, FULL_PRUNE_KEY));
+  public void writeSafePoints(SafePoints safePoints) {
+    StorageBatch rows = put(new StorageBatch(), SAFE_POINTS_KEY, RetentionCodec.encode(safePoints));
+    write(put(rows, PRUNED_TO_KEY, longs(safePoints.highest(KeyRange.ALL))));
+  }
+
+  /** The flushed state of retention. */
+  public RetentionState retention() {
+    byte[] row = get(RETENTION_STATE_KEY);
+    if (row != null) {
+      return RetentionCodec.decodeState(ByteBuffer.wrap(row));
+    }
+    byte[] ofAll = get(RETENTION_KEY);
+    RetentionPolicy policy =
+        ofAll == null
+            ? RetentionPolicy.DEFAULTS
+            : RetentionState.policyOf(retention(fields("retention", ofAll, RETENTION_BYTES)));
+    long safePoint = VersionedKeyCodec.revisionOf(get(CLUSTER_SAFE_POINT_KEY));
+    return new RetentionState(
+        policy, List.of(), SafePoints.NONE.raise(KeyRange.ALL, safePoint), null);
+  }
+
+  public byte @Nullable [] pruneOrder() {
+    return get(PRUNE_ORDER_KEY);
+  }
+
+  public void writePruneOrder(byte[] row) {
+    write(put(new StorageBatch(), PRUNE_ORDER_KEY, row));
   }
 
   public void write(StorageBatch rows) {
@@ -432,7 +392,7 @@ public record StoreMeta(StorageService storage) {
     return StoreErrors.corrupted("the metadata row " + name + " cannot be read.", cause);
   }
 
-  static byte[] numbered(byte[] prefix, long number) {
+  public static byte[] numbered(byte[] prefix, long number) {
     return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(number).array();
   }
 

@@ -7,20 +7,20 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The commit times of flushed revisions, to the millisecond. One row of {@code meta} for each
- * second with commits, and one for the progress of {@link #thin}:
+ * second with commits, and one for the progress of {@link #sweep}:
  *
  * <pre>
  * time/        second since 1970, 8 bytes | {@link TimeIndexRow}
- * time-thinned                            | second of the last row that was thinned, 8 bytes
+ * time-thinned                            | last second that may lack commits, 8 bytes
  * </pre>
  *
- * <p>{@code TimeIndexSweep} removes thinned rows once their versions are pruned.
+ * <p>{@code CommitSweep} decides which commits stay. Release 0.2.0 has left rows without
+ * milliseconds.
  *
  * <p>Thread-safe: it keeps no state of its own. One thread at a time may write.
  */
@@ -204,57 +204,74 @@ public record TimeIndex(StorageService storage) {
   }
 
   /**
-   * Removes the milliseconds of seconds whose revisions all lie below {@code revision}, from where
-   * the last call ended. Looks at {@code maxRows} rows at most.
+   * Removes the milliseconds in which {@code kept} has no revision, from the rows of {@code
+   * fromSecond} and later. The first millisecond of the index stays, or a time after it would
+   * resolve to the empty store. So does every row from the last one below {@code belowRevision} on.
    *
-   * <p>The first row keeps them. Otherwise a time within it would resolve to revision 0, the empty
-   * store, and not refused as pruned.
+   * @return the second to continue from after {@code maxRows} rows, or 0 at the end
    */
-  public void thin(long revision, int maxRows) {
-    StorageBatch thinned = new StorageBatch();
+  public long sweep(long fromSecond, long belowRevision, RevisionFilter kept, int maxRows) {
+    StorageBatch changed = new StorageBatch();
+    long reached = 0;
+    int read = 0;
     try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
-      rows.seek(key(thinnedTo()));
-      if (!isOnRow(rows)) {
-        return;
-      }
-      long reached = 0;
-      rows.next();
-      for (int i = 0; i < maxRows && isOnRow(rows) && lastRevision(rows) < revision; i++) {
-        byte[] row = rows.value(Long.BYTES + 1);
-        if (row.length > Long.BYTES) {
-          thinned.put(ColumnFamily.META, rows.key(), Arrays.copyOf(row, Long.BYTES));
-        }
-        reached = second(rows);
+      rows.seekForPrev(key(Math.max(0, fromSecond - 1)));
+      long previous = fromSecond > 0 && isOnRow(rows) ? lastRevision(rows) : 0;
+      rows.seek(key(fromSecond));
+      for (Row row = row(rows); row != null && read < maxRows; row = row(rows), read++) {
         rows.next();
-      }
-      if (reached > 0) {
-        thinned.put(ColumnFamily.META, THINNED_KEY, StoreMeta.longs(reached));
+        if (!isOnRow(rows) || lastRevision(rows) >= belowRevision) {
+          break;
+        }
+        long last = row.commits().lastRevision();
+        if (row.commits()
+            .retain(previous, (above, upTo) -> above == 0 || kept.hasAny(above, upTo))) {
+          replace(changed, row);
+        }
+        previous = last;
+        reached = second(rows);
       }
     }
-    if (!thinned.isEmpty()) {
-      storage.write(thinned);
+    if (!changed.isEmpty()) {
+      long thinnedTo = Math.max(thinnedTo(), reached);
+      storage.write(changed.put(ColumnFamily.META, THINNED_KEY, StoreMeta.longs(thinnedTo)));
+    }
+    return read == maxRows ? reached : 0;
+  }
+
+  private static void replace(StorageBatch rows, Row row) {
+    if (row.commits().isEmpty()) {
+      rows.delete(ColumnFamily.META, key(row.second()));
+    } else {
+      put(rows, row);
     }
   }
 
-  /** The second of the last row that {@link #thin} has reached; 0 if there is none. */
+  /** A set of revisions. */
+  public interface RevisionFilter {
+    /** Whether a revision above the one and up to the other is in the set. */
+    boolean hasAny(long above, long upTo);
+  }
+
+  /** The last second of which a time may resolve to too early a revision; 0 if there is none. */
   public long thinnedTo() {
     byte[] row = storage.get(ColumnFamily.META, THINNED_KEY);
     return row == null ? 0 : StoreMeta.fields("time-thinned", row, Long.BYTES).getLong();
   }
 
-  public static byte[] key(long second) {
+  private static byte[] key(long second) {
     return StoreMeta.numbered(PREFIX, second);
   }
 
-  public static boolean isOnRow(StorageIterator rows) {
+  private static boolean isOnRow(StorageIterator rows) {
     return StoreMeta.hasPrefix(rows, PREFIX);
   }
 
-  public static long second(StorageIterator rows) {
+  private static long second(StorageIterator rows) {
     return StoreMeta.numberAfter(PREFIX, rows.key());
   }
 
-  public static long lastRevision(StorageIterator rows) {
+  private static long lastRevision(StorageIterator rows) {
     return StoreMeta.fields("time", rows.value(Long.BYTES), Long.BYTES).getLong();
   }
 

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Iterator;
 
 /**
  * The commits of one second: the last revision of each millisecond that has commits. Not
@@ -98,6 +99,27 @@ final class TimeIndexRow {
       newest = milliseconds.pop();
     }
     milliseconds.push(new Millisecond(newest.number(), Math.min(newest.lastRevision(), revision)));
+  }
+
+  /**
+   * Removes the milliseconds in which {@code kept} has no revision, and returns whether there were
+   * any. {@code previous} is the last revision before this second.
+   */
+  boolean retain(long previous, TimeIndex.RevisionFilter kept) {
+    int before = milliseconds.size();
+    long above = previous;
+    for (Iterator<Millisecond> all = milliseconds.descendingIterator(); all.hasNext(); ) {
+      long upTo = all.next().lastRevision();
+      if (!kept.hasAny(above, upTo)) {
+        all.remove();
+      }
+      above = upTo;
+    }
+    return milliseconds.size() < before;
+  }
+
+  boolean isEmpty() {
+    return milliseconds.isEmpty();
   }
 
   long lastRevision() {

@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VersionedKeyCodec {
   /**
-   * Reserved row: the pruned-to revision as of the last removal, 8 bytes. It is also in {@code
+   * Reserved row: the highest safe point as of the last removal, 8 bytes. It is also in {@code
    * meta}. Here it is in the same ingestion as the removal, so that no damage to the engine's WAL
    * can separate the two.
    */
   public static final byte[] SAFE_POINT = reserved("floor");
 
+  /** Reserved row: the safe points of all ranges, written with {@link #SAFE_POINT}. */
+  public static final byte[] SAFE_POINTS = reserved("floors");
+
   /** Reserved row: the flushed revision, 8 bytes. */
   public static final byte[] FLUSHED = reserved("flushed");
-
-  /** Reserved row: the prune position, a revision of 8 bytes. */
-  public static final byte[] PRUNED = reserved("pruned");
 
   /** Below every version and above every reserved row. */
   @SuppressWarnings("MutablePublicArray") // a seek target, never written

@@ -164,21 +164,21 @@ final class WatchEncoder {
     if (!request.previous()) {
       return part(event, indexes, (_, _) -> null);
     }
-    try {
-      var state = new ReadPoint.AtRevision(new Revision(event.previousRevision()));
-      return store.read(state, view -> part(event, indexes, previousIn(view)));
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.REVISION_PRUNED) {
-        throw e;
-      }
-      return part(event, indexes, (_, _) -> Previous.PRUNED);
-    }
+    var state = new ReadPoint.AtRevision(new Revision(event.previousRevision()));
+    return store.read(state, view -> part(event, indexes, previousIn(view)));
   }
 
   private static PreviousReader previousIn(ReadView view) {
     return (key, withValue) -> {
-      Entry entry = view.get(key);
-      return entry == null ? null : Previous.of(entry, withValue);
+      try {
+        Entry entry = view.get(key);
+        return entry == null ? null : Previous.of(entry, withValue);
+      } catch (StoreException e) {
+        if (e.code() != ErrorCode.REVISION_PRUNED) {
+          throw e;
+        }
+        return Previous.PRUNED;
+      }
     };
   }
 

@@ -2,12 +2,13 @@ package io.varve.mvcc.gc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.model.history.Cutoff;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,7 +39,7 @@ final class RetentionFilterTest {
         "9 5,        false, 1, 99, 4,     .x,   9, false",
         "9 5,        false, 1, 99, 9,     .x,   9, false",
         "9 7 5 3,    false, 1, 99, 6 6,   .x.x, 9, true",
-        // a newest tombstone goes with everything under it, whatever keepVersions is
+        // a newest tombstone goes with everything under it, if that had an expiry
         "9,          true,  5, 99, -,     x,    0, false",
         "9 5 3,      true,  5, 99, -,     xxx,  9, false",
         "9 5 3,      true,  5, 9,  -,     xxx,  9, false",
@@ -63,11 +64,16 @@ final class RetentionFilterTest {
       String drops,
       long safePoint,
       boolean deferred) {
-    RetentionFilter filter = new RetentionFilter(keepVersions, cutoff, longs(snapshots));
-
     long[] versions = longs(revisions);
-    RetentionFilter.Verdict verdict =
-        filter.evaluate(versions, new long[versions.length], tombstone);
+
+    Verdict verdict =
+        judge(
+            rule(keepVersions, cutoff),
+            longs(snapshots),
+            versions,
+            new long[versions.length],
+            tombstone,
+            true);
 
     assertThat(marks(verdict.drops())).isEqualTo(drops);
     assertThat(verdict.dropped()).isEqualTo((int) drops.chars().filter(c -> c == 'x').count());
@@ -79,20 +85,57 @@ final class RetentionFilterTest {
   @ParameterizedTest
   @CsvSource({",.x.xxx", "4,.x.x..", "3,.x.xx."})
   void judge_keepsTheValueOfARenewalThatStays(@Nullable String snapshots, String drops) {
-    RetentionFilter.Verdict verdict =
-        new RetentionFilter(1, 99, longs(snapshots))
-            .evaluate(new long[] {9, 8, 7, 5, 4, 3}, new long[] {7, 7, 0, 3, 3, 0}, false);
+    Verdict verdict =
+        judge(
+            rule(1, 99),
+            longs(snapshots),
+            new long[] {9, 8, 7, 5, 4, 3},
+            new long[] {7, 7, 0, 3, 3, 0},
+            false,
+            true);
 
     assertThat(marks(verdict.drops())).isEqualTo(drops);
   }
 
-  @Test
-  void new_snapshotsChangedAfterwards() {
-    long[] snapshots = {5};
-    RetentionFilter filter = new RetentionFilter(1, 99, snapshots);
-    snapshots[0] = 1;
+  /** The versions are 9, a tombstone, 5 and 3, and none had an expiry. */
+  @ParameterizedTest
+  @CsvSource({"5, 99, 0, ...", "2, 99, 0, ..x", "1, 99, 0, xxx", "5, 0, 8, ..x", "5, 0, 9, xxx"})
+  void judge_deletedKey_keepsItsVersionsUnlessTheyAreTooLarge(
+      int keepVersions, long byAge, long bySize, String drops) {
+    PruneRule rule = new PruneRule(keepVersions, new Cutoff(byAge, bySize));
 
-    assertThat(filter.evaluate(new long[] {9, 5}, new long[2], false).dropped()).isZero();
+    Verdict verdict = judge(rule, new long[0], new long[] {9, 5, 3}, new long[3], true, false);
+
+    assertThat(marks(verdict.drops())).isEqualTo(drops);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Verdict(boolean[] drops, int dropped, long safePoint, boolean deferred) {}
+
+  private static PruneRule rule(int keepVersions, long cutoff) {
+    return new PruneRule(keepVersions, new Cutoff(cutoff, 0));
+  }
+
+  private static Verdict judge(
+      PruneRule rule,
+      long[] snapshots,
+      long[] revisions,
+      long[] renewed,
+      boolean isDeleted,
+      boolean haveExpiry) {
+    RetentionFilter filter = new RetentionFilter(rule, snapshots);
+    if (isDeleted) {
+      filter.deletedAt(revisions[0]);
+    }
+    boolean[] drops = new boolean[revisions.length];
+    boolean deferred = false;
+    for (int i = 0; i < drops.length; i++) {
+      drops[i] = filter.drops(revisions[i], renewed[i], haveExpiry);
+      deferred |= filter.heldBy() != 0;
+    }
+    drops[0] |= filter.dropsTombstone();
+    int dropped = (int) IntStream.range(0, drops.length).filter(i -> drops[i]).count();
+    return new Verdict(drops, dropped, filter.safePoint(), deferred);
   }
 
   /**
@@ -143,8 +186,8 @@ final class RetentionFilterTest {
     }
 
     void check() {
-      RetentionFilter.Verdict verdict = judge(snapshots);
-      RetentionFilter.Verdict free = judge(new long[0]);
+      Verdict verdict = judge(snapshots);
+      Verdict free = judge(new long[0]);
       for (long at = 0; at <= MAX_REVISION + 4; at++) {
         if (at >= verdict.safePoint() || Arrays.binarySearch(snapshots, at) >= 0) {
           assertThat(read(at, verdict.drops())).as("read at %d, %s", at, this).isEqualTo(read(at));
@@ -171,9 +214,14 @@ final class RetentionFilterTest {
           .isEqualTo(isBuried() && dropped == revisions.length);
     }
 
-    private RetentionFilter.Verdict judge(long[] inUse) {
-      return new RetentionFilter(keepVersions, cutoff, inUse)
-          .evaluate(revisions, new long[revisions.length], isNewest && tombstones[0]);
+    private Verdict judge(long[] inUse) {
+      return RetentionFilterTest.judge(
+          rule(keepVersions, cutoff),
+          inUse,
+          revisions,
+          new long[revisions.length],
+          isNewest && tombstones[0],
+          true);
     }
 
     private boolean isBuried() {

@@ -87,8 +87,8 @@ final class CursorTest {
   @Test
   void flushedCursor_reservedRowsAreNoKeys() {
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
+      files.put(VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(1));
       files.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(1));
-      files.put(VersionedKeyCodec.PRUNED, VersionedKeyCodec.revisionBytes(1));
       files.commit();
     }
     commit(new Write(Key.wrap(new byte[] {0}), Value.of("v")));

@@ -3,15 +3,22 @@ package io.varve.mvcc.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.history.SafePoints;
 import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
@@ -28,17 +35,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SnapshotRegistryTest {
   private final SnapshotRegistry registry = new SnapshotRegistry((_, _) -> false);
 
+  private static SafePoints ofAll(long revision) {
+    return SafePoints.NONE.raise(KeyRange.ALL, revision);
+  }
+
+  @CanIgnoreReturnValue
+  private long[] raise(long safePoint) {
+    return registry.raise(ofAll(safePoint)).in(KeyRange.ALL);
+  }
+
+  private GcSafePoint safePoint(StoreMeta meta) {
+    return new GcSafePoint(meta, new StoreFormat(meta, null), registry);
+  }
+
   @Test
   void register_beforeTheSafePointIsRaised() {
     var _ = registry.register(5);
 
-    assertThat(registry.raiseSafePoint(9)).containsExactly(5);
-    assertThat(registry.safePoint()).isEqualTo(9);
+    assertThat(raise(9)).containsExactly(5);
+    assertThat(registry.highestSafePoint()).isEqualTo(9);
   }
 
   @Test
   void register_afterTheSafePointIsRaised() {
-    registry.raiseSafePoint(9);
+    raise(9);
 
     StoreException failure =
         StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> registry.register(8));
@@ -53,12 +73,12 @@ final class SnapshotRegistryTest {
   @Test
   void register_belowTheSafePointWhereAnotherReads() {
     SnapshotRegistry.Lease first = registry.register(5);
-    registry.raiseSafePoint(9);
+    raise(9);
 
     SnapshotRegistry.Lease second = registry.register(5);
     first.close();
 
-    assertThat(registry.held()).containsExactly(5);
+    assertThat(registry.held().in(KeyRange.ALL)).containsExactly(5);
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> registry.register(4));
     SnapshotRegistry.Lease third = registry.register(5);
     second.close();
@@ -68,7 +88,7 @@ final class SnapshotRegistryTest {
 
   @Test
   void register_revisionZero() {
-    registry.raiseSafePoint(9);
+    raise(9);
 
     assertThat(registry.register(0).revision()).isZero();
   }
@@ -78,7 +98,7 @@ final class SnapshotRegistryTest {
   @ValueSource(longs = {1, 2})
   void register_twoUnconfirmedReaders(long seed) throws Exception {
     var random = new Random(seed);
-    registry.raiseSafePoint(1_000);
+    raise(1_000);
     var start = new CyclicBarrier(2);
     try (ExecutorService pool = Executors.newFixedThreadPool(2)) {
       for (int round = 0; round < 3_000; round++) {
@@ -120,7 +140,7 @@ final class SnapshotRegistryTest {
                   }
                 });
         start.await();
-        long[] held = registry.raiseSafePoint(revision + 1);
+        long[] held = raise(revision + 1);
         SnapshotRegistry.Lease lease = registered.get();
         if (lease != null) {
           assertThat(Arrays.binarySearch(held, revision)).isNotNegative();
@@ -148,7 +168,7 @@ final class SnapshotRegistryTest {
   void oldestReader_leavesOutWhatOnlyKeeps() {
     assertThat(registry.oldestReader()).isEqualTo(Long.MAX_VALUE);
     registry.register(5).retentionOnly();
-    var _ = registry.resume(6);
+    var _ = registry.resume(6, KeyRanges.ALL);
     assertThat(registry.oldestReader()).isEqualTo(Long.MAX_VALUE);
     var _ = registry.register(7);
 
@@ -158,22 +178,22 @@ final class SnapshotRegistryTest {
 
   @Test
   void resume_belowTheSafePoint() {
-    registry.raiseSafePoint(9);
-    SnapshotRegistry.Lease kept = registry.resume(5);
+    raise(9);
+    SnapshotRegistry.Lease kept = registry.resume(5, KeyRanges.ALL);
 
     registry.register(5).close();
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> registry.register(6));
-    assertThat(registry.held()).containsExactly(5);
+    assertThat(registry.held().in(KeyRange.ALL)).containsExactly(5);
     kept.close();
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> registry.register(5));
   }
 
   @Test
   void raiseSafePoint_neverLowersIt() {
-    registry.raiseSafePoint(9);
-    registry.raiseSafePoint(3);
+    raise(9);
+    raise(3);
 
-    assertThat(registry.safePoint()).isEqualTo(9);
+    assertThat(registry.highestSafePoint()).isEqualTo(9);
   }
 
   @Test
@@ -182,47 +202,60 @@ final class SnapshotRegistryTest {
         new ForwardingStorageService(InMemoryStorageService.create()) {
           @Override
           public void write(StorageBatch batch) {
-            assertThat(registry.safePoint()).as("nobody is refused before it is on disk").isZero();
+            assertThat(registry.highestSafePoint())
+                .as("nobody is refused before it is on disk")
+                .isZero();
             super.write(batch);
           }
         };
     StoreMeta meta = new StoreMeta(storage);
 
-    new GcSafePoint(meta, registry).raise(9, 10, new long[0]);
+    safePoint(meta).raise(ofAll(9), 10);
 
-    assertThat(meta.prunedTo()).isEqualTo(9);
-    assertThat(registry.safePoint()).isEqualTo(9);
+    assertThat(meta.safePoints()).isEqualTo(ofAll(9));
+    assertThat(registry.highestSafePoint()).isEqualTo(9);
   }
 
   @Test
-  void raise_holdsWhatWasInUseBeforeAndAfter() {
-    GcSafePoint safePoint =
-        new GcSafePoint(new StoreMeta(InMemoryStorageService.create()), registry);
-    SnapshotRegistry.Lease before = registry.register(3);
-    long[] planned = safePoint.held();
-    before.close();
-    var _ = registry.register(5);
-    var _ = registry.register(3);
+  void register_readsTheRangesThatWereExactThen_andVouchesForNoOthers() {
+    KeyRange config = KeyRange.prefix(Key.of("config/"));
+    KeyRange sessions = KeyRange.prefix(Key.of("sessions/"));
+    registry.raise(SafePoints.NONE.raise(sessions, 9));
+    SnapshotRegistry.Lease first = registry.register(5);
 
-    assertThat(safePoint.raise(9, 9, planned)).containsExactly(3, 5);
+    HeldRevisions held = registry.raise(SafePoints.NONE.raise(config, 7));
+
+    assertThat(held.in(config)).containsExactly(5);
+    assertThat(held.in(sessions)).isEmpty();
+    for (SnapshotRegistry.Lease lease : List.of(first, registry.register(5))) {
+      lease.requireExact(config);
+      assertThat(
+              StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> lease.requireExact(sessions))
+                  .context())
+          .containsEntry("oldestRevision", 9L);
+    }
+    assertThat(
+            StoreFailure.expect(
+                    ErrorCode.REVISION_PRUNED, () -> registry.register(6).requireExact(config))
+                .context())
+        .containsEntry("oldestRevision", 7L);
   }
 
   @Test
   void raise_aboveWhatIsVisible() {
-    GcSafePoint safePoint =
-        new GcSafePoint(new StoreMeta(InMemoryStorageService.create()), registry);
+    GcSafePoint safePoint = safePoint(new StoreMeta(InMemoryStorageService.create()));
 
-    assertThatIllegalStateException().isThrownBy(() -> safePoint.raise(9, 8, new long[0]));
+    assertThatIllegalStateException().isThrownBy(() -> safePoint.raise(ofAll(9), 8));
   }
 
   @Test
   void raise_lowerThanBefore() {
     StoreMeta meta = new StoreMeta(InMemoryStorageService.create());
-    GcSafePoint safePoint = new GcSafePoint(meta, registry);
-    safePoint.raise(9, 10, new long[0]);
-    safePoint.raise(0, 10, new long[0]);
+    GcSafePoint safePoint = safePoint(meta);
+    safePoint.raise(ofAll(9), 10);
+    safePoint.raise(ofAll(0), 10);
 
-    assertThat(meta.prunedTo()).isEqualTo(9);
-    assertThat(registry.safePoint()).isEqualTo(9);
+    assertThat(meta.safePoints()).isEqualTo(ofAll(9));
+    assertThat(registry.highestSafePoint()).isEqualTo(9);
   }
 }

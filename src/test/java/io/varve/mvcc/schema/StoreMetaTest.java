@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
 import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
@@ -83,17 +87,15 @@ final class StoreMetaTest {
     meta.openOrCreate(ID);
     assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(1, false));
     assertThat(meta.logName()).as("there is none").isNull();
-    StoreMeta.FullPrune scan = StoreMeta.FullPrune.start(new Retention(1, Duration.ZERO));
 
-    meta.markLogCreated(meta.log(), scan);
+    meta.markLogCreated(meta.log());
 
-    assertThat(rows())
-        .contains("log=000000000000000101", "full-prune=000000010000000000000000000001");
+    assertThat(rows()).contains("log=000000000000000101");
     assertThat(meta.logName()).isEqualTo("0000000000abcdef-0000000000000001");
     assertThat(meta.replaceLog(meta.log())).isEqualTo(new StoreMeta.LogRow(2, false));
     assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(2, false));
     assertThat(meta.logName()).isNull();
-    meta.markLogCreated(meta.log(), null);
+    meta.markLogCreated(meta.log());
     assertThat(rows()).contains("log=000000000000000201");
   }
 
@@ -113,7 +115,7 @@ final class StoreMetaTest {
   @Test
   void beginAnew_namesTheLogThatGoes() {
     meta.openOrCreate(ID);
-    meta.markLogCreated(new StoreMeta.LogRow(7, false), null);
+    meta.markLogCreated(new StoreMeta.LogRow(7, false));
     LostRevisions gone = new LostRevisions(new Revision(5), new Revision(5));
 
     meta.resetForRestore(StoreId.of(1), gone, 0, "0000000000abcdef-0000000000000007");
@@ -137,45 +139,41 @@ final class StoreMetaTest {
   @Test
   void singleRows_goldenBytes() {
     meta.writeCeiling(new StoreMeta.Ceiling(258, true));
-    meta.writePrunedTo(259);
+    meta.writeSafePoints(SafePoints.NONE.raise(KeyRange.prefix(Key.of("a")), 259));
     meta.write(
         StoreMeta.putState(
             new StorageBatch(),
             new LogRecord.RetentionChange(1, 0, 0, new Retention(10, Duration.ofMinutes(5)))));
-    meta.writeFullPrune(
-        new StoreMeta.FullPrune(new Retention(1, Duration.ZERO), true, hex("610000")));
 
     assertThat(rows())
         .containsExactly(
             "ceiling=000000000000010201",
-            "full-prune=00000001000000000000000001610000",
             "pruned-to=0000000000000103",
-            "retention=0000000a00000000000493e0");
+            "retention=0000000a00000000000493e0",
+            "safe-points=03" + "00016100" + "016101628302" + "01620000");
     assertThat(meta.ceiling()).isEqualTo(new StoreMeta.Ceiling(258, true));
-    assertThat(meta.prunedTo()).isEqualTo(259);
-    assertThat(meta.retention()).isEqualTo(new Retention(10, Duration.ofMinutes(5)));
-    assertThat(meta.fullPrune())
-        .usingRecursiveComparison()
-        .isEqualTo(new StoreMeta.FullPrune(new Retention(1, Duration.ZERO), true, hex("610000")));
+    assertThat(meta.safePoints().exactAt(258).ranges()).hasSize(2);
+    assertThat(meta.retention().policy())
+        .as("the former default of keep-age counts as not set")
+        .isEqualTo(new RetentionPolicy(10, null, null, null));
   }
 
   @Test
   void singleRows_absent() {
     assertThat(meta.ceiling()).isEqualTo(new StoreMeta.Ceiling(0, false));
-    assertThat(meta.prunedTo()).isZero();
-    assertThat(meta.retention()).isNull();
-    assertThat(meta.fullPrune()).isNull();
+    assertThat(meta.safePoints()).isEqualTo(SafePoints.NONE);
+    assertThat(meta.retention().policy()).isEqualTo(RetentionPolicy.DEFAULTS);
     losses.load();
     assertThat(losses.ranges()).isEmpty();
     assertThat(meta.replacedLog()).isNull();
   }
 
   @Test
-  void endFullPrune_forgetsIt() {
-    meta.writeFullPrune(StoreMeta.FullPrune.start(new Retention(1, Duration.ZERO)));
-    meta.endFullPrune();
+  void safePoints_raisedByAnOlderProgram_applyToAllKeys() {
+    meta.writeSafePoints(SafePoints.NONE.raise(KeyRange.prefix(Key.of("a")), 5));
+    write(text("pruned-to"), StoreMeta.longs(6));
 
-    assertThat(meta.fullPrune()).isNull();
+    assertThat(meta.safePoints()).isEqualTo(SafePoints.NONE.raise(KeyRange.ALL, 6));
   }
 
   @Test
@@ -207,7 +205,8 @@ final class StoreMetaTest {
     "retention, 0000000a",
     "retention, 000000000000000000000000",
     "retention, 00000001ffffffffffffffff",
-    "full-prune, 000000010000000000000000",
+    "safe-points, 0100",
+    "retention-state, 0100",
     "log, 0000000000000001"
   })
   void read_damagedRow(String name, String row) {
@@ -221,10 +220,9 @@ final class StoreMetaTest {
     return switch (name) {
       case "format" -> meta.openOrCreate(ID);
       case "ceiling" -> meta.ceiling();
-      case "pruned-to" -> meta.prunedTo();
-      case "retention" -> meta.retention();
+      case "retention", "retention-state" -> meta.retention();
       case "log" -> meta.log();
-      default -> meta.fullPrune();
+      default -> meta.safePoints();
     };
   }
 

@@ -189,49 +189,42 @@ final class TimeIndexTest {
   }
 
   @Test
-  void thin_whatIsWhollyBelow() {
+  void sweep_leavesTheKeptCommits_theFirst_andTheLastRowBelowItsBound() {
     flush(commit(1, 1_100), commit(2, 1_200));
     flush(commit(3, 2_100), commit(4, 2_200));
     flush(commit(5, 3_100), commit(6, 3_200));
     flush(commit(7, 4_100), commit(8, 4_200));
+    flush(commit(9, 5_100), commit(10, 5_200));
 
-    index.thin(6, ALL);
+    assertThat(index.sweep(0, 10, (above, upTo) -> above < 3 && upTo >= 3, ALL)).isZero();
 
-    assertThat(revisionsAt(1_100, 1_200)).as("the first second").containsExactly(1L, 2L);
-    assertThat(revisionsAt(2_100, 2_999)).as("rounded down").containsExactly(2L, 2L);
-    assertThat(revisionsAt(3_000, 3_100, 3_200, 4_100)).containsExactly(4L, 5L, 6L, 7L);
-    assertThat(timesOf(1, 3, 4, 5, 7)).containsExactly(1_100L, 2_000L, 2_000L, 3_100L, 4_100L);
-    assertThat(rows()).contains("2=0000000000000004", "thinned=0000000000000002");
+    assertThat(revisionsAt(1_099, 1_200, 2_100, 3_999, 4_100, 4_200))
+        .containsExactly(0L, 1L, 3L, 3L, 7L, 8L);
+    assertThat(timesOf(1, 3, 7)).containsExactly(1_100L, 2_100L, 4_100L);
+    assertThat(index.thinnedTo()).isEqualTo(4);
   }
 
   @Test
-  void thin_goesOnWhereItEnded() {
+  void sweep_goesOnWhereItEnded() {
     for (long second = 1; second <= 6; second++) {
-      flush(commit(2 * second - 1, second * 1_000), commit(2 * second, second * 1_000 + 500));
+      flush(commit(second, second * 1_000));
     }
-    assertThat(thinnedSeconds()).isEmpty();
 
-    index.thin(11, 2);
-    assertThat(thinnedSeconds()).containsExactly("2", "3");
-    index.thin(5, 2);
-    assertThat(thinnedSeconds()).as("a lower bound changes nothing").containsExactly("2", "3");
-    write(2, "000000000000000401"); // so that it shows whether it is looked at again
-    new TimeIndex(storage).thin(11, 2);
-    assertThat(thinnedSeconds()).containsExactly("3", "4", "5");
-    index.thin(11, 2);
-    assertThat(thinnedSeconds()).as("11 is in the sixth").containsExactly("3", "4", "5");
-    index.thin(13, 2);
-    assertThat(thinnedSeconds()).containsExactly("3", "4", "5", "6");
+    long next = index.sweep(0, 99, (_, _) -> false, 3);
+    assertThat(revisionsAt(3_000, 4_000)).containsExactly(1L, 4L);
+
+    assertThat(index.sweep(next, 99, (_, _) -> false, 3)).isZero();
+    assertThat(revisionsAt(5_000, 6_000)).as("the last row stays").containsExactly(1L, 6L);
   }
 
   @Test
-  void thin_nothingToDo_writesNothing() {
-    index.thin(9, ALL);
-    flush(commit(1, 1_100), commit(2, 2_200));
+  void sweep_nothingToDo_writesNothing() {
+    assertThat(index.sweep(0, 9, (_, _) -> false, ALL)).isZero();
+    flush(commit(1, 1_100), commit(2, 2_200), commit(3, 3_300));
     List<String> before = rows();
 
-    index.thin(2, ALL);
-    index.thin(0, ALL);
+    assertThat(index.sweep(0, 3, (_, _) -> false, ALL)).isZero();
+    assertThat(index.sweep(0, 9, (_, _) -> true, ALL)).isZero();
 
     assertThat(rows()).isEqualTo(before);
   }
@@ -313,13 +306,6 @@ final class TimeIndexTest {
       }
     }
     return found;
-  }
-
-  private List<String> thinnedSeconds() {
-    return rows().stream()
-        .filter(row -> row.matches("\\d+=.{16}"))
-        .map(row -> row.substring(0, row.indexOf('=')))
-        .toList();
   }
 
   private static byte[] text(String text) {

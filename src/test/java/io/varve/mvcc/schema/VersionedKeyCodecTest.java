@@ -39,7 +39,7 @@ final class VersionedKeyCodecTest {
   @Test
   void reservedRows_goldenBytes() {
     assertThat(hex(VersionedKeyCodec.FLUSHED)).isEqualTo("0000666c7573686564");
-    assertThat(hex(VersionedKeyCodec.PRUNED)).isEqualTo("00007072756e6564");
+    assertThat(hex(VersionedKeyCodec.SAFE_POINTS)).isEqualTo("0000666c6f6f7273");
     assertThat(hex(VersionedKeyCodec.FIRST_VERSION)).isEqualTo("0001");
     assertThat(hex(VersionedKeyCodec.revisionBytes(258))).isEqualTo("0000000000000102");
     assertThat(VersionedKeyCodec.revisionOf(bytes("0000000000000102"))).isEqualTo(258);
@@ -51,7 +51,7 @@ final class VersionedKeyCodecTest {
     byte[] smallest = VersionedKeyCodec.encode(Key.wrap(new byte[] {0}), Revision.MAX_VALUE);
 
     assertThat(below(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.FIRST_VERSION)).isTrue();
-    assertThat(below(VersionedKeyCodec.PRUNED, VersionedKeyCodec.FIRST_VERSION)).isTrue();
+    assertThat(below(VersionedKeyCodec.SAFE_POINTS, VersionedKeyCodec.FIRST_VERSION)).isTrue();
     assertThat(below(VersionedKeyCodec.FIRST_VERSION, smallest)).isTrue();
   }
 

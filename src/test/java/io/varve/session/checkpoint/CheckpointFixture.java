@@ -16,6 +16,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -97,7 +99,7 @@ public final class CheckpointFixture implements StoreRestarter {
                 durability,
                 new MemTableLimits(1L << 20, 1_000_000, 1L << 26),
                 1 << 20,
-                new Retention(1_000, Duration.ofDays(1)),
+                RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1))),
                 new LogRetention(Duration.ofHours(1), 1L << 30),
                 false,
                 16)

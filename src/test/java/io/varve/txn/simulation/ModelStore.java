@@ -13,6 +13,12 @@ import io.varve.model.Revision;
 import io.varve.model.RevisionKey;
 import io.varve.model.Value;
 import io.varve.model.history.Change;
+import io.varve.model.history.Cutoff;
+import io.varve.model.history.RangeMap;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.SafePoints;
+import io.varve.mvcc.gc.PruneRule;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,6 +31,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,11 +137,11 @@ final class ModelStore {
   /** No revision up to here may be given out again. */
   private long highestSeen;
 
-  /** The highest safe point that the rules applied so far allow. */
-  private long safePointAllowed;
+  /** The highest safe points that the rules applied so far allow. */
+  private SafePoints safePointsAllowed = SafePoints.NONE;
 
-  /** Of a second that lies wholly below this revision, the milliseconds may be forgotten. */
-  private long thinnedBelow;
+  /** The highest cutoff that a bound on the size of history has allowed. */
+  private long bySizeAllowed;
 
   static Map<Key, Optional<Value>> byKey(Collection<Write> writes) {
     Map<Key, Optional<Value>> map = new TreeMap<>();
@@ -297,14 +304,6 @@ final class ModelStore {
     return last;
   }
 
-  /** The same where the milliseconds of that second are forgotten: rounded down. */
-  long lowestRevisionAt(long timeMs) {
-    long startMs = Math.floorDiv(timeMs, 1000L) * 1000;
-    return isTimeExact(lastRevisionAt(startMs + 999))
-        ? lastRevisionAt(timeMs)
-        : lastRevisionAt(startMs - 1);
-  }
-
   /** Notes that commits above a revision were lost, and until when. */
   void lostUntil(long above, long timeMs) {
     lostUntilMs.put(above, timeMs);
@@ -319,61 +318,68 @@ final class ModelStore {
     return newest == 0 || timeMs > timeOf(newest);
   }
 
-  /** Whether a time in the second of a commit must be told from the others in it. */
-  private boolean isTimeExact(long revision) {
-    long endMs = Math.floorDiv(timeOf(revision), 1000L) * 1000 + 999;
-    return lastRevisionAt(endMs) >= thinnedBelow;
+  /** Whether the store was opened without some commits at or after a time. */
+  boolean hasLossSince(long timeMs) {
+    return lostUntilMs.values().stream().anyMatch(untilMs -> untilMs >= timeMs);
+  }
+
+  SafePoints safePointsAllowed() {
+    return safePointsAllowed;
   }
 
   /**
-   * Whether the millisecond of one commit is stored. Those of others in its second say nothing:
-   * they may have been written after it was forgotten.
-   */
-  boolean isMillisecondKept(long revision) {
-    return revision >= thinnedBelow;
-  }
-
-  /** Notes that the milliseconds of commits below a revision may be forgotten. */
-  void thinnedBelow(long revision) {
-    thinnedBelow = Math.max(thinnedBelow, revision);
-  }
-
-  long safePointAllowed() {
-    return safePointAllowed;
-  }
-
-  /**
-   * Notes which versions a rule lets go at a time.
+   * Notes which versions a policy lets go at a time.
    *
-   * @param held revisions that somebody reads at
-   * @param buries whether newest tombstones may go too, with all that is under them
+   * @param held for a key, the revisions that somebody reads it at
+   * @param buries whether newest tombstones may go too
    */
-  void apply(Retention rule, long nowMs, NavigableSet<Long> held, boolean buries) {
-    long cutoff = lastRevisionAt(nowMs - rule.keepAge().toMillis());
-    apply(rule.keepVersions(), cutoff, Long.MAX_VALUE, held, buries);
+  void apply(
+      RetentionPolicy policy, long nowMs, Function<Key, NavigableSet<Long>> held, boolean buries) {
+    if (policy.maxHistoryBytes() != null) {
+      bySizeAllowed =
+          Math.max(bySizeAllowed, lastRevisionAt(nowMs - Duration.ofMinutes(5).toMillis()));
+    }
+    for (RangeMap.Part<RetentionPolicy.Applied> part : policy.byKey().parts()) {
+      Retention rule = part.value().retention();
+      Cutoff cutoff = new Cutoff(lastRevisionAt(nowMs - rule.keepAge().toMillis()), bySizeAllowed);
+      apply(part.range(), new PruneRule(rule.keepVersions(), cutoff), Long.MAX_VALUE, held, buries);
+    }
   }
 
-  /** Notes which of the versions up to {@code upTo} may go. */
-  void apply(int keepVersions, long cutoff, long upTo, NavigableSet<Long> held, boolean buries) {
-    safePointAllowed = Math.max(safePointAllowed, cutoff);
+  /** Notes which of the versions of a range up to {@code upTo} may go. */
+  void apply(
+      KeyRange range,
+      PruneRule rule,
+      long upTo,
+      Function<Key, NavigableSet<Long>> held,
+      boolean buries) {
+    Cutoff cutoff = rule.cutoff();
+    safePointsAllowed = safePointsAllowed.raise(range, cutoff.highest());
     for (Key key : versions.keySet()) {
       List<Long> all = versionsOf(key).stream().filter(revision -> revision <= upTo).toList();
-      if (all.isEmpty()) {
+      if (all.isEmpty() || !range.contains(key)) {
         continue;
       }
-      boolean buried = buries && all.getFirst() <= cutoff && get(key, all.getFirst()) == null;
-      boolean anyHeld = false;
+      TreeSet<Long> gone = mayBeGone.computeIfAbsent(key, _ -> new TreeSet<>());
+      boolean buried =
+          buries && all.getFirst() <= cutoff.highest() && get(key, all.getFirst()) == null;
+      boolean hadExpiry = false;
       for (int i = 1; i < all.size(); i++) {
         long successor = all.get(i - 1);
-        boolean spare = successor <= cutoff && (buried || i >= keepVersions);
-        boolean needed = !held.subSet(all.get(i), true, successor, false).isEmpty();
-        anyHeld |= needed && !mayBeGone(key, all.get(i));
-        if (spare && !needed) {
-          mayBeGone.computeIfAbsent(key, _ -> new TreeSet<>()).add(all.get(i));
+        hadExpiry |=
+            gone.containsAll(all.subList(1, i))
+                && valueAt(key, all.get(i))
+                    .filter(value -> value.expiresAtMs() != Value.NEVER)
+                    .isPresent();
+        boolean isOld =
+            successor <= cutoff.byAge() && (i >= rule.keepVersions() || (buried && hadExpiry));
+        if ((isOld || successor <= cutoff.bySize())
+            && held.apply(key).subSet(all.get(i), true, successor, false).isEmpty()) {
+          gone.add(all.get(i));
         }
       }
-      if (buried && !anyHeld) {
-        mayBeGone.computeIfAbsent(key, _ -> new TreeSet<>()).add(all.getFirst());
+      if (buried && gone.containsAll(all.subList(1, all.size()))) {
+        gone.add(all.getFirst());
       }
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
 import io.varve.model.ErrorCode;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.history.Hold;
 import java.time.Duration;
@@ -51,13 +52,21 @@ final class SimulatedHolds {
     return revisions;
   }
 
-  /** What a start must keep, whatever it has to flush. */
-  NavigableSet<Long> revisionsInForce() {
-    NavigableSet<Long> revisions = new TreeSet<>();
-    holds.values().stream()
-        .filter(hold -> isInForce(hold) && !doubtful.contains(hold.id()))
-        .forEach(hold -> revisions.add(hold.revision().value()));
-    return revisions;
+  /** The keys that are held at a revision. */
+  KeyRanges keysAt(long revision) {
+    return holds.values().stream()
+        .filter(hold -> hold.revision().value() == revision)
+        .map(Hold::exactKeys)
+        .reduce(KeyRanges.NONE, KeyRanges::union);
+  }
+
+  /** Returns what brings the holds back to what they are now. */
+  Runnable save() {
+    Map<String, Hold> saved = Map.copyOf(holds);
+    return () -> {
+      holds.clear();
+      holds.putAll(saved);
+    };
   }
 
   private boolean isInForce(Hold hold) {
@@ -75,6 +84,7 @@ final class SimulatedHolds {
     long revision = sim.model.someRevision(random);
     sim.note(revision);
     ErrorCode refusal = sim.refusal(revision);
+    KeyRanges keys = sim.exactAt(revision);
     String id = HexFormat.of().toHexDigits(++ids);
     Duration ttl = someTtl();
     doubtful.add(id);
@@ -83,8 +93,8 @@ final class SimulatedHolds {
     doubtful.remove(id);
     assertThat(made.code()).as("hold of %d", revision).isEqualTo(refusal);
     if (refusal == null) {
-      sim.count(revision < sim.prunedTo && revision != 0 ? "hold where another reads" : "hold");
-      Hold hold = new Hold(id, new Revision(revision), null, now(), now().plus(ttl));
+      Hold hold = new Hold(id, new Revision(revision), keys, null, now(), now().plus(ttl));
+      sim.count(hold.isPartial() ? "hold of some ranges" : "hold");
       assertThat(made.get()).isEqualTo(hold);
       holds.put(id, hold);
       sim.changedState(1);
@@ -127,7 +137,14 @@ final class SimulatedHolds {
       sim.count("hold that is released");
     } else if (refusal == null) {
       holds.put(
-          hold.id(), new Hold(hold.id(), hold.revision(), null, hold.createdAt(), now().plus(ttl)));
+          hold.id(),
+          new Hold(
+              hold.id(),
+              hold.revision(),
+              hold.exactKeys(),
+              null,
+              hold.createdAt(),
+              now().plus(ttl)));
     }
   }
 

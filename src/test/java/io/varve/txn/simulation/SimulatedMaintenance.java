@@ -3,16 +3,20 @@ package io.varve.txn.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.Key;
+import io.varve.model.KeyRanges;
 import io.varve.model.Retention;
+import io.varve.model.history.Cutoff;
 import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.PruneOrder;
+import io.varve.model.history.RetentionStatus;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.gc.LogTrimPolicy;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.gc.PruneRule;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +39,7 @@ final class SimulatedMaintenance {
   }
 
   void flush() {
-    mayCollapse(sim.held());
+    mayCollapse();
     long before = sim.store.store().status().revisions().flushed().value();
     Collection<ModelStore.ModelCommit> unflushed = List.copyOf(model.commitsAbove(before));
     FlushResult result = sim.attempt(() -> sim.store.store().flush()).get();
@@ -52,17 +56,18 @@ final class SimulatedMaintenance {
   }
 
   /** Before a flush: it may leave versions out. */
-  void mayCollapse(NavigableSet<Long> held) {
-    model.apply(sim.settings.retention(), sim.clock.millis(), held, false);
+  void mayCollapse() {
+    model.apply(sim.policy, sim.clock.millis(), sim::held, false);
   }
 
   void prune() {
-    Retention asked = random.nextInt(3) == 0 ? sim.someRetention() : null;
+    Retention asked = random.nextInt(4) == 0 ? sim.someRetention() : null;
+    Key prefix = asked != null && random.nextBoolean() ? sim.somePrefix() : null;
     switch (random.nextInt(8)) {
       case 0 -> dryRunAndRealOne();
-      case 1 -> prune(new PruneRequest(asked, false, Duration.ZERO, someTrim()));
-      case 2 -> dryRun(new PruneRequest(asked, true, AMPLE));
-      default -> prune(new PruneRequest(asked, false, AMPLE, someTrim()));
+      case 1 -> prune(new PruneRequest(asked, prefix, false, Duration.ZERO, someTrim()));
+      case 2 -> dryRun(new PruneRequest(asked, true, AMPLE).withPrefix(prefix));
+      default -> prune(new PruneRequest(asked, prefix, false, AMPLE, someTrim()));
     }
   }
 
@@ -76,7 +81,7 @@ final class SimulatedMaintenance {
     List<List<HistoryEntry>> before = histories();
     PruneResult result = sim.attempt(() -> sim.store.store().prune(request)).get();
     assertThat(result.dryRun()).isTrue();
-    assertThat(result.prunedTo().value()).isEqualTo(sim.prunedTo);
+    assertThat(sim.store.store().safePoints()).isEqualTo(sim.safePoints);
     assertThat(histories()).as("histories after a dry run").isEqualTo(before);
     return result;
   }
@@ -87,7 +92,12 @@ final class SimulatedMaintenance {
 
   /** A dry run foretells exactly what the same prune then does. */
   private void dryRunAndRealOne() {
-    Retention rule = sim.settings.retention();
+    if (sim.policy.maxHistoryBytes() != null) {
+      return; // each prune may cut more
+    }
+    prune(PruneRequest.scheduled(AMPLE));
+    sim.safePoints = sim.store.store().safePoints();
+    Retention rule = sim.policy.defaultRetention();
     PruneResult foretold = dryRun(new PruneRequest(rule, true, AMPLE));
     PruneResult done = prune(new PruneRequest(rule, false, AMPLE));
     assertThat(done.versions()).as("versions removed").isEqualTo(foretold.versions());
@@ -100,21 +110,21 @@ final class SimulatedMaintenance {
     Retention asked = request.retention();
     long now = sim.clock.millis();
     long flushed = sim.store.store().status().revisions().flushed().value();
+    KeyRanges keys = sim.policy.keysPrunedFor(request.prefix());
     if (asked != null) { // a crash may leave the one before in its place
       long cutoff = model.lastRevisionAt(now - asked.keepAge().toMillis());
-      sim.requestedPrunes.add(new Simulation.RequestedPrune(asked.keepVersions(), cutoff, flushed));
+      sim.requestedPrunes.add(new PruneOrder(0, keys, asked.keepVersions(), cutoff, flushed));
     }
-    model.apply(sim.settings.retention(), now, sim.held(), true);
-    sim.requestedPrunes.forEach(
-        once -> model.apply(once.keepVersions(), once.cutoff(), once.upTo(), sim.held(), true));
-    PruneResult result;
-    try {
-      result = sim.attempt(() -> sim.store.store().prune(request)).get();
-    } catch (Simulation.Crash e) {
-      model.thinnedBelow(model.safePointAllowed()); // it may have got that far
-      throw e;
+    for (PruneOrder once : sim.requestedPrunes) {
+      PruneRule rule = new PruneRule(once.keepVersions(), new Cutoff(once.cutoff(), 0));
+      once.keys().ranges().forEach(range -> model.apply(range, rule, once.upTo(), sim::held, true));
     }
-    model.thinnedBelow(result.prunedTo().value());
+    model.apply(sim.policy, now, sim::held, true);
+    PruneResult result = sim.attempt(() -> sim.store.store().prune(request)).get();
+    if (sim.attempt(sim.store.store()::retention).get().ranges().stream()
+        .anyMatch(RetentionStatus.Range::isShortened)) {
+      sim.count("history that is cut by size");
+    }
     assertThat(result.logRecordsUpTo().value()).isLessThanOrEqualTo(flushed + 1);
     assertThat(result.position().value()).isLessThanOrEqualTo(flushed);
     if (result.complete()) {
@@ -122,7 +132,7 @@ final class SimulatedMaintenance {
         sim.requestedPrunes.clear();
       }
       if (sim.held().isEmpty() && flushed == model.visible()) {
-        sim.keys.forEach(key -> mustBeGone(key, asked));
+        sim.keys.forEach(key -> mustBeGone(key, keys.contains(key) ? asked : null));
         sim.count("complete prune with nobody reading");
       }
     } else {
@@ -141,7 +151,8 @@ final class SimulatedMaintenance {
   /** After a complete prune with no reader and nothing unflushed. */
   private void mustBeGone(Key key, @Nullable Retention asked) {
     List<HistoryEntry> left = reads.checkedHistory(key);
-    mustBeGone(key, left, sim.settings.retention(), sim.settings.retention().keepVersions());
+    Retention rule = sim.policy.byKey().get(key).retention();
+    mustBeGone(key, left, rule, rule.keepVersions());
     if (asked != null) {
       mustBeGone(key, left, asked, 1);
     }
@@ -152,14 +163,14 @@ final class SimulatedMaintenance {
    * old enough to have been looked at.
    */
   private void mustBeGone(Key key, List<HistoryEntry> left, Retention rule, int pushedBy) {
-    long cutoff = model.lowestRevisionAt(sim.clock.millis() - rule.keepAge().toMillis());
+    long cutoff = model.lastRevisionAt(sim.clock.millis() - rule.keepAge().toMillis());
     for (int i = rule.keepVersions(); i < left.size(); i++) {
       assertThat(left.get(i - pushedBy).revision().value())
           .as("%s has %d versions, and %s keeps revision %s", key, left.size(), rule, left.get(i))
           .isGreaterThan(cutoff);
     }
     // A tombstone over which a commit was lost waits for the next write to its key.
-    if (!left.isEmpty() && left.getFirst().value() == null && !model.hasLostWritesTo(key)) {
+    if (left.size() == 1 && left.getFirst().value() == null && !model.hasLostWritesTo(key)) {
       assertThat(left.getFirst().revision().value())
           .as("the tombstone of %s under %s", key, rule)
           .isGreaterThan(cutoff);

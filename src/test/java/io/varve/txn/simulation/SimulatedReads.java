@@ -1,13 +1,13 @@
 package io.varve.txn.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
@@ -15,6 +15,7 @@ import io.varve.model.Value;
 import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
+import io.varve.mvcc.schema.TimeIndex;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.txn.StoreTransactionManager;
@@ -51,27 +52,55 @@ final class SimulatedReads {
                             ReadPoint.LATEST,
                             view -> {
                               assertThat(view.readRevision().value()).isEqualTo(revision);
-                              lookAround(view, revision, sim.clock.millis());
+                              lookAround(view, revision, sim.clock.millis(), KeyRanges.ALL);
                               return "";
                             }))
             .get();
   }
 
-  private void lookAround(ReadView view, long revision, long timeMs) {
+  /**
+   * Reads some keys and ranges: those among {@code exact} as the model has them, others not at all.
+   */
+  private void lookAround(ReadView view, long revision, long timeMs, KeyRanges exact) {
     for (int i = random.nextInt(6); i >= 0; i--) {
       Key key = sim.someKey();
-      Entry expected = ModelTransaction.unexpired(model.get(key, revision), timeMs);
-      assertThat(view.head(key))
-          .as("head %s at %d", key, revision)
-          .isEqualTo(ModelTransaction.head(expected));
-      assertThat(view.get(key)).as("get %s at %d", key, revision).isEqualTo(expected);
+      if (exact.contains(key)) {
+        read(view, key, revision, timeMs);
+      } else if (timeMs == Value.NEVER && isListed(key, revision)) {
+        read(view, key, revision, timeMs);
+        sim.count("version below its safe point");
+      } else {
+        assertThat(sim.attempt(() -> view.get(key)).code())
+            .as("get %s at %d", key, revision)
+            .isEqualTo(ErrorCode.REVISION_PRUNED);
+      }
     }
-    scanInPages(view, sim.someRange(), random.nextBoolean(), revision, timeMs);
     KeyRange range = sim.someRange();
+    if (!exact.cover(range)) {
+      assertThat(sim.attempt(() -> view.scan(range, someOptions(false))).code())
+          .as("scan of %s at %d", range, revision)
+          .isEqualTo(ErrorCode.REVISION_PRUNED);
+      assertThat(sim.attempt(() -> view.count(range, 1)).code())
+          .isEqualTo(ErrorCode.REVISION_PRUNED);
+      return;
+    }
+    scanInPages(view, range, random.nextBoolean(), revision, timeMs);
     assertThat(view.count(range, Long.MAX_VALUE))
         .as("keys of %s at %d", range, revision)
         .isEqualTo(new KeyCount(unexpired(range, revision, timeMs).size(), null));
     lookForChanges(view, range, revision);
+  }
+
+  private boolean isListed(Key key, long revision) {
+    return checkedHistory(key).stream().anyMatch(entry -> entry.revision().value() == revision);
+  }
+
+  private void read(ReadView view, Key key, long revision, long timeMs) {
+    Entry expected = ModelTransaction.unexpired(model.get(key, revision), timeMs);
+    assertThat(view.head(key))
+        .as("head %s at %d", key, revision)
+        .isEqualTo(ModelTransaction.head(expected));
+    assertThat(view.get(key)).as("get %s at %d", key, revision).isEqualTo(expected);
   }
 
   private List<Entry> unexpired(KeyRange range, long revision, long timeMs) {
@@ -89,12 +118,12 @@ final class SimulatedReads {
       sim.count("changes since a lost revision");
     } else if (outcome.code() != null) {
       assertThat(outcome.code()).isEqualTo(ErrorCode.REVISION_PRUNED);
-      assertThat(since).isBetween(1L, sim.prunedTo - 1);
-      assertThat(sim.refusal(since)).isEqualTo(ErrorCode.REVISION_PRUNED);
+      assertThat(sim.refusal(since, range)).isEqualTo(ErrorCode.REVISION_PRUNED);
       sim.count("changes since a pruned revision");
-    } else if (since > 0 && since < Math.min(sim.prunedTo, revision) && !outcome.get()) {
+    } else if (since > 0
+        && since < Math.min(sim.safePoints.highest(range), revision)
+        && !outcome.get()) {
       // A key that was created and deleted after a held revision may be gone.
-      assertThat(sim.refusal(since)).isNull();
       assertThat(model.scan(range, revision)).isEqualTo(model.scan(range, since));
     } else if (since > 0) {
       assertThat(outcome.get())
@@ -127,15 +156,15 @@ final class SimulatedReads {
                           options,
                           (_, changes) -> changes));
       if (outcome.code() != null) {
-        assertThat(outcome.code()).isEqualTo(sim.refusal(since));
+        assertThat(outcome.code()).isEqualTo(sim.refusal(since, range));
         return;
       }
       found.addAll(outcome.get().changes());
       rest = outcome.get().rest();
     }
     List<Change> expected = model.changes(range, since);
-    assertThat(sim.refusal(since)).isNull();
-    if (since == 0 || since < sim.prunedTo) {
+    assertThat(sim.refusal(since, range)).isNull();
+    if (since == 0 || since < sim.safePoints.highest(range)) {
       // What was created, deleted and pruned since is as if it had never been.
       expected.removeIf(
           change ->
@@ -189,6 +218,7 @@ final class SimulatedReads {
         };
     sim.note(revision);
     ErrorCode refusal = sim.refusal(revision);
+    KeyRanges exact = sim.exactAt(revision);
     ReadPoint point = new ReadPoint.AtRevision(new Revision(revision));
     Simulation.Outcome<String> outcome =
         sim.attempt(
@@ -197,22 +227,29 @@ final class SimulatedReads {
                     .read(
                         point,
                         view -> {
-                          lookAround(view, revision, Value.NEVER);
+                          lookAround(view, revision, Value.NEVER, exact);
                           return "";
                         }));
-    assertThat(outcome.code()).as("read at %d", revision).isEqualTo(refusal);
+    // Where all is pruned, it is each read that is refused.
+    assertThat(outcome.code())
+        .as("read at %d", revision)
+        .isEqualTo(refusal == ErrorCode.REVISION_PRUNED ? null : refusal);
     if (refusal != null) {
       sim.count(refusal.name());
-    } else if (revision < sim.prunedTo && revision != 0) {
+    } else if (!exact.equals(sim.safePoints.exactAt(revision))) {
       sim.count("read of a held revision below the safe point");
+    } else if (!exact.equals(KeyRanges.ALL)) {
+      sim.count("read of a revision at which only some ranges are exact");
     }
   }
 
   void atTime() {
     long timeMs = someTime();
     sim.note(timeMs);
-    long exact = model.lastRevisionAt(timeMs);
-    long lowest = model.lowestRevisionAt(timeMs);
+    long revision = model.lastRevisionAt(timeMs);
+    boolean isThinned =
+        timeMs / 1000 <= sim.attempt(new TimeIndex(sim.store.storage())::thinnedTo).get();
+    KeyRanges exact = isThinned ? sim.safePoints.exactAt(revision) : sim.exactAt(revision);
     ReadPoint point = new ReadPoint.AtTime(Instant.ofEpochMilli(timeMs));
     Simulation.Outcome<Long> outcome =
         sim.attempt(
@@ -221,25 +258,19 @@ final class SimulatedReads {
                     .read(
                         point,
                         view -> {
-                          long revision = view.readRevision().value();
-                          assertThat(revision).as("revision at %d", timeMs).isEqualTo(exact);
-                          assertThat(sim.refusal(revision)).isNull();
-                          lookAround(view, revision, timeMs);
-                          return revision;
+                          lookAround(view, revision, timeMs, exact);
+                          return view.readRevision().value();
                         }));
-    boolean isLost = model.isTimeLost(timeMs, exact);
-    if (outcome.code() == ErrorCode.REVISION_LOST) {
-      assertThat(isLost || model.isTimeLost(timeMs, lowest))
-          .as("a time that was not lost, %d ms", timeMs)
-          .isTrue();
+    if (model.isTimeLost(timeMs, revision)) {
+      assertThat(outcome.code()).as("read at %d ms", timeMs).isEqualTo(ErrorCode.REVISION_LOST);
       sim.count("time lost");
-    } else if (isLost && lowest == exact) {
-      fail("what was visible at %d ms is lost, and answered", timeMs);
-    } else if (outcome.code() != null) {
-      assertThat(outcome.code()).as("read at %d ms", timeMs).isEqualTo(ErrorCode.REVISION_PRUNED);
-      assertThat(sim.refusal(exact))
-          .as("revision %d, the newest at %d ms", exact, timeMs)
-          .isEqualTo(ErrorCode.REVISION_PRUNED);
+    } else if (outcome.code() == ErrorCode.REVISION_LOST) {
+      assertThat(isThinned && model.hasLossSince(timeMs)).as("%d ms was not lost", timeMs).isTrue();
+    } else if (outcome.get() != revision) {
+      assertThat(outcome.get())
+          .as("revision at %d ms", timeMs)
+          .isBetween(isThinned ? 1 : revision, revision);
+      sim.count("time that resolves to an earlier commit");
     }
   }
 
@@ -279,17 +310,9 @@ final class SimulatedReads {
       assertThat(entry.attribution())
           .as("author of revision %d", revision)
           .isEqualTo(model.attributionOf(revision));
-      long timeMs = model.timeOf(revision);
-      Instant exact = Instant.ofEpochMilli(timeMs);
-      if (model.isMillisecondKept(revision)) {
-        assertThat(entry.time()).as("time of revision %d", revision).isEqualTo(exact);
-      } else {
-        Instant second = Instant.ofEpochSecond(Math.floorDiv(timeMs, 1000L));
-        assertThat(entry.time()).as("time of revision %d", revision).isIn(exact, second);
-        if (!entry.time().equals(exact)) {
-          sim.count("time known to the second only");
-        }
-      }
+      assertThat(entry.time())
+          .as("time of revision %d", revision)
+          .isEqualTo(Instant.ofEpochMilli(model.timeOf(revision)));
     }
     return found;
   }
@@ -303,13 +326,18 @@ final class SimulatedReads {
                         .read(
                             new ReadPoint.AtRevision(new Revision(revision)),
                             view -> {
+                              KeyRanges exact = sim.exactAt(revision);
                               for (Key key : sim.keys) {
-                                assertThat(view.get(key))
-                                    .as("get %s at %d", key, revision)
-                                    .isEqualTo(model.get(key, revision));
+                                if (exact.contains(key)) {
+                                  assertThat(view.get(key))
+                                      .as("get %s at %d", key, revision)
+                                      .isEqualTo(model.get(key, revision));
+                                }
                               }
-                              scanInPages(view, KeyRange.ALL, false, revision, Value.NEVER);
-                              scanInPages(view, KeyRange.ALL, true, revision, Value.NEVER);
+                              for (KeyRange range : exact.ranges()) {
+                                scanInPages(view, range, false, revision, Value.NEVER);
+                                scanInPages(view, range, true, revision, Value.NEVER);
+                              }
                               return "";
                             }))
             .get();

@@ -106,7 +106,10 @@ final class SimulatedReverts {
     long target = model.someRevision(random);
     long since = random.nextInt(4) == 0 ? model.someRevision(random) : model.visible();
     // Below that, a key that was created and deleted may be forgotten.
-    long guard = since > 0 && since >= sim.prunedTo && refusal(range, since) == null ? since : -1;
+    long guard =
+        since > 0 && since >= sim.safePoints.highest(range) && refusal(range, since) == null
+            ? since
+            : -1;
     var request =
         new RevertRequest(
             range, at(target), guard < 0 ? null : new Revision(guard), random.nextInt(4) == 0);

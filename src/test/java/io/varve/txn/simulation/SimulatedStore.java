@@ -6,12 +6,14 @@ import io.varve.feed.FeedLimits;
 import io.varve.log.file.DiskLogDirectory;
 import io.varve.log.file.LogDirectory;
 import io.varve.log.file.MemoryLogs;
+import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +43,7 @@ public final class SimulatedStore {
   private final Path root;
   private final boolean onRocksDb;
   private final SimulationClock clock;
-  private final InMemoryStorageService.State memory = new InMemoryStorageService.State();
+  private InMemoryStorageService.State memory = new InMemoryStorageService.State();
   private final MemoryLogs logs;
 
   private Path directory;
@@ -114,6 +117,27 @@ public final class SimulatedStore {
             listener);
     manager = StoreTransactionManager.start(store, transactions, clock::nanoTime);
     feed = new ChangeFeed(store.commitReader(), TIGHT, new SplittableRandom(SEGMENT_BYTES));
+  }
+
+  /** Returns a copy of the engine of a store in the heap, all of whose commits are flushed. */
+  InMemoryStorageService.State checkpoint() {
+    return memory.copy();
+  }
+
+  /** Replaces a store in the heap, which is closed, with a checkpoint of it. */
+  void restore(InMemoryStorageService.State checkpoint, long revision) {
+    try (StorageService replaced = engine();
+        StorageService copy = InMemoryStorageService.over(checkpoint)) {
+      var _ =
+          RestorePreparer.prepare(
+              copy,
+              new Revision(revision),
+              Instant.EPOCH,
+              StoreId.of(++copies),
+              RestorePreparer.lastAssigned(replaced),
+              RestorePreparer.logOf(replaced));
+    }
+    memory = checkpoint;
   }
 
   private StorageService engine() {

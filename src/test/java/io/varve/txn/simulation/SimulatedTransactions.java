@@ -9,9 +9,11 @@ import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
+import io.varve.model.StoreFailure;
 import io.varve.model.Value;
 import io.varve.txn.CommitResult;
 import io.varve.txn.Executed;
@@ -86,7 +88,12 @@ final class SimulatedTransactions {
     TransactionOptions options = TransactionOptions.DEFAULTS.with(isolation).with(TIMEOUT);
     Simulation.Outcome<Transaction> outcome = sim.attempt(() -> manager().begin(options, point));
     assertThat(outcome.code()).isEqualTo(refusal);
-    if (refusal == null) {
+    if (refusal == null && past && !sim.exactAt(revision).equals(KeyRanges.ALL)) {
+      try (Transaction partial = outcome.get()) {
+        StoreFailure.expect(
+            ErrorCode.REVISION_PRUNED, () -> partial.scan(KeyRange.ALL, ScanOptions.first(1)));
+      }
+    } else if (refusal == null) {
       Transaction real = outcome.get();
       assertThat(real.readRevision().value()).isEqualTo(revision);
       long deadline = sim.clock.nanoTime() + TIMEOUT.toNanos();

@@ -36,6 +36,11 @@ final class SimulatedWatch {
     this.sim = sim;
   }
 
+  /** Notes that what was told may be gone. */
+  void restored() {
+    isTold = false;
+  }
+
   /** Takes what there is, sometimes all of it. */
   void follow() {
     Watcher following = watcher();

@@ -11,10 +11,14 @@ import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.history.PruneOrder;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.MvccSettings;
 import io.varve.txn.Transaction;
@@ -23,12 +27,15 @@ import io.varve.txn.bulk.AdaptiveBatchSettings;
 import io.varve.txn.options.TransactionLimits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -72,11 +79,8 @@ final class Simulation {
   /** How often each kind of event happened, over all runs. */
   private final Map<String, AtomicLong> events;
 
-  /** A one-time prune: what it may remove is fixed when it is requested. */
-  record RequestedPrune(int keepVersions, long cutoff, long upTo) {}
-
   /** One-time prunes that may still be under way. */
-  final List<RequestedPrune> requestedPrunes = new ArrayList<>();
+  final List<PruneOrder> requestedPrunes = new ArrayList<>();
 
   MvccSettings settings;
 
@@ -90,7 +94,11 @@ final class Simulation {
   long nextRevision = 1;
 
   long clockStepsBack;
-  long prunedTo;
+  SafePoints safePoints = SafePoints.NONE;
+
+  /** The policy that must be in force. */
+  RetentionPolicy policy = RetentionPolicy.DEFAULTS;
+
   private final StringBuilder trail = new StringBuilder();
 
   Simulation(
@@ -101,8 +109,8 @@ final class Simulation {
     this.events = events;
 
     this.holds = new SimulatedHolds(this);
-    this.settings = someSettings();
     addKeys();
+    this.settings = someSettings();
   }
 
   private void addKeys() {
@@ -255,11 +263,31 @@ final class Simulation {
     return held;
   }
 
+  /** Every revision at which somebody reads or holds {@code key}. */
+  NavigableSet<Long> held(Key key) {
+    NavigableSet<Long> held = held();
+    held.removeIf(revision -> !heldKeys(revision).contains(key));
+    return held;
+  }
+
+  private KeyRanges heldKeys(long revision) {
+    boolean isRead = open.stream().anyMatch(transaction -> transaction.twin().snapshot == revision);
+    return isRead ? KeyRanges.ALL : holds.keysAt(revision);
+  }
+
+  /** The keys that can be read at a revision that is there. */
+  KeyRanges exactAt(long revision) {
+    KeyRanges exact = safePoints.exactAt(revision);
+    return isHeld(revision)
+        ? exact.union(heldKeys(Objects.requireNonNull(held().floor(revision))))
+        : exact;
+  }
+
   List<LostRevisions> lostRanges() {
     return store.store().status().revisions().lost();
   }
 
-  /** Why a revision cannot be read, or null if it can. */
+  /** Why no key can be read at a revision, or null if some can. */
   @Nullable ErrorCode refusal(long revision) {
     if (lostRanges().stream().anyMatch(range -> range.contains(revision))) {
       return ErrorCode.REVISION_LOST;
@@ -267,8 +295,13 @@ final class Simulation {
     if (revision > model.visible()) {
       return ErrorCode.REVISION_IN_FUTURE;
     }
-    boolean gone = revision < prunedTo && revision != 0 && !isHeld(revision);
-    return gone ? ErrorCode.REVISION_PRUNED : null;
+    return exactAt(revision).isEmpty() ? ErrorCode.REVISION_PRUNED : null;
+  }
+
+  /** Why a range cannot be read at a revision, or null if it can. */
+  @Nullable ErrorCode refusal(long revision, KeyRange range) {
+    ErrorCode ofAll = refusal(revision);
+    return ofAll != null || exactAt(revision).cover(range) ? ofAll : ErrorCode.REVISION_PRUNED;
   }
 
   /** Whether it is held, or the log shows that it has the same keys as a held one. */
@@ -315,6 +348,34 @@ final class Simulation {
     return new Retention(1 + random.nextInt(3), Duration.ofMillis(ages[random.nextInt(5)]));
   }
 
+  Key somePrefix() {
+    byte[] key = someKey().array();
+    return Key.wrap(Arrays.copyOf(key, Math.max(1, key.length - random.nextInt(2))));
+  }
+
+  /** Settings of retention, of which some may be left out. */
+  private RetentionPolicy somePolicy() {
+    Retention base = someRetention();
+    Map<Key, RetentionPolicy.Rule> rules = new TreeMap<>();
+    for (int i = random.nextInt(4); i > 0; i--) {
+      Key prefix = somePrefix();
+      Retention rule = someRetention();
+      Duration age = random.nextInt(4) == 0 ? Duration.ofDays(1) : rule.keepAge();
+      rules.put(
+          prefix,
+          new RetentionPolicy.Rule(prefix, unlessOmitted(rule.keepVersions()), unlessOmitted(age)));
+    }
+    return new RetentionPolicy(
+        unlessOmitted(base.keepVersions()),
+        unlessOmitted(base.keepAge()),
+        random.nextInt(4) == 0 ? 1 + random.nextLong(2_000) : null,
+        unlessOmitted(List.copyOf(rules.values())));
+  }
+
+  private <T> @Nullable T unlessOmitted(T setting) {
+    return random.nextInt(5) == 0 ? null : setting;
+  }
+
   MvccSettings someSettings() {
     Durability durability = List.of(Durability.values()).get(random.nextInt(3));
     long flushBytes = 500L + random.nextInt(random.nextBoolean() ? 2_000 : 15_000);
@@ -327,7 +388,7 @@ final class Simulation {
             flushBytes + 500 + random.nextInt(4_000),
             1 + random.nextInt(8)),
         random.nextBoolean() ? 2_000 : 1 << 20,
-        someRetention(),
+        somePolicy(),
         new LogRetention(Duration.ofMillis(random.nextInt(20_000)), random.nextInt(8_000)),
         false,
         1 + random.nextInt(random.nextBoolean() ? 4 : 200));

@@ -6,17 +6,22 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
 import io.varve.model.StoreException;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.StoreCommits;
+import io.varve.storage.InMemoryStorageService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** One run: random operations against the store and the model, with crashes in between. */
 final class SimulationRun {
@@ -26,6 +31,7 @@ final class SimulationRun {
   private final Simulation sim;
   private final Random random;
   private final ModelStore model;
+  private final SimulatedWatch watch;
   private final SimulatedReads reads;
   private final SimulatedTransactions transactions;
   private final SimulatedIdempotency idempotency;
@@ -40,11 +46,15 @@ final class SimulationRun {
 
   private List<LostRevisions> lostRanges = List.of();
 
+  /** Puts the last checkpoint in place of the closed store; null if there is none. */
+  private @Nullable Runnable restore;
+
   SimulationRun(Simulation sim) {
     this.sim = sim;
     this.random = sim.random;
     this.model = sim.model;
     this.laziness = random.nextInt(10);
+    this.watch = new SimulatedWatch(sim);
     this.reads = new SimulatedReads(sim);
     this.transactions = new SimulatedTransactions(sim);
     this.idempotency = new SimulatedIdempotency(sim, transactions);
@@ -76,12 +86,13 @@ final class SimulationRun {
     add("sync the log", 4, maintenance::syncLog);
     add("move the clock", 20, this::moveClock);
     add("reopen", 3, this::reopen);
+    add("checkpoint or restore", 4, this::checkpointOrRestore);
     add("crash", 1, this::crash);
     add("crash soon", 2, this::crashSoon);
     add("hold", 8, sim.holds::hold);
     add("renew or release a hold", 6, sim.holds::change);
     add("expire holds", 6, sim.holds::expire);
-    add("watch", 20, new SimulatedWatch(sim)::follow);
+    add("watch", 20, watch::follow);
     add("compare everything", 2, reads::everything);
   }
 
@@ -145,7 +156,7 @@ final class SimulationRun {
 
   private void moveClock() {
     long by = random.nextInt(6) == 0 ? -random.nextInt(4_000) : random.nextInt(2_500);
-    sim.clock.move(by);
+    sim.clock.move(random.nextInt(25) == 0 ? 301_000 : by); // until its size may cut history
     if (by < 0) {
       sim.count("clock that goes back");
     }
@@ -153,8 +164,44 @@ final class SimulationRun {
 
   // Closing and crashing.
 
+  private void checkpointOrRestore() {
+    Runnable replace = restore;
+    restore = null;
+    if (replace != null) {
+      sim.open.forEach(transaction -> transaction.real().close());
+      sim.open.clear();
+      maintenance.mayCollapse();
+      sim.store.leaveCrashed();
+      replace.run();
+      watch.restored();
+      sim.nextRevision = 0;
+      reopenUntilItHolds(0);
+      sim.count("restore");
+    } else if (!sim.store.isOnRocksDb()) {
+      maintenance.flush();
+      restore = checkpoint();
+    }
+  }
+
+  private Runnable checkpoint() {
+    InMemoryStorageService.State copy = sim.store.checkpoint();
+    long revision = model.visible();
+    SafePoints safePoints = sim.store.store().safePoints();
+    RetentionPolicy policy = sim.policy;
+    Runnable holds = sim.holds.save();
+    return () -> {
+      sim.store.restore(copy, revision);
+      model.loseAbove(revision);
+      mustSurvive = revision;
+      sim.safePoints = safePoints;
+      sim.policy = policy;
+      sim.requestedPrunes.clear();
+      holds.run();
+    };
+  }
+
   private void reopen() {
-    maintenance.mayCollapse(sim.held());
+    maintenance.mayCollapse();
     mustSurvive = leastAfterCrash();
     boolean exact = true;
     List<Simulation.Open> left = List.copyOf(sim.open);
@@ -234,13 +281,13 @@ final class SimulationRun {
 
   /** Opens the store, sometimes with other settings, through a number of crashes at most. */
   private void reopenUntilItHolds(int crashes) {
-    MvccSettings drawn = random.nextInt(3) == 0 ? sim.someSettings() : sim.settings;
+    MvccSettings drawn = random.nextBoolean() ? sim.someSettings() : sim.settings;
+    sim.policy = drawn.retention().over(sim.policy);
     for (int left = crashes; ; left--) {
       sim.settings = inDirectory(drawn);
 
       try {
         int crashAt = left > 0 ? 1 + random.nextInt(30) : 0;
-        maintenance.mayCollapse(sim.holds.revisionsInForce());
         sim.store.open(sim.settings, sim.transactionSettings(), crashAt, random.nextBoolean());
         break;
       } catch (StoreException e) {
@@ -328,7 +375,6 @@ final class SimulationRun {
       assertThat(pending).as("a commit that was announced").isNotNull();
       sim.assertRevision(logged.revision(), pending.revision());
       model.commit(pending.at(logged.revision()));
-      maintenance.mayCollapse(sim.holds.revisionsInForce()); // a flush while opening knew of it
       sim.count("commit that was not acknowledged and is there");
     } else {
       sim.assertRevision(logged.revision(), 0);
@@ -367,10 +413,14 @@ final class SimulationRun {
       assertThat(status.revisions().durable().value()).as("durable").isEqualTo(visible);
     }
     assertThat(flushed).as("flushed").isLessThanOrEqualTo(visible);
-    assertThat(status.revisions().prunedTo().value())
-        .as("pruned to")
-        .isBetween(sim.prunedTo, Math.min(visible, model.safePointAllowed()));
-    sim.prunedTo = status.revisions().prunedTo().value();
+    SafePoints safePoints = sim.store.store().safePoints();
+    assertThat(safePoints.raise(sim.safePoints)).as("safe points only rise").isEqualTo(safePoints);
+    assertThat(model.safePointsAllowed().atMost(visible).raise(safePoints))
+        .as("with the safe points %s", safePoints)
+        .isEqualTo(model.safePointsAllowed().atMost(visible));
+    assertThat(status.revisions().prunedTo().value()).isEqualTo(safePoints.highest(KeyRange.ALL));
+    sim.safePoints = safePoints;
+    assertThat(sim.store.store().retentionPolicy()).isEqualTo(sim.policy);
     assertThat(status.revisions().lost()).as("lost ranges").isEqualTo(lostRanges);
     assertThat(status.snapshots().open())
         .as("open snapshots")

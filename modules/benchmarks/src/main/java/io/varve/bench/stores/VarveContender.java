@@ -11,6 +11,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.FlushResult;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
@@ -128,7 +129,7 @@ public final class VarveContender implements Contender {
         durability,
         defaults.memTableLimits(),
         READ_CACHE_BYTES,
-        new Retention(1, Duration.ZERO),
+        RetentionPolicy.of(new Retention(1, Duration.ZERO)),
         defaults.log(),
         false,
         defaults.revisionBlock());

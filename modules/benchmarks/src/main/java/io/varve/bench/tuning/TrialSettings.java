@@ -3,6 +3,7 @@ package io.varve.bench.tuning;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Durability;
 import io.varve.model.Retention;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
                 memTableLimits.flushCommits(),
                 changes.take("memtable.max-bytes", memTableLimits.maxBytes())),
             changes.take("cache.max-bytes", defaults.cacheMaxBytes()),
-            new Retention((int) versions, Duration.ZERO),
+            RetentionPolicy.of(new Retention((int) versions, Duration.ZERO)),
             defaults.log(),
             false,
             defaults.revisionBlock());

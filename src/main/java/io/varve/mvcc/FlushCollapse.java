@@ -1,0 +1,83 @@
+package io.varve.mvcc;
+
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.memtable.ImmutableMemTables.KeyVisitor;
+import io.varve.memtable.VersionNode;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Value;
+import io.varve.model.history.RangeMap;
+import io.varve.model.history.SafePoints;
+import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.gc.PruneRule;
+import io.varve.mvcc.gc.RetentionFilter;
+import io.varve.mvcc.read.HeldRevisions;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which versions a flush leaves out, since the rules no longer keep them. Thread-safe.
+ *
+ * @param snapshots for each range of the rules, the revisions in use
+ */
+record FlushCollapse(RangeMap<PruneRule> rules, List<long[]> snapshots) {
+  /**
+   * Returns what to leave out of these memtables, or null if all must stay. Stores and publishes
+   * the safe points that this requires.
+   *
+   * @param heldBefore revisions that must stay readable although they may be no longer in use
+   */
+  static @Nullable FlushCollapse plan(
+      ImmutableMemTables immutable,
+      RangeMap<PruneRule> rules,
+      GcSafePoint safePoint,
+      HeldRevisions heldBefore) {
+    if (rules
+        .valuesIn(KeyRange.ALL)
+        .allMatch(rule -> rule.cutoff().highest() < immutable.firstRevision())) {
+      return null;
+    }
+    HeldRevisions held = heldBefore.plus(safePoint.held());
+    SafePoints needed = of(rules, held).safePointsFor(immutable);
+    return needed.equals(SafePoints.NONE)
+        ? null
+        : of(rules, held.plus(safePoint.raise(needed, immutable.lastRevision())));
+  }
+
+  private static FlushCollapse of(RangeMap<PruneRule> rules, HeldRevisions held) {
+    return new FlushCollapse(
+        rules, rules.parts().stream().map(part -> held.in(part.range())).toList());
+  }
+
+  private SafePoints safePointsFor(ImmutableMemTables immutable) {
+    long[] lower = new long[snapshots.size()];
+    long[] upper = new long[snapshots.size()];
+    immutable.forEachKey(raising(lower), raising(upper));
+    return SafePoints.NONE.raise(
+        new SafePoints(rules.withValues(i -> Math.max(lower[i], upper[i]))));
+  }
+
+  private KeyVisitor raising(long[] safePoints) {
+    return (key, newestFirst) -> {
+      if (newestFirst.size() > 1) {
+        int range = rules.indexOf(key);
+        safePoints[range] = Math.max(safePoints[range], forEachKept(key, newestFirst, _ -> {}));
+      }
+    };
+  }
+
+  /** Passes on the versions of a key that stay. Returns the safe point that the others require. */
+  long forEachKept(Key key, List<VersionNode> newestFirst, Consumer<VersionNode> kept) {
+    int range = rules.indexOf(key);
+    RetentionFilter filter =
+        new RetentionFilter(rules.parts().get(range).value(), snapshots.get(range));
+    for (VersionNode version : newestFirst) {
+      Value value = version.value();
+      if (!filter.drops(version.revision(), value == null ? 0 : value.renewedRevision(), false)) {
+        kept.accept(version);
+      }
+    }
+    return filter.safePoint();
+  }
+}

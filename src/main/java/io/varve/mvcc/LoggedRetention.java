@@ -1,0 +1,70 @@
+package io.varve.mvcc;
+
+import io.varve.commit.Watermarks;
+import io.varve.log.Commit;
+import io.varve.log.LogRecord;
+import io.varve.model.KeyRange;
+import io.varve.model.history.RetentionState;
+import io.varve.model.history.SafePoints;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The state of retention that the log has led to. Thread-safe. */
+final class LoggedRetention {
+  private final Watermarks watermarks;
+
+  /** By the revisions of their records: the state in force, and those that are not visible yet. */
+  private final NavigableMap<Long, RetentionState> states = new TreeMap<>();
+
+  private volatile long lastCommit;
+
+  /** Begins with the state that is stored with the {@code flushed} revision. */
+  LoggedRetention(RetentionState stored, long flushed, Watermarks watermarks) {
+    this.watermarks = watermarks;
+    this.lastCommit = flushed;
+    states.put(0L, stored);
+  }
+
+  /** Takes a record that is ordered or applied. Called under the commit lock. */
+  void apply(LogRecord logged) {
+    switch (logged) {
+      case Commit _ -> lastCommit = logged.revision();
+      case LogRecord.RetentionStateChange change -> put(logged, change.state());
+      case LogRecord.RetentionChange change ->
+          put(logged, newest().with(RetentionState.policyOf(change.retention())));
+      case LogRecord.SafePointChange change -> {
+        RetentionState now = newest();
+        SafePoints raised = now.safePoints().raise(KeyRange.ALL, change.upTo());
+        put(logged, new RetentionState(now.policy(), List.of(), raised, now.order()));
+      }
+      default -> {}
+    }
+  }
+
+  private synchronized void put(LogRecord logged, RetentionState state) {
+    states.put(logged.revision(), state);
+    states.headMap(visible().getKey(), false).clear();
+  }
+
+  private Map.Entry<Long, RetentionState> visible() {
+    return Objects.requireNonNull(states.floorEntry(watermarks.visible()));
+  }
+
+  /** The state of the last visible record, which no later leader can take back. */
+  synchronized RetentionState inForce() {
+    return visible().getValue();
+  }
+
+  /** The state of the last record, visible or not. */
+  synchronized RetentionState newest() {
+    return states.lastEntry().getValue();
+  }
+
+  /** No key was changed above this revision. */
+  long lastCommit() {
+    return lastCommit;
+  }
+}

@@ -1,0 +1,302 @@
+package io.varve.mvcc;
+
+import io.varve.commit.MetadataChange;
+import io.varve.log.LogRecord;
+import io.varve.log.codec.RetentionCodec;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Retention;
+import io.varve.model.Revision;
+import io.varve.model.history.Cutoff;
+import io.varve.model.history.PruneOrder;
+import io.varve.model.history.RangeMap;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.RetentionState;
+import io.varve.model.history.RetentionStatus;
+import io.varve.mvcc.gc.GarbageCollector;
+import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.gc.HistorySizeLimit;
+import io.varve.mvcc.gc.PruneIndex;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneRule;
+import io.varve.mvcc.read.CommitTimes;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the retention settings in force, and turns the policy into the rules that flush and prune
+ * apply. Thread-safe.
+ */
+final class RetentionManager {
+  /*
+   * A standalone store computes its cutoffs when it needs them. In a cluster only the leader does,
+   * and logs them together with the policy, so that no store drops a version by its own settings,
+   * clock or disk. While a member cannot read that record, the leader logs one safe point for all
+   * keys instead, under the policy that was logged last.
+   */
+
+  /** A prune on request leaves this much of the log to watchers, unless keep-age is shorter. */
+  private static final Duration LOG_AGE_ON_REQUEST = Duration.ofMinutes(5);
+
+  private final MvccSettings settings;
+  private final LoggedRetention logged;
+  private final MetadataLog metadataLog;
+  private final RevisionHolds holds;
+  private final CommitTimes times;
+  private final GcSafePoint safePoint;
+  private final PruneIndex index;
+  private final InstantSource clock;
+
+  private final AtomicLong giveUpBytes = new AtomicLong();
+  private volatile long defaultMaxBytes = RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES;
+
+  /**
+   * The cutoffs by size of a standalone store, whose policy does not change; null until it is open.
+   */
+  private volatile @Nullable List<Cutoff> ownCutoffs;
+
+  RetentionManager(
+      MvccSettings settings,
+      LoggedRetention logged,
+      MetadataLog metadataLog,
+      RevisionHolds holds,
+      CommitTimes times,
+      GcSafePoint safePoint,
+      PruneIndex index,
+      InstantSource clock) {
+    this.settings = settings;
+    this.logged = logged;
+    this.metadataLog = metadataLog;
+    this.holds = holds;
+    this.times = times;
+    this.safePoint = safePoint;
+    this.index = index;
+    this.clock = clock;
+  }
+
+  /**
+   * Lets versions go. Until the log is replayed, a later record may bring a hold or a longer rule.
+   */
+  void start() {
+    ownCutoffs = values(index.sizes(policy().byKey()), size -> new Cutoff(0, size.removedTo()));
+  }
+
+  RetentionPolicy policy() {
+    return logged.inForce().policy();
+  }
+
+  void setDefaultMaxBytes(long bytes) {
+    defaultMaxBytes = bytes;
+  }
+
+  void giveUp(long bytes) {
+    giveUpBytes.set(bytes);
+  }
+
+  /** Logs the settings that differ from the policy, as soon as every member can read them. */
+  void applySettings() {
+    holds.betweenChanges(
+        () -> {
+          RetentionState state = logged.newest();
+          RetentionPolicy wanted = settings.retention().over(state.policy());
+          if (wanted.equals(state.policy())) {
+            return;
+          }
+          Retention ofAll = RetentionState.retentionOf(wanted);
+          boolean isAllowed = safePoint.format().allowsHistoryRecords();
+          boolean keepsFormat =
+              !safePoint.format().hasHistoryRecords() && !(settings.isReplica() && isAllowed);
+          if (ofAll != null && keepsFormat) {
+            metadataLog.write(
+                (revision, previous, timeMs) ->
+                    new LogRecord.RetentionChange(revision, previous, timeMs, ofAll));
+          } else if (isAllowed) {
+            log(state.with(wanted).with(values(wanted.byKey(), _ -> Cutoff.NONE)));
+          }
+        });
+  }
+
+  private void log(RetentionState state) {
+    metadataLog.write(
+        new MetadataChange() {
+          @Override
+          public LogRecord at(long revision, long previous, long timeMs) {
+            return new LogRecord.RetentionStateChange(revision, previous, timeMs, state);
+          }
+
+          @Override
+          public int extraBytes() {
+            return RetentionCodec.encode(state).length;
+          }
+        });
+  }
+
+  /** The rules that a flush or prune applies now. */
+  RangeMap<PruneRule> rules() {
+    RetentionState state = logged.inForce();
+    RangeMap<RetentionPolicy.Applied> byKey = state.policy().byKey();
+    List<Cutoff> cutoffs = cutoffs(state, byKey);
+    return byKey.withValues(
+        i ->
+            new PruneRule(byKey.parts().get(i).value().retention().keepVersions(), cutoffs.get(i)));
+  }
+
+  private List<Cutoff> cutoffs(RetentionState state, RangeMap<RetentionPolicy.Applied> byKey) {
+    List<Cutoff> own = ownCutoffs;
+    if (own == null) {
+      return values(byKey, _ -> Cutoff.NONE);
+    }
+    if (!settings.isReplica()) {
+      return aged(byKey, own);
+    }
+    long ofAll = state.safePoints().lowest(KeyRange.ALL);
+    return state.cutoffs().isEmpty()
+        ? values(
+            byKey, rule -> new Cutoff(Math.min(ofAll, olderThan(rule.retention().keepAge())), 0))
+        : state.cutoffs();
+  }
+
+  /** Returns the cutoffs by age of now, with the cutoffs by size of {@code before}. */
+  private List<Cutoff> aged(RangeMap<RetentionPolicy.Applied> byKey, List<Cutoff> before) {
+    List<Long> byAge = values(byKey, rule -> olderThan(rule.retention().keepAge()));
+    return IntStream.range(0, byAge.size())
+        .mapToObj(i -> new Cutoff(byAge.get(i), before.get(i).bySize()))
+        .toList();
+  }
+
+  private List<Cutoff> limited(RetentionPolicy policy, List<Cutoff> cutoffs, long flushed) {
+    long upTo = Math.min(flushed, olderThan(RetentionPolicy.MIN_AGE_BY_SIZE));
+    return new HistorySizeLimit(index, maxBytes(policy), policy.maxHistoryBytes() != null, upTo)
+        .apply(policy.byKey(), cutoffs, giveUpBytes.getAndSet(0));
+  }
+
+  private long maxBytes(RetentionPolicy policy) {
+    return Objects.requireNonNullElse(policy.maxHistoryBytes(), defaultMaxBytes);
+  }
+
+  private long olderThan(Duration age) {
+    return times.lastRevisionAt(clock.millis() - age.toMillis());
+  }
+
+  /**
+   * Returns the order of a request, or null if it has no rule of its own. In a cluster, logs it and
+   * waits for that; throws {@code STORE_UNAVAILABLE} on a follower.
+   */
+  @Nullable PruneOrder order(PruneRequest request, long flushed) {
+    Retention rule = request.retention();
+    if (rule == null) {
+      return null;
+    }
+    KeyRanges keys = policy().keysPrunedFor(request.prefix());
+    long cutoff = Math.min(flushed, olderThan(rule.keepAge()));
+    if (settings.isReplica() && !safePoint.format().allowsHistoryRecords()) {
+      long ofAll = logged.inForce().safePoints().lowest(KeyRange.ALL);
+      return new PruneOrder(0, keys, rule.keepVersions(), Math.min(cutoff, ofAll), flushed);
+    }
+    if (!settings.isReplica() || request.dryRun()) {
+      return new PruneOrder(0, keys, rule.keepVersions(), cutoff, flushed);
+    }
+    holds.betweenChanges(
+        () -> {
+          RetentionState state = logged.newest();
+          long number = state.order() == null ? 1 : state.order().number() + 1;
+          log(
+              state
+                  .with(cutoffs(state, state.policy().byKey()))
+                  .with(new PruneOrder(number, keys, rule.keepVersions(), cutoff, flushed)));
+        });
+    return null;
+  }
+
+  /** Decides what a prune applies. One thread at a time; {@code order} is that of the request. */
+  GarbageCollector.Work plan(PruneRequest request, @Nullable PruneOrder order, long flushed) {
+    RetentionState state = logged.inForce();
+    if (!settings.isReplica() && !request.dryRun()) {
+      ownCutoffs = limited(state.policy(), cutoffs(state, state.policy().byKey()), flushed);
+    }
+    Duration keepAge =
+        Objects.requireNonNullElse(request.retention(), state.policy().defaultRetention())
+            .keepAge();
+    long logUpTo = Math.max(olderThan(keepAge), olderThan(LOG_AGE_ON_REQUEST));
+    return new GarbageCollector.Work(
+        rules(), order == null && settings.isReplica() ? state.order() : order, logUpTo);
+  }
+
+  /**
+   * Logs higher cutoffs, if there are any, and waits for the cluster. Used while the store leads.
+   *
+   * @param oldestRead the oldest revision that is being read in the cluster
+   */
+  void raiseCutoffs(long oldestRead, long flushed) {
+    applySettings();
+    holds.betweenChanges(
+        () -> {
+          RetentionState state = logged.newest();
+          RangeMap<RetentionPolicy.Applied> byKey = state.policy().byKey();
+          List<Cutoff> before = cutoffs(state, byKey);
+          List<Cutoff> wanted = limited(state.policy(), aged(byKey, before), flushed);
+          List<Cutoff> raised =
+              IntStream.range(0, before.size())
+                  .mapToObj(i -> raise(before.get(i), wanted.get(i), oldestRead))
+                  .toList();
+          if (!safePoint.format().allowsHistoryRecords()) {
+            raiseForAll(state, raised.getFirst().byAge());
+          } else if (!raised.equals(before)) {
+            log(state.with(raised));
+          }
+        });
+  }
+
+  /**
+   * A reader holds back the ranges that it can still read. Records such as this one hold no
+   * history.
+   */
+  private Cutoff raise(Cutoff before, Cutoff wanted, long oldestRead) {
+    Cutoff allowed =
+        wanted
+            .atMost(logged.lastCommit())
+            .atMost(oldestRead >= before.highest() ? oldestRead : Long.MAX_VALUE);
+    return new Cutoff(
+        Math.max(before.byAge(), allowed.byAge()), Math.max(before.bySize(), allowed.bySize()));
+  }
+
+  private void raiseForAll(RetentionState state, long upTo) {
+    if (upTo > state.safePoints().lowest(KeyRange.ALL)) {
+      metadataLog.write(
+          (revision, previous, timeMs) ->
+              new LogRecord.SafePointChange(revision, previous, timeMs, upTo));
+    }
+  }
+
+  RetentionStatus status() {
+    RetentionPolicy policy = policy();
+    RangeMap<RetentionPolicy.Applied> byKey = policy.byKey();
+    RangeMap<PruneIndex.Size> sizes = index.sizes(byKey);
+    List<RetentionStatus.Range> ranges = new ArrayList<>();
+    RangeMap<PruneRule> rules = rules();
+    for (RangeMap.Part<RetentionPolicy.Applied> part : byKey.parts()) {
+      PruneIndex.Size size = sizes.get(part.range().first());
+      long bySize = Math.max(size.removedTo(), rules.get(part.range().first()).cutoff().bySize());
+      long oldest = safePoint.current().highest(part.range());
+      boolean isShortened =
+          Math.min(oldest, bySize) > olderThan(part.value().retention().keepAge());
+      Instant time = oldest == 0 ? null : times.timeOf(oldest);
+      ranges.add(
+          new RetentionStatus.Range(
+              part.range(), part.value(), new Revision(oldest), time, size.bytes(), isShortened));
+    }
+    return new RetentionStatus(policy, maxBytes(policy), ranges);
+  }
+
+  private static <V, T> List<T> values(RangeMap<V> ranges, Function<V, T> of) {
+    return ranges.valuesIn(KeyRange.ALL).map(of).toList();
+  }
+}

@@ -1,0 +1,132 @@
+package io.varve.mvcc.gc;
+
+import io.varve.model.KeyRange;
+import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.AuthorTable;
+import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the times and authors of commits that have no version left, by mark and sweep. Used by
+ * one maintenance thread. It has one row in {@code meta}:
+ *
+ * <pre>
+ * commits-swept | revision below which the last pass swept, 8 bytes | where the next begins, 8 |
+ * </pre>
+ */
+final class CommitSweep {
+  /*
+   * A time then resolves to the last commit that is left. The commits in between have only changed
+   * ranges whose safe points are above them, so every range that can be read has the same state at
+   * both revisions. The times of the safe points stay, so that the other ranges are refused, and
+   * those before lost revisions. A pass ends below the snapshots in use, whose times stay exact.
+   *
+   * A pass reads the key of every version. So it waits until as many revisions were pruned as there
+   * are versions, and the cost for each commit is constant. A restart begins the pass again.
+   */
+
+  private static final byte[] KEY = StoreMeta.ascii("commits-swept");
+
+  /** About 20 MB of marks. */
+  private static final int MAX_PAGES = 100_000;
+
+  private static final int MARKS_PER_STEP = 50_000;
+  private static final int ROWS_PER_STEP = 1_000;
+
+  private final StorageService storage;
+  private final SnapshotRegistry snapshots;
+  private final LostRevisionTable lost;
+  private @Nullable Pass pass;
+
+  CommitSweep(StorageService storage, SnapshotRegistry snapshots, LostRevisionTable lost) {
+    this.storage = storage;
+    this.snapshots = snapshots;
+    this.lost = lost;
+  }
+
+  /** Continues the pass, or begins one that is due. Returns false if the time ran out. */
+  boolean resume(long flushed, PruneRun run) {
+    Pass current = pass == null ? beginIfDue(flushed) : pass;
+    pass = current;
+    while (current != null && current.step()) {
+      if (!run.yieldAndCheckTime()) {
+        return false;
+      }
+    }
+    pass = null;
+    return true;
+  }
+
+  private @Nullable Pass beginIfDue(long flushed) {
+    byte[] row = storage.get(ColumnFamily.META, KEY);
+    ByteBuffer last =
+        StoreMeta.fields(
+            "commits-swept", row == null ? StoreMeta.longs(0, 0) : row, 2 * Long.BYTES);
+    long swept = last.getLong();
+    long below =
+        LongStream.of(snapshots.held().in(KeyRange.ALL))
+            .filter(held -> held >= swept && held > 0)
+            .reduce(Math.min(flushed, snapshots.highestSafePoint()), Math::min);
+    boolean isDue = below > swept && below - swept >= storage.stats().estimatedVersions();
+    return isDue ? new Pass(last.getLong(), below) : null;
+  }
+
+  /** Marks the revisions that have a version, then sweeps authors, then times. */
+  private final class Pass {
+    private final long below;
+    private final RevisionSet marked;
+    private byte @Nullable [] nextVersion = VersionedKeyCodec.FIRST_VERSION;
+    private long nextAuthor;
+    private long nextSecond;
+
+    Pass(long from, long below) {
+      this.below = below;
+      this.marked = new RevisionSet(from, below, MAX_PAGES);
+      this.nextAuthor = from;
+    }
+
+    /** Does the next part of the work. Returns whether there is more. */
+    boolean step() {
+      if (nextVersion != null) {
+        nextVersion = mark(nextVersion);
+        return true;
+      }
+      if (nextAuthor < marked.below()) {
+        LongPredicate isKept = revision -> marked.hasAny(revision - 1, revision);
+        nextAuthor =
+            new AuthorTable(storage).sweep(nextAuthor, marked.below(), isKept, ROWS_PER_STEP);
+        return true;
+      }
+      snapshots.safePoints().byKey().valuesIn(KeyRange.ALL).forEach(marked::add);
+      lost.ranges().forEach(range -> marked.add(range.above().value()));
+      nextSecond = new TimeIndex(storage).sweep(nextSecond, marked.below(), marked, ROWS_PER_STEP);
+      if (nextSecond == 0) {
+        byte[] row = StoreMeta.longs(below, marked.below() < below ? marked.below() : 0);
+        storage.write(new StorageBatch().put(ColumnFamily.META, KEY, row));
+      }
+      return nextSecond != 0;
+    }
+
+    /** Marks the next versions. Returns the row to continue from, or null. */
+    private byte @Nullable [] mark(byte[] from) {
+      try (StorageIterator versions = storage.iterate(ColumnFamily.VERSIONS)) {
+        versions.seek(from);
+        for (int i = 0; i < MARKS_PER_STEP && versions.valid(); i++) {
+          marked.add(VersionedKeyCodec.revision(versions.key()));
+          versions.next();
+        }
+        return versions.valid() ? versions.key() : null;
+      }
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package io.varve.mvcc.gc;
+
+import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.StoreException;
+import io.varve.model.history.RangeMap;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.SortedRowWriter;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageRow;
+import io.varve.storage.StorageService;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Adds the keys of one flush to the {@link PruneIndex}, and estimates how much history they make.
+ * Each of its writers is used by one thread.
+ */
+public final class FlushIndexer {
+  private static final int KEYS_PER_CHUNK = 4096;
+
+  /** Keys of a chunk whose flushed version is looked up, to estimate what all of them supersede. */
+  private static final int SAMPLES_PER_CHUNK = 32;
+
+  /** Bytes of chunks after which they are written: a deleted range may have any number of keys. */
+  private static final int MAX_UNWRITTEN_BYTES = 8 << 20;
+
+  /**
+   * The records of a flush.
+   *
+   * @param lastCommit the last of them that is a commit; 0 if none is
+   * @param bytesPerVersion the bytes of their times and authors, for each version
+   */
+  public record Flush(long first, long lastCommit, long last, double bytesPerVersion) {}
+
+  private final StorageService storage;
+  private final PruneIndex index;
+  private final Flush flush;
+  private final List<RangeProgress> ranges;
+  private final List<Writer> writers = new ArrayList<>();
+
+  private final List<IndexChunk> unwritten = new ArrayList<>();
+  private StorageBatch rows = new StorageBatch();
+  private long unwrittenBytes;
+  private long sequence;
+
+  /** Begins a flush that follows {@code flushed}, under a policy with these ranges. */
+  public FlushIndexer(
+      StorageService storage, PruneIndex index, RangeMap<?> ranges, long flushed, Flush flush) {
+    this.storage = storage;
+    this.index = index;
+    this.flush = flush;
+    this.ranges = index.align(ranges, flushed);
+  }
+
+  /** Returns a writer that passes versions on to {@code target}, and notes their keys. */
+  public SortedRowWriter indexing(SortedRowWriter target) {
+    writers.add(new Writer(target));
+    return writers.getLast();
+  }
+
+  /** Stores the rest of the index. Must be called after the writers, and before the ingestion. */
+  public void finish() {
+    writers.forEach(Writer::endChunk);
+    write();
+  }
+
+  private synchronized void add(long rangeId, byte[] keys, long versionBytes) {
+    var chunk =
+        new IndexChunk(
+            rangeId, flush.first, flush.lastCommit, sequence++, versionBytes + keys.length);
+    unwritten.add(chunk);
+    rows.put(ColumnFamily.META, chunk.key(), chunk.value(keys));
+    unwrittenBytes += keys.length;
+    if (unwrittenBytes >= MAX_UNWRITTEN_BYTES) {
+      write();
+    }
+  }
+
+  private synchronized void write() {
+    index.add(rows, unwritten, flush.last);
+    unwritten.clear();
+    rows = new StorageBatch();
+    unwrittenBytes = 0;
+  }
+
+  /** Estimates the bytes of the newest flushed versions of these keys. */
+  private long supersededBytes(List<Key> keys) {
+    int samples = Math.min(keys.size(), SAMPLES_PER_CHUNK);
+    double bytes = 0;
+    for (int i = 0; i < samples && flush.first > 1; i++) {
+      Key key = keys.get((2 * i + 1) * keys.size() / (2 * samples));
+      try {
+        StorageRow row =
+            storage.first(
+                ColumnFamily.VERSIONS,
+                VersionedKeyCodec.lowerBound(key),
+                VersionedKeyCodec.upperBound(key));
+        bytes += row == null ? 0 : row.key().length + row.value().length + flush.bytesPerVersion;
+      } catch (StoreException e) {
+        if (e.code() != ErrorCode.STORAGE_CORRUPTED) { // a damaged file must not stop a flush
+          throw e;
+        }
+      }
+    }
+    return (long) (bytes * keys.size() / samples);
+  }
+
+  private final class Writer implements SortedRowWriter {
+    private final SortedRowWriter target;
+    private final List<Key> keys = new ArrayList<>();
+    private int range;
+    private byte[] lastRow = {};
+
+    /** Bytes of the versions that this flush both writes and supersedes. */
+    private double bytes;
+
+    Writer(SortedRowWriter target) {
+      this.target = target;
+    }
+
+    @Override
+    public void put(byte[] row, byte[] value) {
+      target.put(row, value);
+      if (VersionedKeyCodec.areOfOneKey(row, lastRow)) {
+        bytes += row.length + value.length + flush.bytesPerVersion;
+        return;
+      }
+      lastRow = row;
+      Key key = VersionedKeyCodec.key(row);
+      while (!ranges.get(range).range.contains(key)) {
+        endChunk();
+        range++;
+      }
+      if (keys.size() == KEYS_PER_CHUNK) {
+        endChunk();
+      }
+      keys.add(key);
+    }
+
+    void endChunk() {
+      if (!keys.isEmpty()) {
+        add(
+            ranges.get(range).id,
+            IndexChunk.encodeKeys(keys),
+            (long) bytes + supersededBytes(keys));
+        keys.clear();
+        bytes = 0;
+      }
+    }
+
+    @Override
+    public void delete(byte[] row) {
+      target.delete(row);
+    }
+
+    @Override
+    public long bytes() {
+      return target.bytes();
+    }
+  }
+}

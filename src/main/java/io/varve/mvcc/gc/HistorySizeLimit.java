@@ -1,0 +1,129 @@
+package io.varve.mvcc.gc;
+
+import io.varve.model.history.Cutoff;
+import io.varve.model.history.RangeMap;
+import io.varve.model.history.RetentionPolicy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns a bound on the bytes of history into cutoffs. Only reads. Thread-safe.
+ *
+ * @param maxBytes the bound
+ * @param isSet whether it was set; its default does not override a keep-age that was set
+ * @param upTo the last revision whose superseded versions may go for their size
+ */
+public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, long upTo) {
+  /*
+   * The bound applies to an estimate, and the disk also holds what waits for a prune or a compaction.
+   * So history is cut before it reaches the bound, and by more than the excess, which also keeps the
+   * scans for retained versions rare.
+   */
+
+  private static final double BEGINS_AT = 0.9;
+  private static final double ENDS_AT = 0.8;
+
+  /**
+   * History whose successors are taken to be spread evenly above one revision and up to another.
+   */
+  private record Span(long above, long upTo, long bytes) {
+    double bytesAbove(long revision) {
+      return upTo <= above
+          ? 0
+          : bytes * Math.clamp((double) (upTo - revision) / (upTo - above), 0, 1);
+    }
+  }
+
+  /** What may be cut of one range: the retained versions, and those of the chunks. */
+  private record History(Span retained, List<Span> pending, Cutoff cutoff, long limit) {
+    /**
+     * The bytes that stay with a cutoff by size of {@code revision}, or the nearest allowed one.
+     */
+    double bytesAfter(long revision) {
+      long bySize = cutoffFor(revision).bySize();
+      long due = Math.max(bySize, cutoff.byAge());
+      return retained.bytesAbove(bySize)
+          + pending.stream().mapToDouble(span -> span.bytesAbove(due)).sum();
+    }
+
+    Cutoff cutoffFor(long revision) {
+      return new Cutoff(cutoff.byAge(), Math.max(cutoff.bySize(), Math.min(revision, limit)));
+    }
+  }
+
+  /**
+   * Returns {@code cutoffs}, one for each range, with those by size raised as far as needed: first
+   * under the default rule, then under the rules for prefixes.
+   *
+   * @param giveUpBytes bytes to cut under the default rule in any case
+   */
+  public List<Cutoff> apply(
+      RangeMap<RetentionPolicy.Applied> rules, List<Cutoff> cutoffs, long giveUpBytes) {
+    List<RangeProgress> ranges = index.ranges();
+    long stored =
+        ranges.stream().mapToLong(range -> range.pendingBytes + range.retainedBytes).sum();
+    if (stored <= BEGINS_AT * maxBytes && giveUpBytes == 0) {
+      return cutoffs;
+    }
+    List<History> all = new ArrayList<>();
+    List<History> underDefault = new ArrayList<>();
+    List<History> underPrefixes = new ArrayList<>();
+    for (RangeMap.Part<RetentionPolicy.Applied> part : rules.parts()) {
+      all.add(
+          history(PruneIndex.find(ranges, part.range()), part.value(), cutoffs.get(all.size())));
+      (part.value().prefix() == null ? underDefault : underPrefixes).add(all.getLast());
+    }
+    double bytes = bytesAfter(all, 0);
+    double excess = bytes > BEGINS_AT * maxBytes ? bytes - ENDS_AT * maxBytes : 0;
+    long first = revisionThatFrees(underDefault, Math.max(excess, (double) giveUpBytes));
+    double left = excess - (bytesAfter(underDefault, 0) - bytesAfter(underDefault, first));
+    long second = revisionThatFrees(underPrefixes, left);
+    return IntStream.range(0, all.size())
+        .mapToObj(
+            i ->
+                all.get(i)
+                    .cutoffFor(rules.parts().get(i).value().prefix() == null ? first : second))
+        .toList();
+  }
+
+  private History history(
+      @Nullable RangeProgress progress, RetentionPolicy.Applied rule, Cutoff cutoff) {
+    boolean isExempt = rule.isAgeSet() && !isSet;
+    long limit = isExempt ? Math.min(upTo, cutoff.byAge()) : upTo;
+    if (progress == null || (isExempt && progress.position > cutoff.byAge())) {
+      return new History(new Span(0, 0, 0), List.of(), cutoff, 0);
+    }
+    List<Span> pending = new ArrayList<>();
+    if (!isExempt) {
+      index.visit(
+          IndexChunk.key(progress.id, progress.position, 0),
+          (chunk, _) ->
+              chunk.rangeId() == progress.id
+                  && pending.add(new Span(chunk.first() - 1, chunk.last(), chunk.bytes())));
+    }
+    Span retained = new Span(progress.removedTo, progress.position, progress.retainedBytes);
+    return new History(retained, pending, cutoff, limit);
+  }
+
+  /** Returns the lowest cutoff that frees so many bytes, or else all that can be freed. */
+  private long revisionThatFrees(List<History> ranges, double bytes) {
+    double wanted = Math.max(bytesAfter(ranges, 0) - bytes, bytesAfter(ranges, upTo));
+    long low = 0;
+    long high = upTo;
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      if (bytesAfter(ranges, middle) <= wanted) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  private static double bytesAfter(List<History> ranges, long revision) {
+    return ranges.stream().mapToDouble(range -> range.bytesAfter(revision)).sum();
+  }
+}

@@ -1,0 +1,195 @@
+package io.varve.mvcc.gc;
+
+import io.varve.log.codec.FieldReader;
+import io.varve.log.codec.FieldWriter;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.history.RangeMap;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells prune which keys were written when, for each range of the policy. Every flush adds its keys
+ * as {@link IndexChunk}s, and prune deletes a chunk once it has evaluated them. So the work of a
+ * prune follows the writes that have become old enough, and needs neither the log nor a scan.
+ *
+ * <p>Thread-safe. Beside the chunks it has one row in {@code meta}, with fields of {@link
+ * FieldWriter}:
+ *
+ * <pre>
+ * prune-index | last revision that is indexed | next id | list of {@link RangeProgress} |
+ * </pre>
+ */
+public final class PruneIndex {
+  /*
+   * Chunks are written before the versions that they name. If a flush ends in between, the index is
+   * ahead of the flushed revision, and is cut back. If it is behind, another program has flushed or
+   * rows were lost. Then every range begins anew, as does one whose bounds have changed.
+   */
+
+  private static final byte[] KEY = StoreMeta.ascii("prune-index");
+  private static final int DELETES_PER_WRITE = 10_000;
+
+  private final StorageService storage;
+
+  private record State(long indexedTo, long nextId, List<RangeProgress> ranges) {}
+
+  /** Receives chunks, and returns whether it wants more. */
+  interface ChunkVisitor {
+    boolean visit(IndexChunk chunk, Supplier<List<Key>> keys);
+  }
+
+  public PruneIndex(StorageService storage) {
+    this.storage = storage;
+  }
+
+  /** Makes the index match these ranges and the flushed revision. No flush may be under way. */
+  synchronized List<RangeProgress> align(RangeMap<?> ranges, long flushed) {
+    State before = read();
+    StorageBatch rows = new StorageBatch();
+    List<RangeProgress> aligned = new ArrayList<>();
+    long nextId = before.nextId;
+    for (RangeMap.Part<?> part : ranges.parts()) {
+      RangeProgress progress =
+          before.indexedTo < flushed ? null : find(before.ranges, part.range());
+      if (progress != null && before.indexedTo > flushed) {
+        removeAbove(rows, progress, flushed);
+      }
+      aligned.add(progress == null ? new RangeProgress(nextId++, part.range(), flushed) : progress);
+    }
+    if (before.indexedTo != flushed || nextId != before.nextId) {
+      write(rows, new State(flushed, nextId, aligned));
+    }
+    return aligned;
+  }
+
+  private void removeAbove(StorageBatch rows, RangeProgress progress, long flushed) {
+    visit(
+        IndexChunk.key(progress.id, flushed + 1, 0),
+        (chunk, _) -> {
+          if (chunk.rangeId() == progress.id) {
+            rows.delete(ColumnFamily.META, chunk.key());
+            progress.pendingBytes = Math.max(0, progress.pendingBytes - chunk.bytes());
+          }
+          return chunk.rangeId() == progress.id;
+        });
+  }
+
+  /**
+   * Gives up the chunks of the ranges that have one of these keys, so that they are measured anew.
+   */
+  synchronized void reset(KeyRanges keys) {
+    State state = read();
+    List<RangeProgress> others =
+        state.ranges.stream().filter(one -> !keys.touch(one.range)).toList();
+    write(new StorageBatch(), new State(state.indexedTo, state.nextId, others));
+  }
+
+  /** Writes {@code rows}, which hold these chunks of a flush up to {@code revision}. */
+  synchronized void add(StorageBatch rows, List<IndexChunk> chunks, long revision) {
+    State state = read();
+    for (RangeProgress progress : state.ranges) {
+      progress.pendingBytes +=
+          chunks.stream()
+              .filter(chunk -> chunk.rangeId() == progress.id)
+              .mapToLong(IndexChunk::bytes)
+              .sum();
+    }
+    write(rows, new State(revision, state.nextId, state.ranges));
+  }
+
+  /** Writes {@code rows} together with a change of the progress of a range, unless that is gone. */
+  synchronized void update(long id, StorageBatch rows, Consumer<RangeProgress> change) {
+    State state = read();
+    state.ranges.stream().filter(progress -> progress.id == id).forEach(change);
+    write(rows, state);
+  }
+
+  /** Returns copies of the progress of all ranges. */
+  List<RangeProgress> ranges() {
+    return read().ranges;
+  }
+
+  static @Nullable RangeProgress find(List<RangeProgress> ranges, KeyRange range) {
+    return ranges.stream().filter(one -> one.range.equals(range)).findFirst().orElse(null);
+  }
+
+  /**
+   * The size of the history of a range.
+   *
+   * @param bytes estimated bytes of its superseded versions
+   * @param removedTo what was superseded up to here was removed for its size
+   */
+  public record Size(long bytes, long removedTo) {}
+
+  /** Returns the size of the history in each of these ranges; 0 until it is known. */
+  public RangeMap<Size> sizes(RangeMap<?> ranges) {
+    List<RangeProgress> all = ranges();
+    return ranges.withValues(
+        i -> {
+          RangeProgress progress = find(all, ranges.parts().get(i).range());
+          return progress == null
+              ? new Size(0, 0)
+              : new Size(progress.pendingBytes + progress.retainedBytes, progress.removedTo);
+        });
+  }
+
+  /** Visits the chunks from a key on, in order: by range, and then oldest first. */
+  void visit(byte[] from, ChunkVisitor visitor) {
+    try (StorageIterator rows = storage.iterate(ColumnFamily.META)) {
+      rows.seek(from);
+      IndexChunk chunk = IndexChunk.at(rows);
+      while (chunk != null && visitor.visit(chunk, () -> IndexChunk.decodeKeys(rows.value()))) {
+        rows.next();
+        chunk = IndexChunk.at(rows);
+      }
+    }
+  }
+
+  /** Deletes some chunks of ranges that are gone. Returns whether there may be more. */
+  boolean deleteOrphans() {
+    StorageBatch orphans = new StorageBatch();
+    long from = 0;
+    LongStream ids = ranges().stream().mapToLong(progress -> progress.id).sorted();
+    for (long id : LongStream.concat(ids, LongStream.of(Long.MAX_VALUE)).toArray()) {
+      if (from < id) {
+        visit(
+            IndexChunk.key(from, 0, 0),
+            (chunk, _) ->
+                chunk.rangeId() < id
+                    && orphans.delete(ColumnFamily.META, chunk.key()).mutations().size()
+                        < DELETES_PER_WRITE);
+      }
+      from = id + 1;
+    }
+    new StoreMeta(storage).write(orphans);
+    return orphans.mutations().size() >= DELETES_PER_WRITE;
+  }
+
+  private State read() {
+    byte[] row = storage.get(ColumnFamily.META, KEY);
+    return row == null
+        ? new State(0, 0, List.of())
+        : FieldReader.read(
+            "the metadata row prune-index",
+            ByteBuffer.wrap(row),
+            in -> new State(in.number(), in.number(), in.list(() -> RangeProgress.read(in))));
+  }
+
+  private void write(StorageBatch rows, State state) {
+    FieldWriter out = new FieldWriter().number(state.indexedTo).number(state.nextId);
+    out.list(state.ranges, progress -> progress.write(out));
+    storage.write(rows.put(ColumnFamily.META, KEY, out.toBytes()));
+  }
+}

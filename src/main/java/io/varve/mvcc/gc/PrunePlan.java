@@ -1,0 +1,147 @@
+package io.varve.mvcc.gc;
+
+import io.varve.log.codec.VersionValueCodec;
+import io.varve.model.Key;
+import io.varve.model.Value;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.StorageService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the flushed versions of some keys, and collects those that may go while the same revisions
+ * are in use. Changes nothing. Its heap follows what it collects. Used by one thread.
+ */
+final class PrunePlan {
+  /** Keys that are evaluated before a flush may go first. */
+  static final int KEYS_PER_STEP = 20_000;
+
+  /** Versions that are evaluated before a flush may go first. */
+  static final int VERSIONS_PER_STEP = 10 * KEYS_PER_STEP;
+
+  /**
+   * Where an evaluation continues.
+   *
+   * @param index the index of the next key
+   * @param filter the filter of that key if some of its versions are done, else null
+   */
+  record Position(int index, @Nullable RetentionFilter filter) {
+    static final Position START = new Position(0, null);
+  }
+
+  final PendingRemovals removals = new PendingRemovals();
+  final List<HeldKeyTable.HeldKey> held = new ArrayList<>();
+
+  /** The safe point that the removals require. */
+  long safePoint;
+
+  /** By how much {@link RangeProgress#retainedBytes} changes. */
+  long retainedBytes;
+
+  private final List<Key> keys;
+  private final PruneStep.Task task;
+  private final long[] snapshots;
+  private final Predicate<Key> hasUnflushed;
+
+  private int index;
+  private @Nullable RetentionFilter unfinished;
+  private int versionsLeft;
+
+  /** The number of removals before the first of the current key. */
+  private int removalsBeforeKey;
+
+  PrunePlan(
+      List<Key> sorted,
+      Position from,
+      PruneStep.Task task,
+      long[] snapshots,
+      Predicate<Key> hasUnflushed) {
+    this.keys = sorted;
+    this.task = task;
+    this.snapshots = snapshots;
+    this.hasUnflushed = hasUnflushed;
+    this.index = from.index();
+    this.unfinished = from.filter() == null ? null : from.filter().continueWith(snapshots);
+  }
+
+  Position position() {
+    return new Position(index, unfinished);
+  }
+
+  /** Evaluates the next keys. Returns whether some are left. */
+  boolean step(StorageService storage) {
+    int end = Math.min(keys.size(), index + KEYS_PER_STEP);
+    versionsLeft = VERSIONS_PER_STEP;
+    try (ForwardCursor rows = new ForwardCursor(storage)) {
+      while (index < end && evaluate(keys.get(index), rows)) {
+        index++;
+      }
+    }
+    return index < keys.size();
+  }
+
+  /** Evaluates the versions of a key that are left. Returns false if the step ended before them. */
+  private boolean evaluate(Key key, ForwardCursor rows) {
+    byte[] prefix = VersionedKeyCodec.lowerBound(key);
+    RetentionFilter filter = unfinished == null ? begin(key, prefix, rows) : unfinished;
+    unfinished = null;
+    long newest = Math.min(task.upTo(), filter.successor() - 1);
+    long lastOfInterest = Math.max(task.rule().cutoff().highest(), task.count().upTo());
+    byte[] row = rows.firstAtOrAbove(VersionedKeyCodec.encode(key, newest));
+    while (row != null && VersionedKeyCodec.belongsTo(row, prefix)) {
+      if (VersionedKeyCodec.revision(row) > lastOfInterest && filter.isPastKeepVersions()) {
+        row = rows.firstAtOrAbove(VersionedKeyCodec.encode(key, lastOfInterest));
+      } else if (versionsLeft-- > 0) {
+        boolean mayStayUnread = filter.successor() > lastOfInterest;
+        take(
+            key,
+            filter,
+            row,
+            rows.value(mayStayUnread ? VersionValueCodec.EXPIRY_HEAD_BYTES : Integer.MAX_VALUE));
+        row = rows.next();
+      } else {
+        unfinished = filter;
+        return false;
+      }
+    }
+    if (filter.dropsTombstone()) {
+      removals.addTombstone(removalsBeforeKey, VersionedKeyCodec.encode(key, filter.tombstone()));
+    }
+    return true;
+  }
+
+  private RetentionFilter begin(Key key, byte[] prefix, ForwardCursor rows) {
+    RetentionFilter filter = new RetentionFilter(task.rule(), snapshots);
+    removalsBeforeKey = removals.count();
+    byte[] newest = rows.firstAtOrAbove(prefix);
+    if (newest != null
+        && VersionedKeyCodec.belongsTo(newest, prefix)
+        && VersionedKeyCodec.revision(newest) <= task.upTo()
+        && VersionValueCodec.decodeHead(rows.value(VersionValueCodec.HEAD_BYTES)) == null
+        && !hasUnflushed.test(key)) {
+      filter.deletedAt(VersionedKeyCodec.revision(newest));
+    }
+    return filter;
+  }
+
+  private void take(Key key, RetentionFilter filter, byte[] row, byte[] value) {
+    long successor = filter.successor();
+    long bytes = (long) row.length + value.length;
+    long expiresAtMs = VersionValueCodec.expiresAtMs(value);
+    long revision = VersionedKeyCodec.revision(row);
+    if (filter.drops(
+        revision, VersionValueCodec.renewedRevision(value), expiresAtMs != Value.NEVER)) {
+      removals.add(key, row, bytes, expiresAtMs);
+      safePoint = Math.max(safePoint, successor);
+      retainedBytes -= successor <= task.count().countedTo() ? bytes : 0;
+      return;
+    }
+    retainedBytes +=
+        successor > task.count().above() && successor <= task.count().upTo() ? bytes : 0;
+    if (filter.heldBy() != 0) {
+      held.add(new HeldKeyTable.HeldKey(filter.heldBy(), key, successor));
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.varve.mvcc.gc;
+
+import io.varve.log.codec.FieldReader;
+import io.varve.log.codec.FieldWriter;
+import io.varve.model.KeyRange;
+import io.varve.model.history.Cutoff;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far prune has come in one range of the policy. A mutable copy of what {@link PruneIndex}
+ * stores; not thread-safe.
+ */
+final class RangeProgress {
+  /*
+   * The index names the keys that were written above `position`. What was superseded up to there and
+   * is still stored is "retained": by keep-versions, by snapshots, or because the index did not cover
+   * it. No chunk leads to it, so a scan of the range must find it once the rule lets it go.
+   */
+
+  /** A scan that is not needed yet may read this many versions for each revision that has aged. */
+  private static final int VERSIONS_PER_REVISION = 8;
+
+  /** Names the chunks of the range; never used again. */
+  final long id;
+
+  final KeyRange range;
+
+  /** The revision up to which chunks were evaluated and deleted. */
+  long position;
+
+  /** Estimated bytes of history that the chunks stand for. */
+  long pendingBytes;
+
+  /** Bytes of the stored versions that were superseded up to {@link #position}. */
+  long retainedBytes;
+
+  /** Whether a scan has counted {@link #retainedBytes}, or none had to. */
+  boolean isMeasured;
+
+  /** The keep-versions with which the last chunks were evaluated; 0 before the first. */
+  int keepVersions;
+
+  /** Keys written up to here were not evaluated by the rule since they became old enough; or 0. */
+  long unindexedTo;
+
+  /** The cutoff by age of the last complete scan. */
+  long scannedTo;
+
+  /** What was superseded up to here was removed whatever keep-versions is. */
+  long removedTo;
+
+  @Nullable Scan scan;
+
+  /**
+   * A scan of all keys of the range that is under way.
+   *
+   * @param rest the keys that are left
+   * @param cutoff the lowest cutoff that it has applied
+   * @param countTo the position when it began
+   * @param bytes what it has counted, less the retained bytes when it began
+   */
+  record Scan(KeyRange rest, Cutoff cutoff, long countTo, long bytes) {}
+
+  /** Creates the progress of a range that has no chunks for what is {@code flushed}. */
+  RangeProgress(long id, KeyRange range, long flushed) {
+    this.id = id;
+    this.range = range;
+    this.position = flushed;
+    this.unindexedTo = flushed;
+    this.isMeasured = flushed == 0;
+  }
+
+  /** Notes the keep-versions in force. A lower one lets go what earlier chunks have left. */
+  void useKeepVersions(int now) {
+    if (now < keepVersions) {
+      unindexedTo = Math.max(unindexedTo, position);
+      scannedTo = 0;
+      scan = null;
+    }
+    keepVersions = now;
+  }
+
+  /** Notes that the chunks up to a revision were evaluated, and are deleted. */
+  void consume(long upTo, long chunkBytes, Cutoff cutoff) {
+    if (removedTo >= position) {
+      removedTo = Math.max(removedTo, Math.min(cutoff.bySize(), upTo));
+    }
+    position = Math.max(position, upTo);
+    pendingBytes = Math.max(0, pendingBytes - chunkBytes);
+  }
+
+  void addRetained(long bytes) {
+    retainedBytes = Math.max(0, retainedBytes + bytes);
+  }
+
+  /** Returns the scan that is under way or due, or null. {@code versions}: those of the store. */
+  @Nullable Scan scanFor(Cutoff cutoff, long versions) {
+    long aged = cutoff.byAge() - scannedTo;
+    boolean isCheap =
+        versions <= PrunePlan.KEYS_PER_STEP || aged >= versions / VERSIONS_PER_REVISION;
+    boolean isDueByAge = unindexedTo > 0 && aged > 0 && (cutoff.byAge() >= unindexedTo || isCheap);
+    boolean isDueBySize = retainedBytes > 0 && Math.min(cutoff.bySize(), position) > removedTo;
+    return scan == null && (!isMeasured || isDueByAge || isDueBySize)
+        ? new Scan(range, cutoff, position, -retainedBytes)
+        : scan;
+  }
+
+  /** Notes that a page of a scan was evaluated with {@code cutoff}, and has retained some bytes. */
+  void advance(Scan before, @Nullable KeyRange rest, Cutoff cutoff, long bytes) {
+    Cutoff lowest =
+        new Cutoff(
+            Math.min(cutoff.byAge(), before.cutoff.byAge()),
+            Math.min(cutoff.bySize(), before.cutoff.bySize()));
+    scan = rest == null ? null : new Scan(rest, lowest, before.countTo, before.bytes + bytes);
+    if (rest == null) {
+      addRetained(before.bytes + bytes);
+      isMeasured = true;
+      scannedTo = lowest.byAge();
+      unindexedTo = lowest.highest() >= unindexedTo ? 0 : unindexedTo;
+      // The chunks since it began were then all evaluated by size.
+      boolean isAllBySize = lowest.bySize() >= Math.max(before.countTo, cutoff.byAge());
+      removedTo = Math.max(removedTo, Math.max(lowest.bySize(), isAllBySize ? position : 0));
+    }
+  }
+
+  void write(FieldWriter out) {
+    out.number(id).range(range).number(position).number(pendingBytes).number(retainedBytes);
+    out.flag(isMeasured).number(keepVersions).number(unindexedTo).number(scannedTo);
+    out.number(removedTo).flag(scan != null);
+    if (scan != null) {
+      out.range(scan.rest).number(scan.cutoff.byAge()).number(scan.cutoff.bySize());
+      out.number(scan.countTo).number(scan.bytes);
+    }
+  }
+
+  static RangeProgress read(FieldReader in) {
+    RangeProgress progress = new RangeProgress(in.number(), in.range(), in.number());
+    progress.pendingBytes = in.number();
+    progress.retainedBytes = in.number();
+    progress.isMeasured = in.flag();
+    progress.keepVersions = in.smallNumber();
+    progress.unindexedTo = in.number();
+    progress.scannedTo = in.number();
+    progress.removedTo = in.number();
+    progress.scan =
+        in.flag()
+            ? new Scan(in.range(), new Cutoff(in.number(), in.number()), in.number(), in.number())
+            : null;
+    return progress;
+  }
+}

@@ -1,0 +1,57 @@
+package io.varve.mvcc.gc;
+
+import io.varve.mvcc.schema.TimeIndex;
+import java.util.BitSet;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Marks revisions from a first one on, in a bounded heap: if there are too many, it gives up the
+ * highest. Revisions outside what it covers count as marked. Not thread-safe.
+ */
+final class RevisionSet implements TimeIndex.RevisionFilter {
+  static final int PAGE_REVISIONS = 1024;
+
+  /** Bitmaps by the first revision of each; only those with a mark. */
+  private final NavigableMap<Long, BitSet> pages = new TreeMap<>();
+
+  private final int maxPages;
+  private final long from;
+  private long below;
+
+  RevisionSet(long from, long below, int maxPages) {
+    this.from = from;
+    this.below = below;
+    this.maxPages = maxPages;
+  }
+
+  /** The first revision above those that it covers. */
+  long below() {
+    return below;
+  }
+
+  void add(long revision) {
+    if (revision >= from && revision < below) {
+      int bit = (int) (revision % PAGE_REVISIONS);
+      pages.computeIfAbsent(revision - bit, _ -> new BitSet()).set(bit);
+      if (pages.size() > maxPages) {
+        below = pages.pollLastEntry().getKey();
+      }
+    }
+  }
+
+  @Override
+  public boolean hasAny(long above, long upTo) {
+    long first = above + 1;
+    if (first < from || upTo >= below) {
+      return true;
+    }
+    for (var page : pages.subMap(first - first % PAGE_REVISIONS, true, upTo, true).entrySet()) {
+      int bit = page.getValue().nextSetBit((int) Math.max(0, first - page.getKey()));
+      if (bit >= 0) {
+        return page.getKey() + bit <= upTo;
+      }
+    }
+    return false;
+  }
+}
