@@ -2,7 +2,9 @@ package io.varve.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
+import io.varve.log.LogReplication;
 import io.varve.log.Write;
 import io.varve.log.file.MemoryLogs;
 import io.varve.model.Durability;
@@ -13,6 +15,8 @@ import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.Hold;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
@@ -31,12 +35,17 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 final class ReplicaTest {
   private static final Key KEY = Key.of("k");
+  private static final Key OTHER = Key.of("other");
+  private static final RetentionPolicy SHORT_FOR_KEY =
+      new RetentionPolicy(
+          null, null, null, List.of(new RetentionPolicy.Rule(KEY, 1, Duration.ofSeconds(10))));
 
   @TempDir private Path directory;
 
   private Instant now = Instant.ofEpochSecond(1_000_000);
   private final Disk first = new Disk(1);
   private final Disk second = new Disk(2);
+  private boolean areAllUpgraded = true;
   private MvccStore leader;
   private MvccStore follower;
 
@@ -49,12 +58,27 @@ final class ReplicaTest {
     }
 
     MvccStore open() {
+      return open(RetentionPolicy.of(new Retention(1, Duration.ofSeconds(10))));
+    }
+
+    MvccStore open(RetentionPolicy policy) {
+      LogReplication cluster =
+          new LogReplication() {
+            @Override
+            public CommitLog over(CommitLog own) {
+              return own;
+            }
+
+            @Override
+            public boolean allRead(int storeFormat) {
+              return areAllUpgraded;
+            }
+          };
       MvccSettings settings =
-          MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs)
-              .with(new Retention(1, Duration.ofSeconds(10)));
+          MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs).with(policy);
       return MvccStore.open(
           InMemoryStorageService.over(engine),
-          settings.with(settings.logs().with(own -> own)),
+          settings.with(settings.logs().with(cluster)),
           () -> now,
           StoreId.of(1),
           MvccListener.NONE);
@@ -66,6 +90,118 @@ final class ReplicaTest {
     leader = first.open();
     follower = second.open();
     assertThat(leader.replica().lead()).isTrue();
+  }
+
+  private void leadWith(RetentionPolicy policy) {
+    StoreCommits.end(leader);
+    leader = first.open(policy);
+    assertThat(leader.replica().lead()).isTrue();
+    leader.replica().initializeLeader();
+  }
+
+  private void pruneBoth() {
+    follow();
+    for (MvccStore store : List.of(leader, follower)) {
+      store.flush();
+      store.prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
+    }
+  }
+
+  private static int versions(MvccStore store, Key key) {
+    try (Snapshot snapshot = store.snapshot()) {
+      return snapshot.history(key, 99).size();
+    }
+  }
+
+  /** Writes {@link #KEY} and {@link #OTHER} twice, and returns the first revision. */
+  private long overwriteBoth() {
+    Write other = new Write(OTHER, Value.of("v"));
+    long old = StoreCommits.commit(leader, put("1"), other);
+    StoreCommits.commit(leader, put("2"), other);
+    now = now.plusSeconds(100);
+    return old;
+  }
+
+  @Test
+  void follower_appliesTheLoggedRules_andKeepsThemWhenItLeads() {
+    leadWith(SHORT_FOR_KEY);
+    long old = overwriteBoth();
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    Hold hold =
+        leader.holds().add("00000000000000aa", new Revision(old), Duration.ofHours(1), null);
+
+    pruneBoth();
+
+    assertThat(List.of(versions(follower, KEY), versions(follower, OTHER))).containsExactly(1, 2);
+    assertThat(hold.exactKeys().contains(KEY)).as("another store may have pruned it").isFalse();
+    assertThat(follower.holds().list()).containsExactly(hold);
+    StoreCommits.end(follower);
+    follower = second.open(RetentionPolicy.DEFAULTS);
+    assertThat(follower.replica().lead()).isTrue();
+    follower.replica().initializeLeader();
+    assertThat(follower.retentionPolicy()).isEqualTo(SHORT_FOR_KEY);
+  }
+
+  @Test
+  void rules_waitUntilEveryMemberReadsThem() {
+    areAllUpgraded = false;
+    leadWith(SHORT_FOR_KEY);
+    overwriteBoth();
+
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    assertThat(StoreCommits.logged(leader, 0))
+        .noneMatch(LogRecord.RetentionStateChange.class::isInstance);
+
+    areAllUpgraded = true;
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    pruneBoth();
+    assertThat(versions(follower, KEY)).isOne();
+  }
+
+  @Test
+  void oneRetentionForAll_isAppliedBesideOlderMembers() {
+    areAllUpgraded = false;
+    overwriteBoth();
+
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    pruneBoth();
+
+    assertThat(versions(follower, KEY)).isOne();
+    assertThat(StoreCommits.logged(leader, 0))
+        .noneMatch(LogRecord.RetentionStateChange.class::isInstance);
+  }
+
+  @Test
+  void pruneOnRequest_isLoggedByTheLeader_andCarriedOutByAll() {
+    leadWith(RetentionPolicy.DEFAULTS);
+    overwriteBoth();
+    leader.flush();
+    PruneRequest request =
+        new PruneRequest(new Retention(1, Duration.ZERO), false, Duration.ofMinutes(1))
+            .withPrefix(KEY);
+    StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, () -> follower.prune(request));
+
+    assertThat(leader.prune(request).versions()).isOne();
+    StoreCommits.commit(leader, put("3"));
+    pruneBoth();
+
+    assertThat(List.of(versions(follower, KEY), versions(follower, OTHER))).containsExactly(2, 2);
+  }
+
+  @Test
+  void size_isJudgedByTheLeaderAlone() {
+    leadWith(RetentionPolicy.DEFAULTS);
+    overwriteBoth();
+    now = now.plusSeconds(300);
+    follower.setDefaultMaxHistoryBytes(1);
+    pruneBoth();
+    assertThat(versions(follower, KEY)).isEqualTo(2);
+
+    leader.setDefaultMaxHistoryBytes(1);
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    pruneBoth();
+
+    assertThat(versions(follower, KEY)).isOne();
   }
 
   private static Write put(String value) {
@@ -163,7 +299,7 @@ final class ReplicaTest {
     follow();
 
     follower.flush();
-    follower.prune(new PruneRequest(new Retention(1, Duration.ZERO), false, Duration.ofMinutes(1)));
+    follower.prune(new PruneRequest(null, false, Duration.ofMinutes(1)));
 
     assertThat(read(follower, held + 1)).isEqualTo(Value.of("1"));
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> read(follower, pruned));

@@ -63,7 +63,12 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
       RangeMap<RetentionPolicy.Applied> rules, List<Cutoff> cutoffs, long giveUpBytes) {
     List<RangeProgress> ranges = index.ranges();
     long stored =
-        ranges.stream().mapToLong(range -> range.pendingBytes + range.retainedBytes).sum();
+        ranges.stream()
+            .mapToLong(
+                one ->
+                    one.retainedBytes
+                        + (isExempt(rules.get(one.range.first())) ? 0 : one.pendingBytes))
+            .sum();
     if (stored <= BEGINS_AT * maxBytes && giveUpBytes == 0) {
       return cutoffs;
     }
@@ -88,9 +93,13 @@ public record HistorySizeLimit(PruneIndex index, long maxBytes, boolean isSet, l
         .toList();
   }
 
+  private boolean isExempt(RetentionPolicy.Applied rule) {
+    return rule.isAgeSet() && !isSet;
+  }
+
   private History history(
       @Nullable RangeProgress progress, RetentionPolicy.Applied rule, Cutoff cutoff) {
-    boolean isExempt = rule.isAgeSet() && !isSet;
+    boolean isExempt = isExempt(rule);
     long limit = isExempt ? Math.min(upTo, cutoff.byAge()) : upTo;
     if (progress == null || (isExempt && progress.position > cutoff.byAge())) {
       return new History(new Span(0, 0, 0), List.of(), cutoff, 0);

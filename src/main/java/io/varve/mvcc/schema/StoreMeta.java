@@ -67,9 +67,6 @@ public record StoreMeta(StorageService storage) {
   private static final byte[] RETENTION_STATE_KEY = ascii("retention-state");
   private static final byte[] PRUNE_ORDER_KEY = ascii("prune-order");
 
-  /** Where release 0.2.0 keeps a prune on request. */
-  private static final byte[] REQUESTED_PRUNE_KEY = ascii("requested-prune");
-
   private static final byte[] MIRRORED_RANGES_KEY = ascii("mirrored-ranges");
   private static final byte[] LOG_KEY = ascii("log");
   private static final byte[] REPLACED_LOG_KEY = ascii("replaced-log");
@@ -280,7 +277,7 @@ public record StoreMeta(StorageService storage) {
 
   /** A prune on request was meant for the store that is replaced. */
   private void deleteOrders(StorageBatch rows) {
-    rows.delete(ColumnFamily.META, PRUNE_ORDER_KEY).delete(ColumnFamily.META, REQUESTED_PRUNE_KEY);
+    rows.delete(ColumnFamily.META, PRUNE_ORDER_KEY);
     RetentionState state = retention();
     if (state.order() != null) {
       var without = new RetentionState(state.policy(), state.cutoffs(), state.safePoints(), null);

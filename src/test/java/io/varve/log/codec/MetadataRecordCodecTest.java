@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.log.LogRecord;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.MirroredRange;
 import io.varve.model.Retention;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.history.Cutoff;
 import io.varve.model.history.Hold;
+import io.varve.model.history.PruneOrder;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.RetentionState;
+import io.varve.model.history.SafePoints;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +53,43 @@ final class MetadataRecordCodecTest {
           new LogRecord.MirrorsChange(
               REVISION, 257, 5, List.of(new MirroredRange("m", Key.of("a/"), Key.of("s"))), null),
           "070000000000000005" + "01" + "016d",
-          new LogRecord.MirrorsChange(REVISION, 257, 5, List.of(), "m"));
+          new LogRecord.MirrorsChange(REVISION, 257, 5, List.of(), "m"),
+          "020000000000000005" + "03" + "00000000000000ff" + "05" + held() + "01" + "0161" + "0162",
+          new LogRecord.HoldChange(REVISION, 255, 5, ID, partialHold()),
+          "080000000000000005"
+              + "01"
+              + "030065"
+              + "01"
+              + "0161"
+              + "0008"
+              + "03"
+              + "000004000000"
+              + "03"
+              + "00016100"
+              + "0161016205"
+              + "01620000"
+              + "01"
+              + "02"
+              + "0101610162"
+              + "010506",
+          new LogRecord.RetentionStateChange(REVISION, 257, 5, state()));
+
+  private static KeyRanges keys() {
+    return KeyRanges.of(List.of(KeyRange.prefix(Key.of("a"))));
+  }
+
+  private static Hold partialHold() {
+    Hold whole = hold(null);
+    return new Hold(ID, whole.revision(), keys(), null, whole.createdAt(), whole.expiresAt());
+  }
+
+  private static RetentionState state() {
+    var rule = new RetentionPolicy.Rule(Key.of("a"), null, Duration.ofMillis(7));
+    return new RetentionState(
+            new RetentionPolicy(2, null, 100L, List.of(rule)), List.of(), SafePoints.NONE, null)
+        .with(List.of(Cutoff.NONE, new Cutoff(4, 0), Cutoff.NONE))
+        .with(new PruneOrder(2, keys(), 1, 5, 6));
+  }
 
   private static String held() {
     return "0000000000000007" + "00000000000003e8" + "00000000000007d0";

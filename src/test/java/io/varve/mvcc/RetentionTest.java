@@ -1,0 +1,352 @@
+package io.varve.mvcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.log.file.MemoryLogs;
+import io.varve.model.Attribution;
+import io.varve.model.Durability;
+import io.varve.model.Entry;
+import io.varve.model.ErrorCode;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.Retention;
+import io.varve.model.Revision;
+import io.varve.model.StoreFailure;
+import io.varve.model.StoreId;
+import io.varve.model.Value;
+import io.varve.model.history.Hold;
+import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.RetentionStatus;
+import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.schema.AuthorTable;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.InMemoryStorageService;
+import io.varve.storage.StorageIterator;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Retention by prefix and by size, in a standalone store. */
+final class RetentionTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration YEAR = Duration.ofDays(365);
+  private static final KeyRange CONFIG = KeyRange.prefix(Key.of("config/"));
+  private static final KeyRange SESSIONS = KeyRange.prefix(Key.of("sessions/"));
+  private static final RetentionPolicy BY_PREFIX =
+      new RetentionPolicy(
+          null, null, null, List.of(rule("config/", 10, YEAR), rule("sessions/", 1, MINUTE)));
+  private static final String KILOBYTE = "x".repeat(1_000);
+
+  @TempDir private Path directory;
+  private final ManualClock clock = new ManualClock(1_700_000_000_000L);
+  private final InMemoryStorageService.State engine = new InMemoryStorageService.State();
+  private final MemoryLogs logs = new MemoryLogs(1);
+  private @Nullable MvccStore opened;
+
+  @AfterEach
+  void close() {
+    if (opened != null) {
+      opened.close();
+    }
+  }
+
+  @Test
+  void longestPrefix_decides_andEachRangeHasItsOwnSafePoint() {
+    open(
+        new RetentionPolicy(
+            1, MINUTE, null, List.of(rule("config/", 1, YEAR), rule("config/tmp/", 1, MINUTE))));
+    long first = write("config/a", "config/tmp/a", "other");
+    long second = write("config/tmp/a");
+    long third = write("config/a", "other");
+
+    pruneAfter(MINUTE);
+
+    assertThat(versions("config/a", "config/tmp/a", "other")).containsExactly(2, 1, 1);
+    try (Snapshot past = store().snapshotAt(new Revision(first))) {
+      assertThat(past.get(Key.of("config/a"))).isNotNull();
+      assertThat(oldestOf(() -> past.count(CONFIG, 9))).isEqualTo(second);
+      assertThat(oldestOf(() -> past.count(KeyRange.ALL, 9))).isEqualTo(third);
+    }
+  }
+
+  @Test
+  void listedVersion_isReadAtItsRevision_andNoOtherReadBelowTheSafePoint() {
+    open(RetentionPolicy.of(new Retention(1, MINUTE)));
+    long kept = write("quiet", "busy");
+    long later = write("busy");
+    write("busy");
+    pruneAfter(MINUTE);
+
+    try (Snapshot at = store().snapshotEvenIfPruned(new Revision(kept));
+        Snapshot after = store().snapshotEvenIfPruned(new Revision(later))) {
+      assertThat(at.get(Key.of("quiet"))).extracting(Entry::revision).isEqualTo(new Revision(kept));
+      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> at.get(Key.of("busy")));
+      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> at.get(Key.of("absent")));
+      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> after.get(Key.of("quiet")));
+    }
+  }
+
+  @Test
+  void holdOfSomeRanges_readsNoOthers_alsoAfterARestartWithLongerRules() {
+    open(BY_PREFIX);
+    write("config/a", "sessions/a");
+    long held = write("sessions/b");
+    write("config/a", "sessions/a");
+    pruneAfter(MINUTE);
+    Hold hold =
+        store().holds().add("00000000000000aa", new Revision(held), Duration.ofHours(1), "label");
+
+    open(new RetentionPolicy(1, YEAR, null, List.of(rule("config/", 1, Duration.ZERO))));
+    pruneAfter(MINUTE);
+
+    assertThat(store().holds().list()).containsExactly(hold).allMatch(Hold::isPartial);
+    try (Snapshot past = store().snapshotAt(new Revision(held))) {
+      assertThat(past.count(CONFIG, 9).keys()).isOne();
+      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> past.count(SESSIONS, 9));
+    }
+  }
+
+  @Test
+  void settingThatIsLeftOut_keepsItsLoggedValue() {
+    open(new RetentionPolicy(3, YEAR, 5_000L, BY_PREFIX.rules()));
+    long written = write("a");
+
+    open(RetentionPolicy.DEFAULTS);
+    assertThat(store().retentionPolicy())
+        .isEqualTo(new RetentionPolicy(3, YEAR, 5_000L, BY_PREFIX.rules()));
+    assertThat(store().visible().value()).as("nothing is logged").isEqualTo(written);
+
+    open(new RetentionPolicy(4, null, null, List.of()));
+    assertThat(store().retentionPolicy()).isEqualTo(new RetentionPolicy(4, YEAR, 5_000L, null));
+  }
+
+  @Test
+  void rangeWithNewBounds_isMeasuredAndPrunedByAScan() {
+    open(new RetentionPolicy(1, null, null, null));
+    overwrite("a", 20);
+    open(new RetentionPolicy(null, null, null, BY_PREFIX.rules()));
+
+    assertThat(pruneAfter(Duration.ofDays(6)).versions()).isZero();
+    assertThat(store().retention().historyBytes()).isBetween(19_000L, 20_000L);
+    assertThat(rows("prune/")).as("chunks of the former range").isZero();
+
+    assertThat(pruneAfter(Duration.ofDays(1)).versions()).isEqualTo(19);
+    assertThat(store().retention().historyBytes()).isZero();
+  }
+
+  @Test
+  void size_cutsTheOldestHistory_underPrefixRulesLast_andOverridesKeepVersions() {
+    open(new RetentionPolicy(100, null, 50_000L, List.of(rule("config/", 100, YEAR))));
+    overwrite("config/a", 31);
+    overwrite("a", 31);
+
+    pruneAfter(Duration.ofMinutes(5));
+
+    assertThat(versions("config/a")).containsExactly(31);
+    assertThat(versions("a").getFirst()).isBetween(8, 11);
+    assertThat(store().retention().historyBytes()).isBetween(35_000L, 45_000L);
+    assertThat(store().retention().ranges())
+        .extracting(RetentionStatus.Range::isShortened)
+        .containsExactly(true, false, false);
+
+    overwrite("config/b", 31);
+    pruneAfter(Duration.ofMinutes(5));
+
+    assertThat(versions("a", "config/b")).containsExactly(1, 31);
+    assertThat(versions("config/a").getFirst()).isBetween(8, 11);
+  }
+
+  @Test
+  void size_cutsNeitherTheLastFiveMinutesNorWhatIsHeld() {
+    open(new RetentionPolicy(null, null, 1L, null));
+    overwrite("a", 3);
+    Hold hold = store().holds().add("00000000000000aa", null, Duration.ofHours(1), null);
+    overwrite("a", 3);
+
+    assertThat(pruneAfter(Duration.ofMinutes(4)).versions()).isZero();
+    assertThat(pruneAfter(MINUTE).versions()).isEqualTo(4);
+
+    store().holds().release(hold.id());
+    assertThat(pruneAfter(MINUTE).versions()).isOne();
+  }
+
+  @Test
+  void size_findsWhatKeepVersionsHasRetained() {
+    open(new RetentionPolicy(10, MINUTE, null, null));
+    overwrite("old", 10);
+    overwrite("new", 10);
+    assertThat(pruneAfter(Duration.ofHours(1)).versions()).isZero();
+
+    store().setDefaultMaxHistoryBytes(12_000);
+    pruneAfter(MINUTE);
+
+    assertThat(versions("old", "new"))
+        .satisfiesExactly(
+            old -> assertThat(old).isLessThan(3), young -> assertThat(young).isEqualTo(10));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 20"})
+  void defaultSize_andAFullDisk_leaveAKeepAgeThatWasSet(boolean isSet, int left) {
+    open(new RetentionPolicy(null, isSet ? Duration.ofDays(7) : null, null, null));
+    overwrite("a", 20);
+    store().giveUpHistory(1_000_000);
+    pruneAfter(Duration.ofHours(1));
+    overwrite("b", 20);
+    store().setDefaultMaxHistoryBytes(1);
+    pruneAfter(Duration.ofHours(1));
+
+    assertThat(versions("a", "b")).containsExactly(left, left);
+  }
+
+  @Test
+  void prune_readsOnlyTheKeysWhoseWritesHaveBecomeOldEnough() {
+    open(BY_PREFIX);
+    for (int round = 0; round < 2; round++) {
+      write(IntStream.range(0, 500).mapToObj(i -> "config/" + i).toArray(String[]::new));
+      write("sessions/a", "sessions/b");
+    }
+
+    assertThat(pruneAfter(MINUTE).keys()).isEqualTo(2);
+    assertThat(pruneAfter(MINUTE).keys()).isZero();
+  }
+
+  @Test
+  void timesAuthorsAndIndex_doNotGrowWithTheLoadUnderAShortRule() {
+    open(BY_PREFIX);
+    Map<Instant, Long> configs = new TreeMap<>();
+    for (int round = 0; round < 10; round++) {
+      for (int second = 0; second < 100; second++) {
+        clock.advance(Duration.ofSeconds(1));
+        String key = second == 50 ? "config/a" : "sessions/a";
+        var author = new Attribution("deploy", "change " + round + "/" + second);
+        long revision =
+            StoreCommits.commit(
+                store(), author, WriteSet.of(List.of(new Write(Key.of(key), Value.of("v")))));
+        if (second == 50) {
+          configs.put(clock.instant(), revision);
+        }
+      }
+      pruneAfter(MINUTE);
+    }
+
+    assertThat(rows("time/")).as("ten of config/, the first, and the last two").isEqualTo(13);
+    assertThat(rows("prune/")).as("those of config/").isEqualTo(10);
+    AuthorTable authors = new AuthorTable(store().storage());
+    assertThat(LongStream.rangeClosed(1, 1_000).filter(revision -> authors.find(revision) != null))
+        .hasSize(11)
+        .containsAll(configs.values());
+    configs.forEach(
+        (time, revision) -> {
+          assertThat(configAt(time.plusSeconds(30))).isEqualTo(revision);
+          assertThat(configAt(time)).isEqualTo(revision);
+          assertThat(configAt(time.minusMillis(1))).isEqualTo(Math.max(0, revision - 100));
+        });
+  }
+
+  @Test
+  void pruneOnRequest_touchesARuleOnlyIfItNamesItsPrefix() {
+    open(
+        new RetentionPolicy(null, null, null, List.of(rule("a/", 9, YEAR), rule("a/b/", 9, YEAR))));
+    write("a/1", "a/b/1", "z");
+    write("a/1", "a/b/1", "z");
+    PruneRequest order = new PruneRequest(new Retention(1, Duration.ZERO), false, MINUTE);
+
+    store().prune(order);
+    assertThat(versions("a/1", "a/b/1", "z")).containsExactly(2, 2, 1);
+
+    store().prune(order.withPrefix(Key.of("a")));
+    assertThat(versions("a/1", "a/b/1")).containsExactly(2, 2);
+
+    store().prune(order.withPrefix(Key.of("a/")));
+    assertThat(versions("a/1", "a/b/1")).containsExactly(1, 2);
+  }
+
+  private long configAt(Instant time) {
+    try (Snapshot past = store().snapshotAt(time)) {
+      Entry entry = past.get(Key.of("config/a"));
+      return entry == null ? 0 : entry.revision().value();
+    }
+  }
+
+  private static RetentionPolicy.Rule rule(String prefix, int keepVersions, Duration keepAge) {
+    return new RetentionPolicy.Rule(Key.of(prefix), keepVersions, keepAge);
+  }
+
+  private static @Nullable Object oldestOf(Runnable read) {
+    return StoreFailure.expect(ErrorCode.REVISION_PRUNED, read::run)
+        .context()
+        .get("oldestRevision");
+  }
+
+  private void open(RetentionPolicy policy) {
+    close();
+    MvccSettings settings =
+        MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs).with(policy);
+    opened =
+        MvccStore.open(
+            InMemoryStorageService.over(engine), settings, clock, StoreId.of(1), MvccListener.NONE);
+  }
+
+  private MvccStore store() {
+    return Objects.requireNonNull(opened);
+  }
+
+  @CanIgnoreReturnValue
+  private long write(String... keys) {
+    Write[] writes =
+        Stream.of(keys)
+            .map(key -> new Write(Key.of(key), Value.of(KILOBYTE)))
+            .toArray(Write[]::new);
+    long revision = StoreCommits.commit(store(), writes);
+    store().flush();
+    return revision;
+  }
+
+  private void overwrite(String key, int times) {
+    IntStream.range(0, times).forEach(_ -> write(key));
+  }
+
+  @CanIgnoreReturnValue
+  private PruneResult pruneAfter(Duration time) {
+    store().flush();
+    clock.advance(time);
+    return store().prune(PruneRequest.scheduled(MINUTE));
+  }
+
+  private List<Integer> versions(String... keys) {
+    try (Snapshot now = store().snapshot()) {
+      return Stream.of(keys).map(key -> now.history(Key.of(key), 999).size()).toList();
+    }
+  }
+
+  private int rows(String table) {
+    byte[] prefix = StoreMeta.ascii(table);
+    int count = 0;
+    try (StorageIterator rows = store().storage().iterate(ColumnFamily.META)) {
+      for (rows.seek(prefix); StoreMeta.hasPrefix(rows, prefix); rows.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+}
