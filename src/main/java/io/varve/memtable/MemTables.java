@@ -46,6 +46,8 @@ public final class MemTables {
   /** Flushed memtables are dropped, oldest first, above this many estimated heap bytes. */
   private final long maxFlushedBytes;
 
+  private final FlushedPrefixes flushedPrefixes = new FlushedPrefixes();
+
   public MemTables(ReentrantLock commitLock, long maxRetiredBytes) {
     this.commitLock = commitLock;
     this.maxFlushedBytes = maxRetiredBytes;
@@ -53,6 +55,11 @@ public final class MemTables {
 
   public MemTableView view() {
     return view;
+  }
+
+  /** The prefixes that the memtables had which were flushed since the start. */
+  public FlushedPrefixes flushedPrefixes() {
+    return flushedPrefixes;
   }
 
   public long conflictHorizon() {
@@ -137,6 +144,7 @@ public final class MemTables {
    * is still open.
    */
   public void drop(MemTable flushed, long oldestSnapshot) {
+    flushedPrefixes.add(flushed);
     commitLock.lock();
     try {
       Invariant.check(view.oldestImmutable() == flushed, "memtables must be flushed oldest first");

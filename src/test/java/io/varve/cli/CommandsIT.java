@@ -6,6 +6,7 @@ import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.cli.output.CommandOutput;
 import io.varve.client.Scan;
+import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
@@ -482,7 +483,85 @@ final class CommandsIT {
     client.put("diff/1", VarveValue.text("v").expiringAt(Instant.parse("2100-01-01T00:00:00Z")));
     Ended ended = shell.run("diff", "diff/", "--from", Long.toString(from), "--output", "ndjson");
     assertThat(ended.out()).contains("\"expiresAt\":\"2100-01-01T00:00:00Z\"");
+    assertThat(shell.run("diff", "diff/", "--from", Long.toString(from)).out())
+        .containsPattern("- diff/1\tv\t.*\t-\n\\+ diff/1\tv\t.*\t2100-01-01T00:00:00Z\n");
     client.delete("diff/1");
+  }
+
+  @Test
+  void revert_afterADryRun_isGuarded_andRecordsWhoAndWhy() {
+    String good = Long.toString(client.put("undo/a", "good").revision());
+    String bad = Long.toString(client.put("undo/a", "bad").revision());
+    assertThat(shell.run("diff", "undo/", "--from", "1d", "--to", good).out())
+        .isEqualTo("+ undo/a\tgood\n");
+    assertThat(shell.run("revert", "undo/", "--revision", good, "--dry-run").out())
+        .startsWith("revision: " + bad + "\nrevertedTo: " + good + "\nadded: 0\nchanged: 1\n");
+    client.put("undo/b", "late");
+
+    assertThat(shell.run("revert", "undo/", "--revision", good, "--if-unchanged-since", bad).code())
+        .isEqualTo(3);
+    assertThat(shell.run("diff", "undo/", "--from", good, "--keys-only").out())
+        .isEqualTo("undo/a\nundo/b\n");
+    assertThat(shell.run("revert", "undo/", "--revision", good, "-m", "Undo").code()).isZero();
+    assertThat(shell.run("diff", "undo/", "--from", good).out()).isEmpty();
+    assertThat(shell.run("blame", "undo/").out()).endsWith("\ttoken:all\tUndo\n");
+    assertThat(shell.run("revert", "undo/", "--at", "2020-01-01").out()).contains("removed: 1\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          revert --revision 0                   | or --whole to revert every key
+          revert users/ --whole --revision 0    | or --whole to revert every key
+          revert users/                         | either --revision or --at
+          revert users/ --revision 0 --at 10m   | either --revision or --at
+          revert users/ --at yesterday          | is not a time. Write 10m
+          revert users/ --at 2999-01-01         | is in the future
+          diff --from 1h --to 2h                | Swap the two
+          """)
+  void revertOrDiff_withBadArguments_saysWhatToDo(String arguments, String remedy) {
+    Ended ended = shell.run(arguments.split(" ", -1));
+
+    assertThat(ended.code()).isEqualTo(2);
+    assertThat(ended.err()).contains(remedy);
+    assertThat(client.get("users/1")).isPresent();
+  }
+
+  /** Three large values exceed the bytes of a transaction, so the part that has them is split. */
+  @Test
+  void revertInParts_holdsItsRevision_andSaysThatItIsNotAtomic() {
+    VarveValue large = VarveValue.of(new byte[6 << 20]);
+    List.of("parts/x", "parts/y", "parts/z").forEach(key -> client.put(key, large));
+    long good = client.put("parts/same", "v").revision();
+    client.bulkLoad(IntStream.range(0, 5_001).mapToObj(i -> VarveOperation.put("parts/" + i, "v")));
+    client.deleteRange(Scan.range("parts/x", "parts0"));
+    String[] revert = {"revert", "parts/", "--revision", Long.toString(good), "--in-parts"};
+
+    assertThat(shell.run(Arrays.copyOf(revert, 4)).err()).contains("5004 keys", "--in-parts");
+    assertThat(shell.run("revert", "--whole", revert[2], revert[3], "--dry-run").out())
+        .contains("tooLarge: true");
+    Ended ended = shell.run(revert);
+
+    assertThat(ended.out()).contains("added: 3\nchanged: 0\nremoved: 5001\n");
+    assertThat(ended.err()).contains("not atomic").doesNotContain("Cannot");
+    assertThat(client.diffKeys(Scan.prefix("parts/"), StorePoint.of(good), null)).isEmpty();
+    assertThat(client.admin().holds()).noneMatch(hold -> hold.revision() == good);
+    client.deleteRange(Scan.prefix("parts/"));
+  }
+
+  @Test
+  void revertInParts_ofAWriterWithoutTheRightToHold_warnsAndGoesOn() {
+    Scan range = Scan.prefix("load/a/parts/");
+    client.bulkLoad(
+        IntStream.range(0, 10_001).mapToObj(i -> VarveOperation.put("load/a/parts/" + i, "v")));
+
+    Ended ended = shell(LIMITED).run("revert", "load/a/parts/", "--revision", "0", "--in-parts");
+
+    assertThat(ended.code()).as(ended.err()).isZero();
+    assertThat(ended.err()).contains("Cannot hold revision 0");
+    assertThat(client.count(range)).isZero();
   }
 
   @Test

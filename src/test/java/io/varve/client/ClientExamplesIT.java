@@ -1,6 +1,7 @@
 package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.web.VarveServer;
 import java.io.IOException;
@@ -91,6 +92,35 @@ final class ClientExamplesIT {
     varve.withMessage("Open the sale").put("flags/sale", "on");
     String why = varve.history("flags/sale").versions().get(0).message();
     assertThat(why).isEqualTo("Open the sale");
+  }
+
+  @Test
+  void compareAndUndo() {
+    Scan settings = Scan.prefix("settings/");
+    StorePoint good = StorePoint.of(varve.put("settings/timeout", "30s").revision());
+    varve.put("settings/timeout", "1ms");
+
+    List<KeyDifference> differences = varve.diff(settings, good, null).toList();
+    Timeline commits = varve.timeline(settings, null, null, 24);
+
+    Revert undo = Revert.of(settings, good);
+    RevertResult plan = varve.revert(undo.asDryRun());
+    Conditional<RevertResult> undone = varve.revertIfUnchanged(undo, plan.revision());
+
+    assertThat(differences)
+        .singleElement()
+        .extracting("before.text", "after.text")
+        .containsExactly("30s", "1ms");
+    assertThat(commits.commits()).isEqualTo(2);
+    assertThat(commits.buckets())
+        .hasSize(24)
+        .extracting(Timeline.Bucket::lastRevision)
+        .contains(plan.revision());
+    assertThat(undone).isInstanceOf(Conditional.Applied.class);
+    assertThat(varve.get("settings/timeout").map(VarveEntry::text)).contains("30s");
+    assertThat(varve.revertIfUnchanged(undo, plan.revision()))
+        .isInstanceOf(Conditional.Refused.class);
+    assertThatThrownBy(() -> Revert.of(Scan.prefix(""), good)).hasMessageContaining("Revert.whole");
   }
 
   @Test
@@ -186,7 +216,7 @@ final class ClientExamplesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"docs/use/java-client.md, 15", "README.md, 1"})
+  @CsvSource({"docs/use/java-client.md, 16", "README.md, 1"})
   void document_showsTheseExamples(Path document, int examples) throws IOException {
     Path tests = Path.of("modules/client/src/test/java/io/varve/client");
     Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");

@@ -88,18 +88,27 @@ final class RevertTest {
   @Test
   void diff_ofALargeRange_comesFromTheLogBesideMegabytesOfOtherWrites() {
     long from = fill(KEYS);
-    writeBetweenOtherWrites("config/10007", "config/39000");
+    writeBetweenOtherWrites("config9/", "config/10007", "config/39000");
 
-    assertThat(diff(from)).containsExactly("config/10007", "config/39000");
-    assertThat(storage.moves).isLessThan(KEYS / 3);
+    assertThat(diff(from, "config5")).containsExactly("config/10007", "config/39000");
+    assertThat(storage.moves).isBetween(1_000L, KEYS / 3L);
+  }
+
+  @Test
+  void diff_skipsTheLogOfOtherPrefixes_andNeedsNoScan() {
+    long from = fill(KEYS);
+    writeBetweenOtherWrites("sessions/", "config/10007", "config/39000");
+
+    assertThat(diff(from, "config0")).containsExactly("config/10007", "config/39000");
+    assertThat(storage.moves).isLessThan(20);
   }
 
   @Test
   void diff_ofASmallRange_comesFromAScanBesideMegabytesOfOtherWrites() {
     long from = fill(1_500);
-    writeBetweenOtherWrites("config/10007", "config/11400");
+    writeBetweenOtherWrites("config/2", "config/10007", "config/11400");
 
-    assertThat(diff(from)).containsExactly("config/10007", "config/11400");
+    assertThat(diff(from, "config/2")).containsExactly("config/10007", "config/11400");
     assertThat(storage.moves).isGreaterThan(1_500);
   }
 
@@ -137,18 +146,20 @@ final class RevertTest {
             });
   }
 
-  private void writeBetweenOtherWrites(String first, String last) {
+  private void writeBetweenOtherWrites(String others, String first, String last) {
     fixture.put(first, "changed");
+    var _ = fixture.store.flush();
     Value megabyte = Value.wrap(new byte[1 << 20], null);
-    IntStream.range(0, 12).forEach(i -> write(List.of("other/" + i), megabyte));
+    IntStream.range(0, 12).forEach(i -> write(List.of(others + i), megabyte));
     var _ = fixture.store.flush();
     fixture.put(last, "changed");
     storage.moves = 0;
   }
 
-  private List<String> diff(long from) {
+  private List<String> diff(long from, String end) {
+    KeyRange range = new KeyRange(CONFIG.start(), Key.of(end));
     DiffPage page =
-        fixture.manager.diff(at(from), ReadPoint.STORED, diff -> diff.page(CONFIG, 2, 1 << 20));
+        fixture.manager.diff(at(from), ReadPoint.STORED, diff -> diff.page(range, 2, 1 << 20));
     assertThat(page.rest()).isNull();
     return page.differences().stream().map(Difference::key).map(Key::toString).toList();
   }

@@ -1,7 +1,10 @@
 package io.varve.mvcc.read;
 
+import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.MemTableView;
 import io.varve.memtable.VersionNode;
+import io.varve.model.Entry;
+import io.varve.model.Key;
 import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
@@ -9,8 +12,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether versions are the newest of their keys in a snapshot, by their revisions alone: no
- * value is copied or cached. Ascending keys are fastest. Used by one thread; must be closed.
+ * Looks up the newest versions of many keys in a snapshot, with one cursor and without the read
+ * cache. Ascending keys are fastest. Used by one thread; must be closed.
  */
 public final class LatestVersionCheck implements AutoCloseable {
   private final long snapshot;
@@ -42,6 +45,20 @@ public final class LatestVersionCheck implements AutoCloseable {
     }
     moveTo(VersionedKeyCodec.encode(expiry.key(), snapshot));
     return !Arrays.equals(row, VersionedKeyCodec.encode(expiry.key(), revision));
+  }
+
+  /** Returns the entry of {@code key}, expired or not, or null. Its value may be a renewal. */
+  @Nullable Entry stored(Key key) {
+    VersionNode unflushed = view.find(key, snapshot);
+    if (unflushed != null) {
+      return VersionReader.entry(key, unflushed.revision(), unflushed.value());
+    }
+    byte[] wanted = VersionedKeyCodec.encode(key, snapshot);
+    moveTo(wanted);
+    return row == null || !VersionedKeyCodec.areOfOneKey(row, wanted)
+        ? null
+        : VersionReader.entry(
+            key, VersionedKeyCodec.revision(row), VersionValueCodec.decode(rows.value()));
   }
 
   private void moveTo(byte[] next) {

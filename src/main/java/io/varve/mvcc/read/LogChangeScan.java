@@ -4,6 +4,7 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
+import io.varve.memtable.FlushedPrefixes;
 import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
@@ -11,7 +12,9 @@ import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreException;
 import io.varve.model.history.ChangePage;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -21,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the keys of a range that have changed since a revision, in the log or by a scan.
  * Thread-safe.
  *
- * <p>Reading the log costs as much as was written since, anywhere in the store. A scan costs as
- * much as the range has keys. Neither cost is known in advance, so the two take turns, and the
- * first to finish gives the result.
+ * <p>Reading the log costs as much as was written since, except for what {@link FlushedPrefixes}
+ * rules out. A scan costs as much as the range has keys. Neither cost is known in advance, so the
+ * two take turns, and the first to finish gives the result.
  */
 record LogChangeScan(CommitLog log, VersionReader reader) {
   /** Approximate bytes of records that are read before the scan begins. */
@@ -34,6 +37,9 @@ record LogChangeScan(CommitLog log, VersionReader reader) {
 
   /** Approximate bytes that a record takes in addition to its keys and values. */
   private static final int RECORD_BYTES = 100;
+
+  /** Approximate bytes that a new cursor reads before its first record. */
+  private static final int SEEK_BYTES = 32 << 10;
 
   /**
    * Returns the first keys of {@code range} that were put or deleted above {@code since}, as they
@@ -72,6 +78,9 @@ record LogChangeScan(CommitLog log, VersionReader reader) {
     /** The records above this revision were read from the memtables. */
     private long logUpTo;
 
+    /** The spans of the log that need not be read, oldest first. */
+    private final Deque<FlushedPrefixes.Span> skipped;
+
     private long logPosition;
     private long bytesRead;
     private @Nullable LogCursor cursor;
@@ -88,6 +97,10 @@ record LogChangeScan(CommitLog log, VersionReader reader) {
       this.logUpTo = snapshot;
       this.isUsable = since > 0; // otherwise every key has changed, and a scan passes over none
       reader.memTables().forEachAfter(since, this::addRecent);
+      this.skipped =
+          isUsable && logUpTo > since
+              ? reader.memTables().flushedPrefixes().without(range, since)
+              : new ArrayDeque<>();
     }
 
     private boolean addRecent(LogRecord logged) {
@@ -104,7 +117,12 @@ record LogChangeScan(CommitLog log, VersionReader reader) {
       long limit = bytesRead + bytes;
       try {
         while (isUsable && logPosition < logUpTo && bytesRead < limit) {
-          readRecord();
+          if (!skipped.isEmpty() && skipped.getFirst().after() <= logPosition) {
+            logPosition = Math.max(logPosition, skipped.removeFirst().upTo());
+            close();
+          } else {
+            readRecord();
+          }
         }
       } catch (StoreException e) {
         if (e.code() != ErrorCode.REVISION_PRUNED) {
@@ -117,11 +135,12 @@ record LogChangeScan(CommitLog log, VersionReader reader) {
 
     private void readRecord() {
       if (cursor == null) {
-        if (since < log.bounds().base()) {
+        if (logPosition < log.bounds().base()) {
           isUsable = false;
           return;
         }
-        cursor = log.readAfter(since);
+        cursor = log.readAfter(logPosition);
+        bytesRead += SEEK_BYTES;
       }
       LogRecord next = cursor.next();
       if (next == null) {
@@ -168,6 +187,7 @@ record LogChangeScan(CommitLog log, VersionReader reader) {
     public void close() {
       if (cursor != null) {
         cursor.close();
+        cursor = null;
       }
     }
   }

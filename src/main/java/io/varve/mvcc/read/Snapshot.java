@@ -234,7 +234,7 @@ public final class Snapshot implements AutoCloseable {
     lease.retentionOnly();
   }
 
-  private <T extends @Nullable Object> T read(Supplier<T> reading) {
+  <T extends @Nullable Object> T read(Supplier<T> reading) {
     try {
       return reading.get();
     } catch (StoreException e) {

@@ -44,21 +44,34 @@ public final class SnapshotDiff {
    */
   public DiffPage page(KeyRange range, int limit, long maxBytes) {
     ChangePage written = to.changes(range, from(), new ScanOptions(limit, maxBytes, false, true));
+    return to.read(() -> compare(written, range, maxBytes));
+  }
+
+  private DiffPage compare(ChangePage written, KeyRange range, long maxBytes) {
     List<Difference> differences = new ArrayList<>();
     long bytes = 0;
-    for (Change change : written.changes()) {
-      Key key = change.key();
-      if (bytes >= maxBytes) {
-        return new DiffPage(differences, new KeyRange(key, range.end()));
-      }
-      Entry before = from.get(key);
-      Entry after = change.value() == null ? null : to.get(key);
-      bytes += key.length() + length(before) + length(after);
-      if (!Objects.equals(value(before), value(after))) {
-        differences.add(new Difference(key, before, after));
+    try (LatestVersionCheck earlier = from.checkVersions();
+        LatestVersionCheck later = to.checkVersions()) {
+      for (Change change : written.changes()) {
+        Key key = change.key();
+        if (bytes >= maxBytes) {
+          return new DiffPage(differences, new KeyRange(key, range.end()));
+        }
+        Entry before = resolved(earlier.stored(key));
+        Entry after = change.value() == null ? null : resolved(later.stored(key));
+        bytes += key.length() + length(before) + length(after);
+        if (!Objects.equals(value(before), value(after))) {
+          differences.add(new Difference(key, before, after));
+        }
       }
     }
     return new DiffPage(differences, written.rest());
+  }
+
+  private @Nullable Entry resolved(@Nullable Entry stored) {
+    return stored == null
+        ? null
+        : new Entry(stored.key(), to.resolve(stored.key(), stored.value()), stored.revision());
   }
 
   private static @Nullable Value value(@Nullable Entry entry) {

@@ -100,7 +100,7 @@ record VersionReader(
     return new ReadCache.Cached(revision, VersionValueCodec.decode(row.value()));
   }
 
-  private static @Nullable Entry entry(Key key, long revision, @Nullable Value value) {
+  static @Nullable Entry entry(Key key, long revision, @Nullable Value value) {
     return value == null ? null : new Entry(key, value, new Revision(revision));
   }
 

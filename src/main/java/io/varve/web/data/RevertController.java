@@ -6,6 +6,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.history.RevertSummary;
+import io.varve.session.StoreManager;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
@@ -33,11 +34,13 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @Tag(name = "Ranges and history")
 final class RevertController {
   private final TransactionOptions options;
+  private final StoreManager stores;
   private final WriteExecutor writes;
 
-  RevertController(TransactionOptions options, WriteExecutor writes) {
+  RevertController(TransactionOptions options, StoreManager stores, WriteExecutor writes) {
     // Whatever the default is: only then does a revert conflict with every write in its range.
     this.options = options.with(Isolation.SERIALIZABLE);
+    this.stores = stores;
     this.writes = writes;
   }
 
@@ -77,7 +80,7 @@ final class RevertController {
     writes.run(
         request,
         response,
-        options,
+        options.with(stores.registry().settings().maxTimeout()), // it may scan a large range
         view -> {
           share.resize(bodyBytes); // it may run more than once
           return (OperationResult.Reverted) work.run(view).results().getFirst();

@@ -29,6 +29,7 @@ import picocli.CommandLine;
       EvmCommand.class,
       GrowthCommand.class,
       HistoriesCommand.class,
+      HistoryCommand.class,
       MixedCommand.class,
       OpenCommand.class,
       PowerCutsCommand.class,

@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
+import io.varve.client.StorePoint;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import java.io.Console;
@@ -54,6 +55,7 @@ public final class Cli {
           KeyCommands.class,
           RangeCommands.class,
           AuthorCommands.class,
+          RevertCommands.class,
           TransferCommands.class,
           AdminCommands.class,
           Cli.class);
@@ -119,6 +121,7 @@ public final class Cli {
       root.registerConverter(VarveKey.class, Cli::key);
       Clock clock = Clock.system(ZoneId.systemDefault()); // the user's time and zone
       root.registerConverter(Instant.class, text -> TimeArgument.parse(text, clock));
+      root.registerConverter(StorePoint.class, text -> TimeArgument.parsePoint(text, clock));
       root.setParameterExceptionHandler((e, _) -> misused(e));
       root.setExecutionExceptionHandler((e, _, _) -> failed(e, shell.err()));
       root.setExecutionStrategy(Cli::execute);

@@ -9,13 +9,9 @@ import io.varve.client.EntryReader;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
-import io.varve.client.VarveKey;
-import io.varve.client.VarveValue;
 import io.varve.client.Watch;
 import io.varve.client.WatchEvent;
 import io.varve.client.WatchStream;
-import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -68,56 +64,6 @@ final class RangeCommands {
    */
   static Stream<VarveEntry> entries(VarveClient client, AsOfOptions asOf, Scan scan) {
     return asOf.isNow() ? client.scanAll(scan) : asOf.of(client).scan(scan);
-  }
-
-  @Command(name = "diff", description = "Shows what has changed between two revisions.")
-  static void diff(
-      @Mixin CommandContext context,
-      @Mixin RangeOptions range,
-      @Option(
-              names = "--from",
-              paramLabel = "N",
-              required = true,
-              description = "The older revision.")
-          long from,
-      @Option(
-              names = "--to",
-              paramLabel = "N",
-              description = "The newer revision (default: the newest).")
-          @Nullable Long to) {
-    VarveClient client = context.client();
-    EntryReader before = client.at(from);
-    EntryReader after = to == null ? client : client.at(to);
-    context
-        .printer()
-        .all(
-            client
-                .changedSince(range.scan(), from)
-                .map(
-                    changed ->
-                        difference(
-                            changed.key(),
-                            value(before, changed.key()),
-                            to == null ? changed.written() : value(after, changed.key())))
-                .filter(Objects::nonNull));
-  }
-
-  private static @Nullable VarveValue value(EntryReader reader, VarveKey key) {
-    return reader.get(key).map(VarveEntry::value).orElse(null);
-  }
-
-  private static @Nullable CommandOutput difference(
-      VarveKey key, @Nullable VarveValue before, @Nullable VarveValue after) {
-    return attributes(before).equals(attributes(after))
-        ? null
-        : CommandOutput.difference(key, before, after);
-  }
-
-  /** Returns all that an entry has besides its key; the equality of values leaves some out. */
-  private static List<Object> attributes(@Nullable VarveValue value) {
-    return value == null
-        ? List.of()
-        : List.of(value, value.declaredContentType(), value.expiresAt());
   }
 
   @Command(name = "watch", description = "Streams the commits in a range until interrupted.")

@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.client.StorePoint;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses the value of every option of type {@link Instant}. */
+/** Parses the value of every option of type {@link Instant} or {@link StorePoint}. */
 final class TimeArgument {
 
   /** The accepted forms, for the help of an option. */
@@ -44,6 +45,13 @@ final class TimeArgument {
     } catch (DateTimeException _) {
       throw new TypeConversionException("'" + text + "' is not a time. Write " + FORMS + '.');
     }
+  }
+
+  /** Parses a number as a revision, and anything else as a time. */
+  static StorePoint parsePoint(String text, Clock clock) {
+    return text.matches("\\d{1,18}")
+        ? StorePoint.of(Long.parseLong(text))
+        : StorePoint.of(parse(text, clock));
   }
 
   private static long number(Matcher age, int group) {

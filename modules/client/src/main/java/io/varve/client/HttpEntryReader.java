@@ -2,6 +2,7 @@ package io.varve.client;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,8 @@ final class HttpEntryReader implements EntryReader {
    * Reads below {@code base}.
    *
    * @param send sends a request, as {@link HttpTransport#send} does
-   * @param point the query parameter that selects a state of the past; null for the newest
+   * @param point the query parameters that select a state of the past, or both states of a diff;
+   *     null for the newest
    */
   HttpEntryReader(Function<Call, Response> send, String base, @Nullable String point) {
     this.send = send;
@@ -63,6 +65,22 @@ final class HttpEntryReader implements EntryReader {
         scan, false, "changedSince=" + revision, (node, storeId) -> ResponseJson.changed(node));
   }
 
+  /** The keys of a range that differ between two states, with their values, page by page. */
+  Stream<KeyDifference> diff(Scan scan) {
+    return pages(
+        "/diff",
+        "differences",
+        scan,
+        query -> query.addFlag("values", true),
+        (node, response) -> ResponseJson.difference(node, response.storeId()));
+  }
+
+  /** The keys of a range that differ between two states, page by page. */
+  Stream<VarveKey> diffKeys(Scan scan) {
+    return pages(
+        "/diff", "differences", scan, query -> {}, (node, response) -> ResponseJson.key(node));
+  }
+
   /** Converts an item of a response to an entry or a key. */
   private interface Item<T> {
     T of(JsonNode node, Response response);
@@ -70,15 +88,23 @@ final class HttpEntryReader implements EntryReader {
 
   /** Returns the items of all pages. {@code filter} is a query parameter of every page, or null. */
   private <T> Stream<T> pages(Scan scan, boolean keysOnly, @Nullable String filter, Item<T> item) {
+    String options = keysOnly ? "keysOnly=true" : null;
+    return pages("/entries", "entries", scan, query -> query.addAll(options).addAll(filter), item);
+  }
+
+  /** Returns the items in {@code member} of all pages; {@code options} completes each query. */
+  private <T> Stream<T> pages(
+      String path, String member, Scan scan, Consumer<RequestPaths.Query> options, Item<T> item) {
     Function<String, ResponseJson.Page<T>> fetch =
         token -> {
           RequestPaths.Query query =
               token.equals(FIRST)
                   ? RequestPaths.scan(scan, point)
                   : new RequestPaths.Query().add("pageToken", token);
-          query.add("limit", scan.pageSize()).addFlag("keysOnly", keysOnly).addAll(filter);
-          Response response = send.apply(Call.read(base + "/entries" + query));
-          return response.read(page -> ResponseJson.page(page, node -> item.of(node, response)));
+          options.accept(query.add("limit", scan.pageSize()));
+          Response response = send.apply(Call.read(base + path + query));
+          return response.read(
+              page -> ResponseJson.page(page, member, node -> item.of(node, response)));
         };
     // Each page is fetched when the one before it is used up.
     return Stream.iterate(

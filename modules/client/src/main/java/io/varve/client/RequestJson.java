@@ -40,6 +40,17 @@ final class RequestJson {
     return bytes(range(pop.range()));
   }
 
+  static byte[] of(Revert revert, @Nullable Long ifUnchangedSince) {
+    Scan range = revert.range();
+    ObjectNode body = range == null ? object().put("whole", true) : keys(range);
+    body =
+        revert.target() instanceof StorePoint.AtRevision at
+            ? body.put("revision", at.revision())
+            : withText(body, "at", revert.target());
+    return bytes(
+        withNumber(body, "ifUnchangedSince", ifUnchangedSince).put("dryRun", revert.dryRun()));
+  }
+
   static byte[] of(ClientTransactionOptions options) {
     ObjectNode body = withText(object(), "isolation", options.isolation());
     if (options.readOnly()) {

@@ -148,8 +148,8 @@ final class ResponseJson {
    */
   record Page<T>(List<T> items, @Nullable String next) {}
 
-  static <T> Page<T> page(JsonNode page, Function<JsonNode, T> item) {
-    return new Page<>(list(page.required("entries"), item), textOrNull(page, "nextPageToken"));
+  static <T> Page<T> page(JsonNode page, String member, Function<JsonNode, T> item) {
+    return new Page<>(list(page.required(member), item), textOrNull(page, "nextPageToken"));
   }
 
   static PutResult put(JsonNode response, String storeId) {
@@ -230,6 +230,44 @@ final class ResponseJson {
   /** Reads an entry of a response to {@code changedSince}: a key that was put or deleted. */
   static ChangedEntry changed(JsonNode entry) {
     return new ChangedEntry(key(entry), valueOrNull(entry), number(entry, REVISION));
+  }
+
+  static KeyDifference difference(JsonNode difference, String storeId) {
+    VarveKey key = key(difference);
+    return new KeyDifference(
+        key,
+        side(key, optional(difference, "before"), storeId),
+        side(key, optional(difference, "after"), storeId));
+  }
+
+  private static @Nullable VarveEntry side(VarveKey key, @Nullable JsonNode side, String storeId) {
+    return side == null ? null : new VarveEntry(key, value(side), number(side, REVISION), storeId);
+  }
+
+  static RevertResult reverted(JsonNode response) {
+    return new RevertResult(
+        number(response, REVISION),
+        number(response, "revertedTo"),
+        number(response, "added"),
+        number(response, "changed"),
+        number(response, "removed"),
+        number(response, "bytes"),
+        isTrue(response, "tooLarge"));
+  }
+
+  static Timeline timeline(JsonNode response) {
+    return new Timeline(
+        number(response, "commits"),
+        list(response.required("buckets"), ResponseJson::bucket),
+        isTrue(response, "partial"));
+  }
+
+  private static Timeline.Bucket bucket(JsonNode bucket) {
+    return new Timeline.Bucket(
+        Instant.parse(text(bucket, "from")),
+        Instant.parse(text(bucket, "to")),
+        number(bucket, "commits"),
+        numberOrNull(bucket, "lastRevision"));
   }
 
   static BatchResult batch(JsonNode response) {

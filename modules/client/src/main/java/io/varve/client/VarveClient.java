@@ -149,6 +149,67 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return transport.send(Call.read(BASE + "/history" + query)).read(ResponseJson::history);
   }
 
+  /**
+   * Returns the keys of a range that differ between two states, with both entries, in the order of
+   * keys. Reads page by page.
+   *
+   * @param to the later state; null for the newest
+   * @throws VarveException with status 410 if the range is pruned at one of the states
+   */
+  public Stream<KeyDifference> diff(Scan range, StorePoint from, @Nullable StorePoint to) {
+    return between(from, to).diff(range);
+  }
+
+  /** Returns the keys of a {@link #diff}, without transferring their values. */
+  public Stream<VarveKey> diffKeys(Scan range, StorePoint from, @Nullable StorePoint to) {
+    return between(from, to).diffKeys(range);
+  }
+
+  private HttpEntryReader between(StorePoint from, @Nullable StorePoint to) {
+    return new HttpEntryReader(
+        transport::send, BASE, "from=" + from + (to == null ? "" : "&to=" + to));
+  }
+
+  /**
+   * Counts the commits that wrote a key of a range, in equal periods.
+   *
+   * @param from the start; null for the oldest retained version of the range
+   * @param to the end; null for now
+   * @param buckets the number of periods, at most 1,000
+   */
+  public Timeline timeline(
+      Scan range, @Nullable StorePoint from, @Nullable StorePoint to, int buckets) {
+    RequestPaths.Query query =
+        RequestPaths.scan(range, null).add("from", from).add("to", to).add("buckets", buckets);
+    return transport.send(Call.read(BASE + "/timeline" + query)).read(ResponseJson::timeline);
+  }
+
+  /**
+   * Makes a range what it was earlier, in one new commit.
+   *
+   * @throws VarveException with status 410 if that state is pruned, or 413 if the revert is larger
+   *     than a transaction; nothing was written
+   */
+  public RevertResult revert(Revert revert) {
+    return transport.send(revertCall(revert, null)).read(ResponseJson::reverted);
+  }
+
+  /**
+   * Reverts a range as {@link #revert} does, unless it was written after {@code revision}, such as
+   * that of a dry run.
+   */
+  public Conditional<RevertResult> revertIfUnchanged(Revert revert, long revision) {
+    return conditionally(
+        revertCall(revert, revision), response -> response.read(ResponseJson::reverted));
+  }
+
+  /** A dry run has no idempotency key, whose record would be a commit. */
+  private Call revertCall(Revert revert, @Nullable Long ifUnchangedSince) {
+    String target = BASE + "/revert";
+    Call call = revert.dryRun() ? Call.of("POST", target, Call.Kind.SAFE) : write("POST", target);
+    return call.json(RequestJson.of(revert, ifUnchangedSince));
+  }
+
   /** Writes a text. */
   public PutResult put(String key, String text) {
     return put(VarveKey.of(key), VarveValue.text(text));

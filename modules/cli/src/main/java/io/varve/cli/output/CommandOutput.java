@@ -1,5 +1,7 @@
 package io.varve.cli.output;
 
+import io.varve.client.KeyDifference;
+import io.varve.client.RevertResult;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveValue;
@@ -130,21 +132,46 @@ public record CommandOutput(JsonNode json, String text) {
     return text == null ? "-" : KeyEscaping.show(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The values of a key at two revisions; null where the key did not exist. */
-  public static CommandOutput difference(
-      VarveKey key, @Nullable VarveValue before, @Nullable VarveValue after) {
-    ObjectNode json = keyed(key);
-    String name = KeyEscaping.writeLine(key.bytes()) + '\t';
+  /** A key in two states. If its bytes are the same, the text shows content type and expiry. */
+  public static CommandOutput difference(KeyDifference difference) {
+    VarveEntry before = difference.before();
+    VarveEntry after = difference.after();
+    ObjectNode json =
+        keyed(difference.key())
+            .put("change", before == null ? "added" : after == null ? "removed" : "changed");
+    boolean hasSameBytes =
+        before != null
+            && after != null
+            && Arrays.equals(before.value().bytes(), after.value().bytes());
     List<String> lines = new ArrayList<>();
     if (before != null) {
-      json.set("before", withValue(object(), before));
-      lines.add("- " + name + shown(before));
+      json.set("before", withValue(object().put(REVISION, before.revision()), before.value()));
+      lines.add("- " + entry(before).text() + (hasSameBytes ? attributes(before.value()) : ""));
     }
     if (after != null) {
-      json.set("after", withValue(object(), after));
-      lines.add("+ " + name + shown(after));
+      json.set("after", withValue(object().put(REVISION, after.revision()), after.value()));
+      lines.add("+ " + entry(after).text() + (hasSameBytes ? attributes(after.value()) : ""));
     }
     return new CommandOutput(json, String.join("\n", lines));
+  }
+
+  private static String attributes(VarveValue value) {
+    return '\t'
+        + value.declaredContentType().orElse("-")
+        + '\t'
+        + value.expiresAt().map(Instant::toString).orElse("-");
+  }
+
+  public static CommandOutput reverted(RevertResult result) {
+    ObjectNode json =
+        object()
+            .put(REVISION, result.revision())
+            .put("revertedTo", result.revertedTo())
+            .put("added", result.added())
+            .put("changed", result.changed())
+            .put("removed", result.removed())
+            .put("bytes", result.bytes());
+    return of(result.tooLarge() ? json.put("tooLarge", true) : json);
   }
 
   public static CommandOutput commit(WatchEvent.Commit commit) {
