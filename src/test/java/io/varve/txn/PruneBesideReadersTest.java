@@ -79,7 +79,7 @@ final class PruneBesideReadersTest {
       }
       ReadPoint past = new ReadPoint.AtRevision(read);
       assertThatExceptionOfType(StoreException.class)
-          .isThrownBy(() -> store.manager().read(past, ReadView::readRevision))
+          .isThrownBy(() -> store.manager().read(past, view -> view.count(KeyRange.ALL, 1)))
           .matches(e -> e.code() == ErrorCode.REVISION_PRUNED);
     }
   }
