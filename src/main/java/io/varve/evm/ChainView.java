@@ -17,6 +17,7 @@ import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;
 import io.varve.model.Entry;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.txn.ReadPoint;
@@ -267,6 +268,7 @@ public final class ChainView {
       return transactions.read(
           new ReadPoint.AtRevision(new Revision(revision)),
           view -> {
+            var _ = view.count(KeyRange.prefix(settings.prefix()), 1); // throws if it is pruned
             ChainView past = new ChainView(settings, layout, clock, transactions, view);
             if (!past.head.hash().equals(expectedHead)) {
               throw missingState(expectedHead);

@@ -91,7 +91,9 @@ public final class EntryStreamWriter {
     share.add(STEP_BYTES);
     try {
       NdjsonOutput out = NdjsonOutput.to(response, writer);
-      if (!request.getMethod().equals("HEAD")) {
+      if (request.getMethod().equals("HEAD")) {
+        var _ = read(source, range, 1, share); // a pruned range gets the status of a GET
+      } else {
         try {
           writeSteps(source, range, limit, out, share);
         } catch (StoreException e) {
