@@ -22,7 +22,7 @@ public final class SnapshotRegistry {
    * A lease reads the ranges whose safe points allowed its revision when it was registered. It also
    * gets those of another confirmed lease of that revision, or of an earlier one with the same keys,
    * since their versions were retained for that one. Only confirmed leases count: two that were both
-   * about to be refused must not vouch for each other. The monitor keeps {@link #held} from missing
+   * about to be refused must not vouch for each other. The monitor keeps held() from missing
    * both a lease that ends and the one that it has just vouched for.
    */
 
